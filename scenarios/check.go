@@ -96,6 +96,9 @@ func (l *loader) checkCluster(s *Scenario) *Error {
 		return l.refuse("cluster/brokers/config//broker.rack", "a broker's rack is its zone")
 	}
 	c.Brokers.Settings = settings
+	if err := l.applyBehavior(c); err != nil {
+		return err
+	}
 	return l.applyFlush(c)
 }
 

@@ -41,6 +41,9 @@ func encodeStruct(v reflect.Value) *node {
 		if !f.required && value.Kind() == reflect.Slice && value.Len() == 0 {
 			continue // as left out: the loader refuses a list that asserts nothing
 		}
+		if !f.required && len(f.words) > 0 && value.IsZero() {
+			continue // a Scenario built in code has left the choice to the default
+		}
 		if isEvent && f.key == "restart_after" && event.For == event.RestartAfter {
 			continue // Load has made them equal; they may not both be given
 		}

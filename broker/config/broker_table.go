@@ -215,4 +215,4 @@ var brokerTable = NewTable("broker property", []Row[Broker]{
 			"begins with that release's levels. For testing clients against it, and upgrades; null is the newest, 4.4."}, func(b *Broker) any { return &b.Release }},
 	{Property{Name: "unclean.leader.election.interval.ms", Type: TypeLong, Default: "300000", Min: 1,
 		Doc: "How often the controller looks for leaderless partitions that may elect uncleanly."}, func(b *Broker) any { return &b.UncleanElectionIntervalMillis }},
-}, topicLevelSynonyms(), authorizationRows(), consumerGroupRows(), shareBrokerRows(), streamsBrokerRows(), shareCoordinatorRows(), inertBrokerRows())
+}, topicLevelSynonyms(), behaviorRows(), authorizationRows(), consumerGroupRows(), shareBrokerRows(), streamsBrokerRows(), shareCoordinatorRows(), inertBrokerRows())

@@ -138,6 +138,14 @@ type Broker struct {
 	// a scenario can (known_bugs).
 	Bugs bugs.Set
 
+	// Behavior selects Apache Kafka's rule or ours where they differ.
+	Behavior Behavior
+
+	// Socket buffers; -1 leaves one to the operating system.
+	SocketSendBufferBytes           int64
+	SocketReceiveBufferBytes        int64
+	ReplicaSocketReceiveBufferBytes int64
+
 	// Registration and the controller's view of this broker.
 	BrokerRack                          string // empty when unset
 	SessionTimeoutMillis                int64  // broker.session.timeout.ms

@@ -38,12 +38,9 @@ func inertBrokerRows() []Row[Broker] {
 			transaction.two.phase.commit.enable`},
 		{"the operating system or the host decides it", `
 			early.start.listeners
-			replica.socket.receive.buffer.bytes
 			socket.connection.setup.timeout.max.ms
 			socket.connection.setup.timeout.ms
-			socket.listen.backlog.size
-			socket.receive.buffer.bytes
-			socket.send.buffer.bytes`},
+			socket.listen.backlog.size`},
 		{"nothing reads it yet", `
 			alter.config.policy.class.name
 			config.providers

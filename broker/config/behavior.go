@@ -1,0 +1,43 @@
+package config
+
+// Behavior selects whose rule a node follows where Apache Kafka and Windtunnel differ.
+// docs/fidelity.md lists the differences.
+type Behavior uint8
+
+// The values of Behavior.
+const (
+	// BehaviorWindtunnel keeps our own rules, which restart faster and are safer in places.
+	BehaviorWindtunnel Behavior = iota
+	// BehaviorApacheKafka follows Apache Kafka 4.4, also where it is slower or less safe.
+	BehaviorApacheKafka
+)
+
+// BehaviorProperty is the node property that sets Broker.Behavior.
+const BehaviorProperty = "windtunnel.behavior"
+
+var behaviorNames = [...]string{BehaviorWindtunnel: "windtunnel", BehaviorApacheKafka: "apache-kafka"}
+
+// String returns the behavior's name as a property or a scenario spells it.
+func (b Behavior) String() string { return behaviorNames[b] }
+
+// IsKafka reports whether the node follows Apache Kafka's rules.
+func (b Behavior) IsKafka() bool { return b == BehaviorApacheKafka }
+
+// behaviorRows are the switch and the Kafka properties that only Kafka's rules read.
+func behaviorRows() []Row[Broker] {
+	const simulated = " -1 leaves it to the operating system. Only a simulation with the apache-kafka behavior applies it."
+	return []Row[Broker]{
+		{Property{Name: BehaviorProperty, Type: TypeString, Default: BehaviorWindtunnel.String(), Valid: behaviorNames[:],
+			Doc: "Whose rule the node follows where Apache Kafka and Windtunnel differ; see fidelity.md. A scenario sets it with cluster.behavior. Not one of Kafka's."},
+			func(b *Broker) any { return OneOf(&b.Behavior, behaviorNames[:]) }},
+		{Property{Name: "replica.socket.receive.buffer.bytes", Type: TypeInt, Default: "65536", Min: -1,
+			Doc: "The receive buffer of a follower's connection to a leader." + simulated},
+			func(b *Broker) any { return &b.ReplicaSocketReceiveBufferBytes }},
+		{Property{Name: "socket.receive.buffer.bytes", Type: TypeInt, Default: "102400", Min: -1,
+			Doc: "The receive buffer of each connection that the node accepts." + simulated},
+			func(b *Broker) any { return &b.SocketReceiveBufferBytes }},
+		{Property{Name: "socket.send.buffer.bytes", Type: TypeInt, Default: "102400", Min: -1,
+			Doc: "The send buffer of each connection that the node accepts." + simulated},
+			func(b *Broker) any { return &b.SocketSendBufferBytes }},
+	}
+}
