@@ -7,11 +7,11 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 const (
@@ -91,7 +91,7 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 	}
 	if m.response.ErrorCode != 0 {
 		m.caller.ControllerFailed(r.From)
-		if m.response.ErrorCode == kerr.NotController.Code && m.response.Controller >= 0 && m.response.Controller != r.From {
+		if m.response.ErrorCode == errcode.NotController && m.response.Controller >= 0 && m.response.Controller != r.From {
 			m.caller.SetActiveController(m.response.Controller)
 		}
 		m.later(c)

@@ -3,11 +3,11 @@ package api
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // Produce (key 0, versions 3 to 13). Version 13 names topics by id (KIP-516),
@@ -53,11 +53,11 @@ func (d *Data) Produce(c *step.Context, r *conn.Request) {
 		}
 	}
 	if req.Acks < -1 || req.Acks > 1 {
-		d.refuseProduce(c, p, kerr.InvalidRequiredAcks.Code)
+		d.refuseProduce(c, p, errcode.InvalidRequiredAcks)
 		return
 	}
 	if p.TransactionalID != "" && !d.gate.May(r.Session, acl.Write, acl.TransactionalID, p.TransactionalID) {
-		d.refuseProduce(c, p, kerr.TransactionalIDAuthorizationFailed.Code)
+		d.refuseProduce(c, p, errcode.TransactionalIDAuthorizationFailed)
 		return
 	}
 	d.partitions.Produce(c, p)

@@ -5,11 +5,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // Fetch (key 1, versions 4 to 18). Version 7 has sessions (KIP-227), 9 fences by
@@ -178,7 +178,7 @@ func (e *fetchEncoder) partition(f *partition.Fetch, r *partition.FetchResult) {
 	}
 	// Aborted transactions: null unless the client wants committed records only, but, as in
 	// Kafka, none of a partition that is not known.
-	if f.ReadCommitted || r.ErrorCode == kerr.UnknownTopicOrPartition.Code || r.ErrorCode == kerr.UnknownTopicID.Code {
+	if f.ReadCommitted || r.ErrorCode == errcode.UnknownTopicOrPartition || r.ErrorCode == errcode.UnknownTopicID {
 		e.aborted(f.Aborted[r.AbortedFrom:r.AbortedTo])
 	} else {
 		e.length(-1)

@@ -2,10 +2,10 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -44,13 +44,13 @@ func (d *Data) ListOffsets(c *step.Context, r *conn.Request) {
 			p := &t.Partitions[j]
 			part := partition.ListPart{Topic: t.Topic, Partition: p.Partition, LeaderEpoch: p.CurrentLeaderEpoch, Timestamp: p.Timestamp}
 			if p.Timestamp < partition.TimestampEarliestUpload || r.Version < listOffsetsSince(p.Timestamp) {
-				part.Refuse(kerr.UnsupportedVersion.Code)
+				part.Refuse(errcode.UnsupportedVersion)
 			}
 			if !d.gate.May(r.Session, acl.Describe, acl.Topic, t.Topic) {
-				part.Refuse(kerr.TopicAuthorizationFailed.Code)
+				part.Refuse(errcode.TopicAuthorizationFailed)
 			}
 			if place, again := d.asked.place(onceKey{topic: t.Topic, partition: p.Partition}); again {
-				l.Parts[place].Refuse(kerr.InvalidRequest.Code)
+				l.Parts[place].Refuse(errcode.InvalidRequest)
 				continue
 			}
 			l.Parts = append(l.Parts, part)

@@ -5,10 +5,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -36,7 +36,7 @@ func refuseIDs(resp *kmsg.MetadataResponse, asked []kmsg.MetadataRequestTopic) {
 	resp.ControllerID, resp.AuthorizedOperations = -1, authorizedUnknown
 	for i := range asked {
 		t := kmsg.NewMetadataResponseTopic()
-		t.ErrorCode, t.AuthorizedOperations, t.TopicID = kerr.InvalidRequest.Code, authorizedUnknown, asked[i].TopicID
+		t.ErrorCode, t.AuthorizedOperations, t.TopicID = errcode.InvalidRequest, authorizedUnknown, asked[i].TopicID
 		if t.Topic = asked[i].Topic; t.Topic == nil {
 			t.Topic = kmsg.StringPtr("")
 		}
@@ -90,7 +90,7 @@ func (s *Server) metadata(c *step.Context, r *conn.Request) {
 	if req.IncludeTopicAuthorizedOperations {
 		for i := range resp.Topics {
 			// What one may do to a topic does not depend on whether there is one.
-			if t := &resp.Topics[i]; t.Topic != nil && t.ErrorCode != kerr.TopicAuthorizationFailed.Code {
+			if t := &resp.Topics[i]; t.Topic != nil && t.ErrorCode != errcode.TopicAuthorizationFailed {
 				t.AuthorizedOperations = s.gate.Operations(r.Session, acl.Topic, *t.Topic)
 			}
 		}
@@ -117,9 +117,9 @@ func (s *Server) requestedTopic(c *step.Context, r *conn.Request, req *kmsg.Meta
 		t := s.image.TopicByID(asked.TopicID)
 		switch {
 		case t == nil:
-			missing.ErrorCode = kerr.UnknownTopicID.Code
+			missing.ErrorCode = errcode.UnknownTopicID
 		case !s.gate.May(r.Session, acl.Describe, acl.Topic, t.Name):
-			missing.ErrorCode = kerr.TopicAuthorizationFailed.Code // nobody guesses an id
+			missing.ErrorCode = errcode.TopicAuthorizationFailed // nobody guesses an id
 		default:
 			return s.topicMetadata(t, req.Version, r.Listener)
 		}
@@ -127,7 +127,7 @@ func (s *Server) requestedTopic(c *step.Context, r *conn.Request, req *kmsg.Meta
 	}
 	missing.Topic = asked.Topic
 	if !s.gate.May(r.Session, acl.Describe, acl.Topic, *asked.Topic) {
-		missing.ErrorCode = kerr.TopicAuthorizationFailed.Code
+		missing.ErrorCode = errcode.TopicAuthorizationFailed
 		return missing
 	}
 	if t := s.image.Topic(*asked.Topic); t != nil {
@@ -136,19 +136,19 @@ func (s *Server) requestedTopic(c *step.Context, r *conn.Request, req *kmsg.Meta
 	missing.IsInternal = meta.IsInternalTopic(*asked.Topic)
 	switch {
 	case meta.ValidateTopicName(*asked.Topic) != nil:
-		missing.ErrorCode = kerr.InvalidTopicException.Code
+		missing.ErrorCode = errcode.InvalidTopicException
 	case s.cfg.AutoCreateTopicsEnable && (req.AllowAutoTopicCreation || req.Version < 4):
 		if !s.gate.MayCluster(r.Session, acl.Create) && !s.gate.May(r.Session, acl.Create, acl.Topic, *asked.Topic) {
-			missing.ErrorCode = kerr.TopicAuthorizationFailed.Code
+			missing.ErrorCode = errcode.TopicAuthorizationFailed
 			break
 		}
 		if !s.createInternalTopic(c, *asked.Topic) {
 			// Ours, not the controller's, whose file need not say anything of topics.
 			s.createTopic(c, r, *asked.Topic, int32(s.cfg.NumPartitions), int16(s.cfg.DefaultReplicationFactor))
 		}
-		missing.ErrorCode = kerr.UnknownTopicOrPartition.Code
+		missing.ErrorCode = errcode.UnknownTopicOrPartition
 	default:
-		missing.ErrorCode = kerr.UnknownTopicOrPartition.Code
+		missing.ErrorCode = errcode.UnknownTopicOrPartition
 	}
 	return missing
 }
@@ -167,12 +167,12 @@ func (s *Server) topicMetadata(t *meta.Topic, version int16, listener edge.Liste
 		q.OfflineReplicas = s.offline(p)
 		leader := s.image.Broker(p.Leader)
 		if p.Leader == meta.NoLeader || leader == nil || leader.Fenced && version > 0 {
-			q.ErrorCode = kerr.LeaderNotAvailable.Code
+			q.ErrorCode = errcode.LeaderNotAvailable
 			q.Leader = meta.NoLeader
 		} else if _, ok := s.endpoint(leader, listener); !ok {
-			q.ErrorCode = kerr.LeaderNotAvailable.Code
+			q.ErrorCode = errcode.LeaderNotAvailable
 			if version >= listenerNotFoundVersion {
-				q.ErrorCode = kerr.ListenerNotFound.Code
+				q.ErrorCode = errcode.ListenerNotFound
 			}
 			q.Leader = meta.NoLeader
 		}

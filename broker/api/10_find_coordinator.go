@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -39,7 +40,7 @@ func (s *Server) findCoordinator(c *step.Context, r *conn.Request) {
 		if code == 0 {
 			var ok bool
 			if e, ok = s.endpoint(broker, r.Listener); !ok {
-				code = kerr.CoordinatorNotAvailable.Code
+				code = errcode.CoordinatorNotAvailable
 			}
 		}
 		found := kmsg.NewFindCoordinatorResponseCoordinator()
@@ -64,37 +65,37 @@ func (s *Server) coordinator(c *step.Context, r *conn.Request, kind int8, key st
 	switch kind {
 	case coordinatorTypeGroup:
 		if !s.gate.May(r.Session, acl.Describe, acl.Group, key) {
-			return nil, kerr.GroupAuthorizationFailed.Code
+			return nil, errcode.GroupAuthorizationFailed
 		}
 	case coordinatorTypeTransaction:
 		if !s.gate.May(r.Session, acl.Describe, acl.TransactionalID, key) {
-			return nil, kerr.TransactionalIDAuthorizationFailed.Code
+			return nil, errcode.TransactionalIDAuthorizationFailed
 		}
 		name = meta.TransactionsTopic
 	case coordinatorTypeShare:
 		if r.Version < shareVersion {
-			return nil, kerr.InvalidRequest.Code
+			return nil, errcode.InvalidRequest
 		}
 		if !s.gate.MayCluster(r.Session, acl.ClusterAction) {
-			return nil, kerr.ClusterAuthorizationFailed.Code
+			return nil, errcode.ClusterAuthorizationFailed
 		}
 		k, err := persister.ParseKey(key)
 		if err != nil {
-			return nil, kerr.InvalidRequest.Code
+			return nil, errcode.InvalidRequest
 		}
 		name, key = meta.ShareStateTopic, k.String()
 	default:
-		return nil, kerr.InvalidRequest.Code
+		return nil, errcode.InvalidRequest
 	}
 	topic := s.image.Topic(name)
 	if topic == nil {
 		s.createInternalTopic(c, name)
-		return nil, kerr.CoordinatorNotAvailable.Code
+		return nil, errcode.CoordinatorNotAvailable
 	}
 	p := topic.Partitions[meta.CoordinatorPartition(key, len(topic.Partitions))]
 	b := s.image.Broker(p.Leader)
 	if b == nil || b.Fenced {
-		return nil, kerr.CoordinatorNotAvailable.Code
+		return nil, errcode.CoordinatorNotAvailable
 	}
 	return b, 0
 }

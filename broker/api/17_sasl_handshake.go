@@ -2,8 +2,8 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -13,13 +13,13 @@ import (
 
 func (s *Server) saslHandshake(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrSASLHandshakeResponse()
-	resp.ErrorCode = kerr.IllegalSaslState.Code
+	resp.ErrorCode = errcode.IllegalSaslState
 	s.responder.Respond(c, r.ID, resp)
 }
 
 func (s *Server) saslAuthenticate(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrSASLAuthenticateResponse()
-	resp.ErrorCode = kerr.IllegalSaslState.Code
+	resp.ErrorCode = errcode.IllegalSaslState
 	resp.ErrorMessage = kmsg.StringPtr("the listener asks for no SASL authentication")
 	s.responder.Respond(c, r.ID, resp)
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -75,7 +76,7 @@ func (s *Server) apiVersions(c *step.Context, r *conn.Request) {
 func (s *Server) apiVersionsUnsupported(c *step.Context, r *conn.Request) {
 	r.Version = 0
 	resp := kmsg.NewPtrApiVersionsResponse()
-	resp.ErrorCode = kerr.UnsupportedVersion.Code
+	resp.ErrorCode = errcode.UnsupportedVersion
 	k := kmsg.NewApiVersionsResponseApiKey()
 	k.ApiKey, k.MinVersion, k.MaxVersion = r.Key, s.served[r.Key].Min, s.served[r.Key].Max
 	resp.ApiKeys = append(resp.ApiKeys, k)

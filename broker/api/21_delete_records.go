@@ -2,10 +2,10 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -28,7 +28,7 @@ func (d *Data) DeleteRecords(c *step.Context, r *conn.Request) {
 		for _, p := range req.Topics[i].Partitions {
 			part := partition.DeletePart{Topic: topic, Partition: p.Partition, Offset: p.Offset}
 			if !allowed {
-				part.Refuse(kerr.TopicAuthorizationFailed.Code)
+				part.Refuse(errcode.TopicAuthorizationFailed)
 			}
 			if place, again := d.asked.place(onceKey{topic: topic, partition: p.Partition}); again { // of two offsets the later counts
 				out.Parts[place] = part

@@ -2,10 +2,10 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -27,7 +27,7 @@ func (d *Data) OffsetForLeaderEpoch(c *step.Context, r *conn.Request) {
 		t.Topic = req.Topics[i].Topic
 		for _, p := range req.Topics[i].Partitions {
 			out := kmsg.NewOffsetForLeaderEpochResponseTopicPartition()
-			out.Partition, out.ErrorCode = p.Partition, kerr.TopicAuthorizationFailed.Code
+			out.Partition, out.ErrorCode = p.Partition, errcode.TopicAuthorizationFailed
 			if allowed {
 				end := d.partitions.EndOffsetForEpoch(log.Partition{Topic: t.Topic, Index: p.Partition}, p.CurrentLeaderEpoch, p.LeaderEpoch)
 				out.ErrorCode, out.LeaderEpoch, out.EndOffset = end.ErrorCode, end.LeaderEpoch, end.EndOffset

@@ -5,12 +5,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -51,7 +51,7 @@ func (s *Server) writeTxnMarkers(c *step.Context, r *conn.Request) {
 	may := s.gate.MayCluster(r.Session, acl.ClusterAction) || s.gate.MayCluster(r.Session, acl.Alter)
 	if w.waiting = len(w.places); w.waiting == 0 || !may {
 		for _, p := range w.places {
-			p.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+			p.ErrorCode = errcode.ClusterAuthorizationFailed
 		}
 		s.responder.Respond(c, r.ID, w.resp)
 		return
@@ -70,7 +70,7 @@ func (s *Server) writeTxnMarkers(c *step.Context, r *conn.Request) {
 				key, token := log.Partition{Topic: t.Topic, Index: index}, edge.Token{Owner: step.OwnerMarkers, A: w.id, B: place}
 				place++
 				if in.TransactionVersion >= 2 && s.data.partitions.Ongoing(key, m.ProducerID, m.ProducerEpoch) {
-					s.MarkerWritten(c, token, kerr.InvalidProducerEpoch.Code)
+					s.MarkerWritten(c, token, errcode.InvalidProducerEpoch)
 					continue
 				}
 				s.writeMarker(c, key, m, token)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -24,13 +25,13 @@ func (s *Server) describeACLs(c *step.Context, r *conn.Request) {
 	invalid := f.Check()
 	switch {
 	case s.gate == nil:
-		resp.ErrorCode = kerr.SecurityDisabled.Code
+		resp.ErrorCode = errcode.SecurityDisabled
 		resp.ErrorMessage = kmsg.StringPtr("No Authorizer is configured.")
 	case !s.gate.MayCluster(r.Session, acl.Describe):
-		resp.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 		resp.ErrorMessage = kmsg.StringPtr(kerr.ClusterAuthorizationFailed.Description)
 	case invalid != nil:
-		resp.ErrorCode, resp.ErrorMessage = kerr.InvalidRequest.Code, kmsg.StringPtr(invalid.Error())
+		resp.ErrorCode, resp.ErrorMessage = errcode.InvalidRequest, kmsg.StringPtr(invalid.Error())
 	default:
 		s.fillACLs(&f, resp)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -44,19 +45,19 @@ func (s *Server) configEntries(r *conn.Request, asked *kmsg.DescribeConfigsReque
 	switch asked.ResourceType {
 	case kmsg.ConfigResourceTypeBroker, kmsg.ConfigResourceTypeBrokerLogger, kmsg.ConfigResourceTypeClientMetrics:
 		if !s.gate.MayCluster(r.Session, acl.DescribeConfigs) {
-			return nil, kerr.ClusterAuthorizationFailed.Code, kerr.ClusterAuthorizationFailed.Description
+			return nil, errcode.ClusterAuthorizationFailed, kerr.ClusterAuthorizationFailed.Description
 		}
 	}
 	switch asked.ResourceType {
 	case kmsg.ConfigResourceTypeTopic:
 		if !s.gate.May(r.Session, acl.DescribeConfigs, acl.Topic, asked.ResourceName) {
-			return nil, kerr.TopicAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Description
+			return nil, errcode.TopicAuthorizationFailed, kerr.TopicAuthorizationFailed.Description
 		}
 		if meta.ValidateTopicName(asked.ResourceName) != nil {
-			return nil, kerr.InvalidTopicException.Code, "the topic name is not valid"
+			return nil, errcode.InvalidTopicException, "the topic name is not valid"
 		}
 		if s.image.Topic(asked.ResourceName) == nil {
-			return nil, kerr.UnknownTopicOrPartition.Code, "this server does not host this topic"
+			return nil, errcode.UnknownTopicOrPartition, "this server does not host this topic"
 		}
 		return config.DescribeTopic(s.image.TopicConfig(asked.ResourceName), &layers, asked.ConfigNames), 0, ""
 	case kmsg.ConfigResourceTypeBroker:
@@ -66,28 +67,28 @@ func (s *Server) configEntries(r *conn.Request, asked *kmsg.DescribeConfigsReque
 		case strconv.Itoa(int(s.self.NodeID)):
 			return config.DescribeBroker(&layers, asked.ConfigNames), 0, ""
 		}
-		return nil, kerr.InvalidRequest.Code, fmt.Sprintf("Unexpected broker id, expected %d or empty string, but received %s",
+		return nil, errcode.InvalidRequest, fmt.Sprintf("Unexpected broker id, expected %d or empty string, but received %s",
 			s.self.NodeID, asked.ResourceName)
 	case kmsg.ConfigResourceTypeBrokerLogger:
 		if asked.ResourceName != strconv.Itoa(int(s.self.NodeID)) {
-			return nil, kerr.InvalidRequest.Code, fmt.Sprintf("Unexpected broker id, expected %d but received %s", s.self.NodeID, asked.ResourceName)
+			return nil, errcode.InvalidRequest, fmt.Sprintf("Unexpected broker id, expected %d but received %s", s.self.NodeID, asked.ResourceName)
 		}
 		return nil, 0, "" // see alterLogger
 	case kmsg.ConfigResourceTypeGroupConfig:
 		if !s.gate.May(r.Session, acl.DescribeConfigs, acl.Group, asked.ResourceName) {
-			return nil, kerr.GroupAuthorizationFailed.Code, kerr.GroupAuthorizationFailed.Description
+			return nil, errcode.GroupAuthorizationFailed, kerr.GroupAuthorizationFailed.Description
 		}
 		if asked.ResourceName == "" {
-			return nil, kerr.InvalidRequest.Code, "Group name must not be empty"
+			return nil, errcode.InvalidRequest, "Group name must not be empty"
 		}
 		return config.DescribeGroup(s.image.GroupConfig(asked.ResourceName), &layers, asked.ConfigNames), 0, ""
 	case kmsg.ConfigResourceTypeClientMetrics:
 		if asked.ResourceName == "" {
-			return nil, kerr.InvalidRequest.Code, "Client metrics subscription name must not be empty"
+			return nil, errcode.InvalidRequest, "Client metrics subscription name must not be empty"
 		}
 		return config.DescribeClientMetrics(s.image.Config(meta.ResourceClientMetrics, asked.ResourceName), asked.ConfigNames), 0, ""
 	default:
-		return nil, kerr.InvalidRequest.Code, "only topics, groups, brokers and clients' metrics can be described"
+		return nil, errcode.InvalidRequest, "only topics, groups, brokers and clients' metrics can be described"
 	}
 }
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -33,9 +33,9 @@ func (s *Server) alterReplicaLogDirs(c *step.Context, r *conn.Request) {
 				out.Partition = index
 				switch {
 				case !allowed:
-					out.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+					out.ErrorCode = errcode.ClusterAuthorizationFailed
 				case dir.Dir != s.self.LogDir:
-					out.ErrorCode = kerr.LogDirNotFound.Code
+					out.ErrorCode = errcode.LogDirNotFound
 				default:
 					out.ErrorCode = s.lacksReplica(t.Topic, index)
 				}
@@ -52,9 +52,9 @@ func (s *Server) lacksReplica(topic string, index int32) int16 {
 	t := s.image.Topic(topic)
 	switch {
 	case t == nil || index < 0 || int(index) >= len(t.Partitions):
-		return kerr.UnknownTopicOrPartition.Code
+		return errcode.UnknownTopicOrPartition
 	case !slices.Contains(t.Partitions[index].Replicas, s.self.NodeID):
-		return kerr.ReplicaNotAvailable.Code
+		return errcode.ReplicaNotAvailable
 	}
 	return 0
 }

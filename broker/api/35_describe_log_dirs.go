@@ -5,10 +5,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -25,7 +25,7 @@ func (s *Server) describeLogDirs(c *step.Context, r *conn.Request) {
 	}
 	resp := kmsg.NewPtrDescribeLogDirsResponse()
 	if !s.gate.MayCluster(r.Session, acl.Describe) {
-		resp.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 		s.responder.Respond(c, r.ID, resp)
 		return
 	}

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -27,9 +27,9 @@ func (s *Server) describeDelegationTokens(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrDescribeDelegationTokenResponse()
 	switch {
 	case !r.Session.Principal.MayAskForTokens():
-		resp.ErrorCode = kerr.DelegationTokenRequestNotAllowed.Code
+		resp.ErrorCode = errcode.DelegationTokenRequestNotAllowed
 	case s.tokens == "":
-		resp.ErrorCode = kerr.DelegationTokenAuthDisabled.Code
+		resp.ErrorCode = errcode.DelegationTokenAuthDisabled
 	default:
 		for _, t := range s.image.Tokens {
 			if asksFor(req.Owners, t) && s.maySee(r.Session, t) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -34,19 +35,19 @@ func (s *Server) refusesConfig(kind kmsg.ConfigResourceType, name string, refuse
 	if kind != kmsg.ConfigResourceTypeBroker || name == "" || name == strconv.Itoa(int(s.self.NodeID)) {
 		return false
 	}
-	*refused = append(*refused, refusedConfig{kind, name, kerr.InvalidRequest.Code, fmt.Sprintf("Unexpected broker id, expected %d, but received %s", s.self.NodeID, name)})
+	*refused = append(*refused, refusedConfig{kind, name, errcode.InvalidRequest, fmt.Sprintf("Unexpected broker id, expected %d, but received %s", s.self.NodeID, name)})
 	return true
 }
 
 // alterLogger answers as Kafka does when its logging has no levels that could be changed: a node
 // has one, which it was started with, and so no loggers.
 func (s *Server) alterLogger(r *conn.Request, name string) refusedConfig {
-	out := refusedConfig{kmsg.ConfigResourceTypeBrokerLogger, name, kerr.InvalidConfig.Code, "this broker has no loggers: its log level is that of its start"}
+	out := refusedConfig{kmsg.ConfigResourceTypeBrokerLogger, name, errcode.InvalidConfig, "this broker has no loggers: its log level is that of its start"}
 	switch {
 	case !s.gate.MayCluster(r.Session, acl.AlterConfigs):
-		out.code, out.message = kerr.ClusterAuthorizationFailed.Code, kerr.ClusterAuthorizationFailed.Description
+		out.code, out.message = errcode.ClusterAuthorizationFailed, kerr.ClusterAuthorizationFailed.Description
 	case name != strconv.Itoa(int(s.self.NodeID)):
-		out.code, out.message = kerr.InvalidRequest.Code, fmt.Sprintf("Unexpected broker id, expected %d, but received %s", s.self.NodeID, name)
+		out.code, out.message = errcode.InvalidRequest, fmt.Sprintf("Unexpected broker id, expected %d, but received %s", s.self.NodeID, name)
 	}
 	return out
 }

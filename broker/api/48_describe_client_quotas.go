@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/quota"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -26,7 +27,7 @@ func (s *Server) describeClientQuotas(c *step.Context, r *conn.Request) {
 	filter, wrong, why := newQuotaFilter(&req)
 	switch {
 	case !s.gate.MayCluster(r.Session, acl.DescribeConfigs):
-		resp.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 		resp.ErrorMessage = kmsg.StringPtr(kerr.ClusterAuthorizationFailed.Description)
 	case wrong != nil:
 		resp.ErrorCode, resp.ErrorMessage = wrong.Code, &why

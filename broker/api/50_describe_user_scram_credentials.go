@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,7 +26,7 @@ func (s *Server) describeUserScramCredentials(c *step.Context, r *conn.Request) 
 	resp := kmsg.NewPtrDescribeUserSCRAMCredentialsResponse()
 	resp.ErrorMessage = kmsg.StringPtr("") // not null if nothing is wrong; so of each user
 	if !s.gate.MayCluster(r.Session, acl.Describe) {
-		resp.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 		resp.ErrorMessage = kmsg.StringPtr(kerr.ClusterAuthorizationFailed.Description)
 		s.responder.Respond(c, r.ID, resp)
 		return
@@ -57,7 +58,7 @@ func (s *Server) scramUser(name string, twice bool) kmsg.DescribeUserSCRAMCreden
 	out := kmsg.NewDescribeUserSCRAMCredentialsResponseResult()
 	out.User, out.ErrorMessage = name, kmsg.StringPtr("")
 	if twice {
-		out.ErrorCode = kerr.DuplicateResource.Code
+		out.ErrorCode = errcode.DuplicateResource
 		out.ErrorMessage = kmsg.StringPtr("Cannot describe SCRAM credentials for the same user twice in a single request: " + name)
 		return out
 	}
@@ -69,7 +70,7 @@ func (s *Server) scramUser(name string, twice bool) kmsg.DescribeUserSCRAMCreden
 		}
 	}
 	if len(out.CredentialInfos) == 0 {
-		out.ErrorCode = kerr.ResourceNotFound.Code
+		out.ErrorCode = errcode.ResourceNotFound
 		out.ErrorMessage = kmsg.StringPtr("Attempt to describe a user credential that does not exist: " + name)
 	}
 	return out

@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -36,10 +37,10 @@ func (s *Server) producersOf(r *conn.Request, topic string, index int32) kmsg.De
 	out.Partition = index
 	producers, code := s.data.partitions.Producers(topic, index)
 	if !s.gate.May(r.Session, acl.Read, acl.Topic, topic) {
-		code = kerr.TopicAuthorizationFailed.Code
+		code = errcode.TopicAuthorizationFailed
 	}
 	if meta.ValidateTopicName(topic) != nil {
-		code = kerr.InvalidTopicException.Code
+		code = errcode.InvalidTopicException
 	}
 	if out.ErrorCode = code; code != 0 {
 		out.ErrorMessage = kmsg.StringPtr(kerr.ErrorForCode(code).Error())

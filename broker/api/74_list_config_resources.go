@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -31,11 +31,11 @@ func (s *Server) listConfigResources(c *step.Context, r *conn.Request) {
 	unknown := func(kind int8) bool { return !slices.Contains(configResources, kmsg.ConfigResourceType(kind)) }
 	switch {
 	case !s.gate.MayCluster(r.Session, acl.DescribeConfigs):
-		resp.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 	case r.Version == 0:
 		s.fillConfigResources([]int8{int8(kmsg.ConfigResourceTypeClientMetrics)}, resp)
 	case slices.ContainsFunc(req.ResourceTypes, unknown):
-		resp.ErrorCode = kerr.UnsupportedVersion.Code
+		resp.ErrorCode = errcode.UnsupportedVersion
 	default:
 		s.fillConfigResources(req.ResourceTypes, resp)
 	}

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -29,7 +29,7 @@ func (s *Server) describeTopicPartitions(c *step.Context, r *conn.Request) {
 		// The response has no room for an error of the whole.
 		for i := range req.Topics {
 			out := kmsg.NewDescribeTopicPartitionsResponseTopic()
-			out.Topic, out.ErrorCode = &req.Topics[i].Topic, kerr.InvalidRequest.Code
+			out.Topic, out.ErrorCode = &req.Topics[i].Topic, errcode.InvalidRequest
 			resp.Topics = append(resp.Topics, out)
 		}
 		s.responder.Respond(c, r.ID, resp)
@@ -87,7 +87,7 @@ func (s *Server) pageOf(r *conn.Request, name string, first int32, room int) (ou
 	out = kmsg.NewDescribeTopicPartitionsResponseTopic()
 	out.Topic, out.IsInternal, out.AuthorizedOperations = &name, meta.IsInternalTopic(name), authorizedUnknown
 	if !s.gate.May(r.Session, acl.Describe, acl.Topic, name) {
-		out.IsInternal, out.ErrorCode = false, kerr.TopicAuthorizationFailed.Code
+		out.IsInternal, out.ErrorCode = false, errcode.TopicAuthorizationFailed
 		return out, -1
 	}
 	// What one may do to a topic does not depend on whether there is one.
@@ -95,10 +95,10 @@ func (s *Server) pageOf(r *conn.Request, name string, first int32, room int) (ou
 	t := s.image.Topic(name)
 	switch {
 	case meta.ValidateTopicName(name) != nil:
-		out.ErrorCode = kerr.InvalidTopicException.Code
+		out.ErrorCode = errcode.InvalidTopicException
 		return out, -1
 	case t == nil:
-		out.ErrorCode = kerr.UnknownTopicOrPartition.Code
+		out.ErrorCode = errcode.UnknownTopicOrPartition
 		return out, -1
 	}
 	out.TopicID = t.ID

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -132,7 +133,7 @@ func (s *Server) topicCreated(c *step.Context, r *caller.Reply) {
 		return // the client asks again
 	}
 	for i := range resp.Topics {
-		if code := resp.Topics[i].ErrorCode; code != 0 && code != kerr.TopicAlreadyExists.Code {
+		if code := resp.Topics[i].ErrorCode; code != 0 && code != errcode.TopicAlreadyExists {
 			c.Logf(edge.Warn, "automatic creation of topic %s: %v", resp.Topics[i].Topic, kerr.ErrorForCode(code))
 			s.refuseTopic(c, &resp.Topics[i], again)
 		}

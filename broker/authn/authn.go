@@ -13,13 +13,13 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -182,7 +182,7 @@ func (a *Authenticator) begin(c *step.Context, p *peer, r *conn.Request, req *km
 	resp.SupportedMechanisms = p.listener.Sasl.EnabledMechanisms
 	switch {
 	case p.state == admitted && c.Now < p.again:
-		resp.ErrorCode = kerr.IllegalSaslState.Code
+		resp.ErrorCode = errcode.IllegalSaslState
 		a.conns.Respond(c, r.ID, resp)
 		return
 	case p.admitted && req.Mechanism != p.mechanism:
@@ -192,7 +192,7 @@ func (a *Authenticator) begin(c *step.Context, p *peer, r *conn.Request, req *km
 	}
 	exchange := a.exchange(c, p.listener, req.Mechanism)
 	if exchange == nil {
-		resp.ErrorCode = kerr.UnsupportedSaslMechanism.Code
+		resp.ErrorCode = errcode.UnsupportedSaslMechanism
 		a.fail(c, p, r, fmt.Errorf("mechanism %q is not enabled", req.Mechanism), resp)
 		return
 	}
@@ -229,7 +229,7 @@ func (a *Authenticator) exchange(c *step.Context, l *Listener, mechanism sasl.Me
 func (a *Authenticator) token(c *step.Context, p *peer, r *conn.Request, req *kmsg.SASLAuthenticateRequest) {
 	resp := kmsg.NewPtrSASLAuthenticateResponse()
 	if p.state == admitted {
-		resp.ErrorCode = kerr.IllegalSaslState.Code
+		resp.ErrorCode = errcode.IllegalSaslState
 		resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")
 		a.conns.Respond(c, r.ID, resp)
 		return
@@ -302,11 +302,11 @@ func (a *Authenticator) fail(c *step.Context, p *peer, r *conn.Request, why erro
 func refusal(p *peer, r *conn.Request) kmsg.Response {
 	if kmsg.Key(r.Key) == kmsg.SASLHandshake {
 		resp := kmsg.NewPtrSASLHandshakeResponse()
-		resp.ErrorCode, resp.SupportedMechanisms = kerr.SaslAuthenticationFailed.Code, p.listener.Sasl.EnabledMechanisms
+		resp.ErrorCode, resp.SupportedMechanisms = errcode.SaslAuthenticationFailed, p.listener.Sasl.EnabledMechanisms
 		return resp
 	}
 	resp := kmsg.NewPtrSASLAuthenticateResponse()
-	resp.ErrorCode = kerr.SaslAuthenticationFailed.Code
+	resp.ErrorCode = errcode.SaslAuthenticationFailed
 	resp.ErrorMessage = kmsg.StringPtr("Authentication failed during authentication due to invalid credentials with SASL mechanism " + p.mechanism)
 	return resp
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -87,7 +88,7 @@ func (t *change) deleteACLs(req *kmsg.DeleteACLsRequest) kmsg.Response {
 		out := kmsg.NewDeleteACLsResponseResult()
 		if err := f.Check(); err != nil {
 			message := err.Error()
-			out.ErrorCode, out.ErrorMessage = kerr.InvalidRequest.Code, &message
+			out.ErrorCode, out.ErrorMessage = errcode.InvalidRequest, &message
 			resp.Results = append(resp.Results, out)
 			continue
 		}

@@ -3,6 +3,7 @@ package controller
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -47,7 +48,7 @@ func (t *change) alterISR(req *kmsg.AlterPartitionRequest, topic *meta.Topic, rp
 	out *kmsg.AlterPartitionResponseTopicPartition,
 ) {
 	if rp.Partition < 0 || int(rp.Partition) >= len(topic.Partitions) {
-		out.ErrorCode = kerr.UnknownTopicOrPartition.Code
+		out.ErrorCode = errcode.UnknownTopicOrPartition
 		return
 	}
 	t.see(topic.ID, rp.Partition)
@@ -71,7 +72,7 @@ func (t *change) alterISR(req *kmsg.AlterPartitionRequest, topic *meta.Topic, rp
 	}
 	if p.Leader != req.BrokerID {
 		// The end of a reassignment has moved the leader.
-		out.ErrorCode = kerr.NewLeaderElected.Code
+		out.ErrorCode = errcode.NewLeaderElected
 		return
 	}
 	out.LeaderID, out.LeaderEpoch, out.PartitionEpoch = p.Leader, p.LeaderEpoch, p.PartitionEpoch

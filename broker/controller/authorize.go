@@ -3,6 +3,7 @@ package controller
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -152,7 +153,7 @@ func (t *change) hideConfigs(resp *kmsg.CreateTopicsResponse) {
 		rt := &resp.Topics[i]
 		if rt.ErrorCode == 0 && !t.k.gate.May(t.session, acl.DescribeConfigs, acl.Topic, rt.Topic) {
 			rt.Configs, rt.NumPartitions, rt.ReplicationFactor = nil, -1, -1
-			rt.ConfigErrorCode = kerr.TopicAuthorizationFailed.Code
+			rt.ConfigErrorCode = errcode.TopicAuthorizationFailed
 		}
 	}
 }

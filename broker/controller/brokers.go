@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,10 +26,10 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 	resp.BrokerEpoch = -1
 	switch {
 	case req.ClusterID != t.k.cfg.ClusterID:
-		resp.ErrorCode = kerr.InconsistentClusterID.Code
+		resp.ErrorCode = errcode.InconsistentClusterID
 		return resp
 	case req.BrokerID < 0 || !validListeners(req.Listeners):
-		resp.ErrorCode = kerr.InvalidRegistration.Code
+		resp.ErrorCode = errcode.InvalidRegistration
 		return resp
 	}
 	features := make([]config.Feature, len(req.Features))
@@ -37,13 +38,13 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 	}
 	for _, l := range t.image.Features {
 		if config.Supports(features, l) != "" { // it is older than what the cluster has agreed on
-			resp.ErrorCode = kerr.UnsupportedVersion.Code
+			resp.ErrorCode = errcode.UnsupportedVersion
 			return resp
 		}
 	}
 	old := t.image.Broker(req.BrokerID)
 	if old != nil && old.Incarnation != req.IncarnationID && !old.InControlledShutdown && t.k.alive(old, t.c.Now) {
-		resp.ErrorCode = kerr.DuplicateBrokerRegistration.Code
+		resp.ErrorCode = errcode.DuplicateBrokerRegistration
 		return resp
 	}
 	r := &meta.RegisterBrokerRecord{
@@ -115,10 +116,10 @@ func (t *change) heartbeat(req *kmsg.BrokerHeartbeatRequest) kmsg.Response {
 	b := t.image.Broker(req.BrokerID)
 	switch {
 	case b == nil:
-		resp.ErrorCode = kerr.BrokerIDNotRegistered.Code
+		resp.ErrorCode = errcode.BrokerIDNotRegistered
 		return resp
 	case b.Epoch != req.BrokerEpoch:
-		resp.ErrorCode = kerr.StaleBrokerEpoch.Code
+		resp.ErrorCode = errcode.StaleBrokerEpoch
 		return resp
 	}
 	s := t.k.active.sessions.touch(b.ID, b.Epoch, t.c.Now)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -144,7 +145,7 @@ func (t *change) describeQuorum(req *kmsg.DescribeQuorumRequest) kmsg.Response {
 			p := kmsg.NewDescribeQuorumResponseTopicPartition()
 			p.Partition = rp.Partition
 			if rt.Topic != metadataTopic || rp.Partition != 0 {
-				p.ErrorCode = kerr.UnknownTopicOrPartition.Code
+				p.ErrorCode = errcode.UnknownTopicOrPartition
 			} else {
 				t.k.fillQuorum(t.c, &p)
 				described = true

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -36,7 +37,7 @@ func (k *Controller) apiVersions(c *step.Context, r *conn.Request) {
 	switch {
 	case r.Version > req.MaxVersion(): // answered in version 0, so that the client can ask again (KIP-511)
 		r.Version = 0
-		resp.ErrorCode = kerr.UnsupportedVersion.Code
+		resp.ErrorCode = errcode.UnsupportedVersion
 		resp.ApiKeys = append(resp.ApiKeys, versionsOf(kmsg.ApiVersions))
 		k.responder.Respond(c, r.ID, resp)
 		return
@@ -44,7 +45,7 @@ func (k *Controller) apiVersions(c *step.Context, r *conn.Request) {
 		k.responder.Disconnect(c, r.ID)
 		return
 	case req.ClusterID != nil && (*req.ClusterID != k.cfg.ClusterID || req.NodeID != k.cfg.NodeID):
-		resp.ErrorCode = kerr.RebootstrapRequired.Code
+		resp.ErrorCode = errcode.RebootstrapRequired
 		k.responder.Respond(c, r.ID, resp)
 		return
 	}
@@ -76,12 +77,12 @@ func (k *Controller) describeCluster(c *step.Context, r *conn.Request) {
 	resp.EndpointType, resp.ControllerID = endpointControllers, -1
 	k.gate.SetBindings(k.image.ACLs)
 	if !k.gate.MayCluster(r.Session, acl.Alter) {
-		resp.ErrorCode, resp.ErrorMessage = kerr.ClusterAuthorizationFailed.Code, kmsg.StringPtr(kerr.ClusterAuthorizationFailed.Description)
+		resp.ErrorCode, resp.ErrorMessage = errcode.ClusterAuthorizationFailed, kmsg.StringPtr(kerr.ClusterAuthorizationFailed.Description)
 		k.responder.Respond(c, r.ID, resp)
 		return
 	}
 	if req.EndpointType != endpointControllers {
-		resp.ErrorCode, resp.ErrorMessage = kerr.MismatchedEndpointType.Code, kmsg.StringPtr(kerr.MismatchedEndpointType.Description)
+		resp.ErrorCode, resp.ErrorMessage = errcode.MismatchedEndpointType, kmsg.StringPtr(kerr.MismatchedEndpointType.Description)
 		k.responder.Respond(c, r.ID, resp)
 		return
 	}

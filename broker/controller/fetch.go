@@ -6,11 +6,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 const (
@@ -84,7 +84,7 @@ func (k *Controller) answerFetch(c *step.Context, id conn.RequestID, last int64)
 	resp := meta.FetchResponse{Controller: k.quorum.leader, Epoch: k.Term(), Committed: k.applied}
 	switch {
 	case k.active == nil:
-		resp.ErrorCode = kerr.NotController.Code
+		resp.ErrorCode = errcode.NotController
 	case last < k.applied:
 		k.fillFetch(&resp, last)
 	}

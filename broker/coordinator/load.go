@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -164,7 +165,7 @@ func (r *Runtime[W]) reload(c *step.Context, s *shard[W]) {
 			s.strays = append(s.strays, s.writes[i].serial)
 		}
 	}
-	r.unload(c, s, errCoordinatorUnavailable)
+	r.unload(c, s, errcode.CoordinatorNotAvailable)
 	rep, ok := r.log.Replica(s.key)
 	if !ok || !rep.Leader {
 		s.state = Failed // the image that says so will remove it

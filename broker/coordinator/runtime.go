@@ -17,6 +17,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
@@ -182,7 +183,7 @@ func (r *Runtime[W]) Apply(c *step.Context, image *meta.Image) {
 			continue
 		}
 		r.shards = slices.Delete(r.shards, i, i+1)
-		r.unload(c, s, errNotCoordinator)
+		r.unload(c, s, errcode.NotCoordinator)
 	}
 	if topic == nil {
 		return
@@ -221,11 +222,11 @@ func (r *Runtime[W]) Check(index int32) int16 {
 	s := r.find(index)
 	switch {
 	case s == nil, s.state == Failed:
-		return errNotCoordinator
+		return errcode.NotCoordinator
 	case s.state == Loading:
-		return errLoadInProgress
+		return errcode.CoordinatorLoadInProgress
 	}
-	return errNone
+	return errcode.None
 }
 
 // Find returns the partition that has the state of a group or of a transactional id, and the
@@ -233,7 +234,7 @@ func (r *Runtime[W]) Check(index int32) int16 {
 func (r *Runtime[W]) Find(image *meta.Image, key string) (index int32, code int16) {
 	topic := image.Topic(r.cfg.Topic)
 	if topic == nil {
-		return -1, errNotCoordinator
+		return -1, errcode.NotCoordinator
 	}
 	index = meta.CoordinatorPartition(key, len(topic.Partitions))
 	return index, r.Check(index)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -187,7 +188,7 @@ func (r *Runtime[W]) decided(c *step.Context, s *shard[W], res *partition.Intern
 		s.strayed(res)
 		return
 	}
-	if res.Error != errNone && res.BaseOffset >= 0 {
+	if res.Error != errcode.None && res.BaseOffset >= 0 {
 		s.writes[i].transactional = false // it is no stray: this is its end
 		r.reload(c, s)
 		return
@@ -197,7 +198,7 @@ func (r *Runtime[W]) decided(c *step.Context, s *shard[W], res *partition.Intern
 	if i == 0 {
 		r.nextDeadline(c, s)
 	}
-	if res.Error == errNone {
+	if res.Error == errcode.None {
 		if err := r.replay(c, s, record.Batch(w.batch.Bytes())); err != nil {
 			panic(fmt.Sprintf("coordinator: %s cannot replay its own batch at %d: %v", s.key, res.BaseOffset, err))
 		}
@@ -206,8 +207,8 @@ func (r *Runtime[W]) decided(c *step.Context, s *shard[W], res *partition.Intern
 	r.machine.Landed(c, s.index, &w.want)
 	switch {
 	case w.told:
-	case res.Error == errNone:
-		r.machine.Decided(c, s.index, &w.want, errNone, false)
+	case res.Error == errcode.None:
+		r.machine.Decided(c, s.index, &w.want, errcode.None, false)
 	default:
 		r.machine.Decided(c, s.index, &w.want, clientCode(res.Error), false)
 	}
@@ -231,7 +232,7 @@ func (r *Runtime[W]) timeOut(c *step.Context, s *shard[W]) {
 		}
 		s.writes[i].told = true
 		want := s.writes[i].want
-		r.machine.Decided(c, s.index, &want, clientCode(errRequestTimedOut), true)
+		r.machine.Decided(c, s.index, &want, clientCode(errcode.RequestTimedOut), true)
 	}
 	r.nextDeadline(c, s)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -35,9 +36,9 @@ func (m *Manager) OffsetCommit(c *step.Context, r *conn.Request) {
 	if !m.decode(c, r, req) {
 		return
 	}
-	refused := errNone
+	refused := errcode.None
 	if !m.mayGroup(r, acl.Read, req.Group) {
-		refused = errGroupAuthorization
+		refused = errcode.GroupAuthorizationFailed
 	}
 	m.commitOffsets(c, r, req, refused, nil)
 }
@@ -53,13 +54,13 @@ func (m *Manager) commitOffsets(c *step.Context, r *conn.Request, req *wire.Offs
 	}
 	s, code := m.find(req.Group)
 	var g *group
-	if code == errNone {
+	if code == errcode.None {
 		g, code = m.mayCommit(c, s, req, txn != nil)
 	}
-	if code == errNone && m.runtime.Full(s.index) {
-		code = errNotAvailable
+	if code == errcode.None && m.runtime.Full(s.index) {
+		code = errcode.CoordinatorNotAvailable
 	}
-	if code != errNone {
+	if code != errcode.None {
 		failCommit(resp, code)
 		m.answerCommit(c, &w)
 		return
@@ -80,7 +81,7 @@ func (m *Manager) commitOffsets(c *step.Context, r *conn.Request, req *wire.Offs
 func accepted(resp *kmsg.OffsetCommitResponse) (list []topicPartition) {
 	for i := range resp.Topics {
 		for _, p := range resp.Topics[i].Partitions {
-			if p.ErrorCode == errNone {
+			if p.ErrorCode == errcode.None {
 				list = append(list, topicPartition{resp.Topics[i].Topic, p.Partition})
 			}
 		}
@@ -96,25 +97,25 @@ func (m *Manager) commitResponse(r *conn.Request, req *wire.OffsetCommitRequest,
 	resp = kmsg.NewPtrOffsetCommitResponse()
 	for i := range req.Topics {
 		t := &req.Topics[i]
-		code := errNone
+		code := errcode.None
 		if req.Version >= commitTopicIDVersion {
 			if topic := m.image.TopicByID(t.TopicID); topic != nil {
 				t.Topic = topic.Name
 			} else {
-				code = errUnknownTopicID
+				code = errcode.UnknownTopicID
 			}
 		}
 		switch {
-		case refused != errNone:
+		case refused != errcode.None:
 			code = refused
-		case code != errNone:
+		case code != errcode.None:
 		case !m.mayTopic(r, acl.Read, t.Topic):
-			code = errTopicAuthorization
+			code = errcode.TopicAuthorizationFailed
 		case m.image.Topic(t.Topic) == nil:
-			code = errUnknownTopic
+			code = errcode.UnknownTopicOrPartition
 		}
 		partitions := 0
-		if code == errNone {
+		if code == errcode.None {
 			known++
 			topic := m.image.Topic(t.Topic)
 			t.TopicID, partitions = topic.ID, len(topic.Partitions)
@@ -125,8 +126,8 @@ func (m *Manager) commitResponse(r *conn.Request, req *wire.OffsetCommitRequest,
 		for _, p := range t.Partitions {
 			part := kmsg.NewOffsetCommitResponseTopicPartition()
 			part.Partition, part.ErrorCode = p.Partition, code
-			if code == errNone && (p.Partition < 0 || int(p.Partition) >= partitions) {
-				part.ErrorCode = errUnknownTopic
+			if code == errcode.None && (p.Partition < 0 || int(p.Partition) >= partitions) {
+				part.ErrorCode = errcode.UnknownTopicOrPartition
 			}
 			out.Partitions = append(out.Partitions, part)
 		}
@@ -143,49 +144,49 @@ func (m *Manager) mayCommit(c *step.Context, s *shard, req *wire.OffsetCommitReq
 	if g == nil {
 		switch {
 		case req.Generation < 0:
-			return m.newGroup(c, s, req.Group), errNone
+			return m.newGroup(c, s, req.Group), errcode.None
 		case req.Version >= groupNotFoundVersion:
-			return nil, errGroupNotFound
+			return nil, errcode.GroupIDNotFound
 		}
-		return nil, errIllegalGeneration
+		return nil, errcode.IllegalGeneration
 	}
 	if g.isShare() {
-		return nil, errGroupNotFound
+		return nil, errcode.GroupIDNotFound
 	}
 	if req.Generation < 0 && g.empty() {
-		return g, errNone
+		return g, errcode.None
 	}
 	if req.Generation < 0 && req.MemberID == "" && !req.InstanceID.Valid {
 		if transactional {
-			return g, errNone
+			return g, errcode.None
 		}
 		// Somebody else's group: members are at work.
-		return nil, errUnknownMember
+		return nil, errcode.UnknownMemberID
 	}
 	if m.cfg.Bugs.Has(bugs.AcceptStaleGeneration) {
-		return g, errNone
+		return g, errcode.None
 	}
 	if g.isConsumer() || g.isStreams() {
 		return g, m.mayCommitAt(g, req, transactional)
 	}
-	if code := g.validate(req.MemberID, req.InstanceID.Pointer()); code != errNone {
+	if code := g.validate(req.MemberID, req.InstanceID.Pointer()); code != errcode.None {
 		return nil, code
 	}
 	if req.Generation != g.generation {
-		return nil, errIllegalGeneration
+		return nil, errcode.IllegalGeneration
 	}
 	if transactional {
 		// The producer speaks, not the member: it shows no sign of life, and the state of
 		// the group is not asked for.
-		return g, errNone
+		return g, errcode.None
 	}
 	if g.state == CompletingRebalance {
 		// The member has its new generation but not its assignment, so that the
 		// partitions may be somebody else's by now.
-		return nil, errRebalanceInProgress
+		return nil, errcode.RebalanceInProgress
 	}
 	m.heardFrom(c, g, g.member(req.MemberID))
-	return g, errNone
+	return g, errcode.None
 }
 
 // mayCommitAt decides whether a member of a consumer group or streams group may commit at an epoch. An older
@@ -194,9 +195,9 @@ func (m *Manager) mayCommit(c *step.Context, s *shard, req *wire.OffsetCommitReq
 func (m *Manager) mayCommitAt(g *group, req *wire.OffsetCommitRequest, transactional bool) int16 {
 	mb, worker := g.shard.store.consumer(g.id).Member(req.MemberID), g.shard.store.streams(g.id).Member(req.MemberID)
 	classic, epoch := mb != nil && mb.Classic != nil, int32(0)
-	stale := errStaleMemberEpoch
+	stale := errcode.StaleMemberEpoch
 	if transactional && req.Version < commitTopicIDVersion || classic {
-		stale = errIllegalGeneration // which older producers and the classic protocol know
+		stale = errcode.IllegalGeneration // which older producers and the classic protocol know
 	}
 	switch {
 	case mb != nil:
@@ -204,13 +205,13 @@ func (m *Manager) mayCommitAt(g *group, req *wire.OffsetCommitRequest, transacti
 	case worker != nil:
 		epoch = worker.Epoch
 	default:
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	}
 	switch {
 	case !transactional && !classic && req.Version < groupNotFoundVersion:
-		return errUnsupportedVersion
+		return errcode.UnsupportedVersion
 	case req.Generation == epoch:
-		return errNone
+		return errcode.None
 	case req.Generation > epoch:
 		return stale
 	}
@@ -232,7 +233,7 @@ func (m *Manager) mayCommitAt(g *group, req *wire.OffsetCommitRequest, transacti
 			}
 		}
 	}
-	return errNone
+	return errcode.None
 }
 
 // putCommit collects the records of what may be committed and notes in the
@@ -242,7 +243,7 @@ func (m *Manager) putCommit(c *step.Context, req *wire.OffsetCommitRequest, resp
 		t := &req.Topics[i]
 		for k := range t.Partitions {
 			p, out := &t.Partitions[k], &resp.Topics[i].Partitions[k]
-			if out.ErrorCode != errNone {
+			if out.ErrorCode != errcode.None {
 				continue
 			}
 			entry := committed{
@@ -250,7 +251,7 @@ func (m *Manager) putCommit(c *step.Context, req *wire.OffsetCommitRequest, resp
 				timestamp: int64(c.Wall), expires: -1,
 			}
 			if int64(utf8.RuneCountInString(entry.metadata)) > m.cfg.OffsetMetadataMaxBytes { // Kafka counts characters, too
-				out.ErrorCode = errOffsetMetadataTooLong
+				out.ErrorCode = errcode.OffsetMetadataTooLarge
 				continue
 			}
 			if req.RetentionMillis >= 0 {
@@ -262,10 +263,10 @@ func (m *Manager) putCommit(c *step.Context, req *wire.OffsetCommitRequest, resp
 }
 
 func (m *Manager) commitDecided(c *step.Context, w *op, code int16) {
-	if code == errMessageTooLarge {
-		code = errInvalidOffsetSize
+	if code == errcode.MessageTooLarge {
+		code = errcode.InvalidCommitOffsetSize
 	}
-	if code != errNone {
+	if code != errcode.None {
 		failCommit(w.commit, code)
 	}
 	m.answerCommit(c, w)
@@ -283,7 +284,7 @@ func (m *Manager) answerCommit(c *step.Context, w *op) {
 func failCommit(resp *kmsg.OffsetCommitResponse, code int16) {
 	for i := range resp.Topics {
 		for k := range resp.Topics[i].Partitions {
-			if p := &resp.Topics[i].Partitions[k]; p.ErrorCode == errNone {
+			if p := &resp.Topics[i].Partitions[k]; p.ErrorCode == errcode.None {
 				p.ErrorCode = code
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -77,17 +78,17 @@ func (m *Manager) fetchGroup(r *conn.Request, req *kmsg.OffsetFetchRequestGroup,
 	resp := kmsg.NewOffsetFetchResponseGroup()
 	resp.Group = req.Group
 	s, code := m.find(req.Group)
-	if code == errNone {
+	if code == errcode.None {
 		code = s.mayFetch(req)
 	}
 	if !m.mayGroup(r, acl.Describe, req.Group) {
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	}
-	if code != errNone && version >= fetchTopErrorVersion {
+	if code != errcode.None && version >= fetchTopErrorVersion {
 		resp.ErrorCode = code
 		return resp
 	}
-	if req.Topics == nil && code == errNone {
+	if req.Topics == nil && code == errcode.None {
 		m.fetchAll(r, s, &resp, stable)
 		return resp
 	}
@@ -100,15 +101,15 @@ func (m *Manager) fetchGroup(r *conn.Request, req *kmsg.OffsetFetchRequestGroup,
 			if topic := m.image.TopicByID(t.TopicID); topic != nil {
 				name = topic.Name
 			} else {
-				partCode = errUnknownTopicID
+				partCode = errcode.UnknownTopicID
 			}
 		}
-		if partCode == errNone && !m.mayTopic(r, acl.Describe, name) {
-			partCode = errTopicAuthorization
+		if partCode == errcode.None && !m.mayTopic(r, acl.Describe, name) {
+			partCode = errcode.TopicAuthorizationFailed
 		}
 		for _, p := range t.Partitions {
 			at := topicPartition{name, p}
-			if partCode != errNone {
+			if partCode != errcode.None {
 				out.Partitions = append(out.Partitions, fetched(p, nil, partCode))
 			} else {
 				out.Partitions = append(out.Partitions, m.fetched(s, req.Group, at, stable))
@@ -124,26 +125,26 @@ func (m *Manager) fetchGroup(r *conn.Request, req *kmsg.OffsetFetchRequestGroup,
 func (s *shard) mayFetch(req *kmsg.OffsetFetchRequestGroup) int16 {
 	g := s.groups[req.Group]
 	if g == nil || !g.isConsumer() && !g.isStreams() || req.MemberID == nil && req.MemberEpoch < 0 {
-		return errNone
+		return errcode.None
 	}
 	var mb *consumer.Member
 	if req.MemberID != nil {
 		mb = s.store.consumer(g.id).Member(*req.MemberID)
 		if worker := s.store.streams(g.id).Member(*req.MemberID); worker != nil && worker.Epoch == req.MemberEpoch {
-			return errNone
+			return errcode.None
 		} else if worker != nil {
-			return errStaleMemberEpoch
+			return errcode.StaleMemberEpoch
 		}
 	}
 	switch {
 	case mb == nil:
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	case mb.Epoch != req.MemberEpoch && mb.Classic != nil:
-		return errIllegalGeneration
+		return errcode.IllegalGeneration
 	case mb.Epoch != req.MemberEpoch:
-		return errStaleMemberEpoch
+		return errcode.StaleMemberEpoch
 	}
-	return errNone
+	return errcode.None
 }
 
 // offset returns what a group has committed for a partition; false if that is nothing. What was committed
@@ -180,13 +181,13 @@ func (m *Manager) fetchAll(r *conn.Request, s *shard, resp *kmsg.OffsetFetchResp
 // fetched is what there is for a partition.
 func (m *Manager) fetched(s *shard, group string, at topicPartition, stable bool) kmsg.OffsetFetchResponseGroupTopicPartition {
 	if stable && s.unstable(group, at) {
-		return fetched(at.partition, nil, errUnstableOffset)
+		return fetched(at.partition, nil, errcode.UnstableOffsetCommit)
 	}
 	entry, ok := m.offset(s, group, at)
 	if !ok {
-		return fetched(at.partition, nil, errNone)
+		return fetched(at.partition, nil, errcode.None)
 	}
-	return fetched(at.partition, &entry, errNone)
+	return fetched(at.partition, &entry, errcode.None)
 }
 
 // unstable says that a transaction may still change the offset of a partition: it has

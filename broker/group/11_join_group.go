@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -51,22 +52,22 @@ func (m *Manager) JoinGroup(c *step.Context, r *conn.Request) {
 	s, code := m.find(j.Group)
 	switch {
 	case !m.mayGroup(r, acl.Read, j.Group):
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	case j.Group == "":
-		code = errInvalidGroupID
-	case code != errNone:
+		code = errcode.InvalidGroupID
+	case code != errcode.None:
 	case int64(j.SessionTimeoutMillis) < m.cfg.GroupMinSessionTimeoutMillis,
 		int64(j.SessionTimeoutMillis) > m.cfg.GroupMaxSessionTimeoutMillis:
-		code = errInvalidSessionTimeout
+		code = errcode.InvalidSessionTimeout
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerJoinError(c, &j.request, j.MemberID, code)
 		return
 	}
 	g := s.groups[j.Group]
 	if g == nil {
 		if j.MemberID != "" {
-			m.answerJoinError(c, &j.request, j.MemberID, errUnknownMember)
+			m.answerJoinError(c, &j.request, j.MemberID, errcode.UnknownMemberID)
 			return
 		}
 		g = m.newGroup(c, s, j.Group)
@@ -76,7 +77,7 @@ func (m *Manager) JoinGroup(c *step.Context, r *conn.Request) {
 		return
 	}
 	if g.modern != nil {
-		if code := m.becomeClassic(c, g); code != errNone {
+		if code := m.becomeClassic(c, g); code != errcode.None {
 			m.answerJoinError(c, &j.request, j.MemberID, code)
 			return
 		}
@@ -93,10 +94,10 @@ func (m *Manager) join(c *step.Context, g *group, j *joinRequest) {
 			g.remove(mb)
 		}
 		m.removePending(c, g, j.MemberID)
-		m.answerJoinError(c, &j.request, "", errGroupMaxSize)
+		m.answerJoinError(c, &j.request, "", errcode.GroupMaxSizeReached)
 		m.maybeCompleteJoin(c, g) // nobody waits for it any more
 	case !g.agrees(j.ProtocolType, j.Protocols):
-		m.answerJoinError(c, &j.request, j.MemberID, errInconsistentProtocol)
+		m.answerJoinError(c, &j.request, j.MemberID, errcode.InconsistentGroupProtocol)
 	case j.MemberID != "":
 		m.joinKnown(c, g, j)
 	case j.InstanceID != nil:
@@ -142,7 +143,7 @@ func randomUUID(c *step.Context) (u [16]byte) {
 // handOutID gives a new member its id, to join with within its session timeout.
 func (m *Manager) handOutID(c *step.Context, g *group, j *joinRequest) {
 	if len(g.pending) >= pendingMax {
-		m.answerJoinError(c, &j.request, "", errNotAvailable)
+		m.answerJoinError(c, &j.request, "", errcode.CoordinatorNotAvailable)
 		return
 	}
 	id := memberID(c, j.clientID)
@@ -150,7 +151,7 @@ func (m *Manager) handOutID(c *step.Context, g *group, j *joinRequest) {
 	g.pending = append(g.pending, pendingMember{id, m.serial})
 	m.sessions[m.serial] = session{group: g}
 	c.Timers.Set(sessionTimer(m.serial), c.Now.Add(duration(j.SessionTimeoutMillis)))
-	m.answerJoinError(c, &j.request, id, errMemberIDRequired)
+	m.answerJoinError(c, &j.request, id, errcode.MemberIDRequired)
 }
 
 // removePending forgets an id that was handed out, if it was.
@@ -187,7 +188,7 @@ func (m *Manager) joinKnown(c *step.Context, g *group, j *joinRequest) {
 		m.joinNew(c, g, j.MemberID, j)
 		return
 	}
-	if code := g.validate(j.MemberID, j.InstanceID); code != errNone {
+	if code := g.validate(j.MemberID, j.InstanceID); code != errcode.None {
 		m.answerJoinError(c, &j.request, j.MemberID, code)
 		return
 	}
@@ -195,7 +196,7 @@ func (m *Manager) joinKnown(c *step.Context, g *group, j *joinRequest) {
 	same := mb.offersSame(j.Protocols)
 	switch {
 	case g.state == Empty:
-		m.answerJoinError(c, &j.request, j.MemberID, errUnknownMember)
+		m.answerJoinError(c, &j.request, j.MemberID, errcode.UnknownMemberID)
 	case g.state == CompletingRebalance && same:
 		// It may not have got the first answer.
 		m.answerJoin(c, g, mb, &j.request, g.leader == mb.id)
@@ -215,7 +216,7 @@ func (m *Manager) update(c *step.Context, mb *member, j *joinRequest) {
 	mb.rebalanceTimeout, mb.sessionTimeout = duration(j.RebalanceTimeoutMillis), duration(j.SessionTimeoutMillis)
 	// An older request of the same member is void; leaving it open would block
 	// its connection.
-	m.answerJoinError(c, &mb.join, mb.id, errRebalanceInProgress)
+	m.answerJoinError(c, &mb.join, mb.id, errcode.RebalanceInProgress)
 	mb.join = j.request
 }
 
@@ -260,8 +261,8 @@ func (m *Manager) joinReplacing(c *step.Context, g *group, mb *member, id string
 		oldID: mb.id, leader: g.leader, serial: mb.serial, protocols: mb.protocols,
 		rebalanceTimeout: mb.rebalanceTimeout, sessionTimeout: mb.sessionTimeout,
 	}
-	m.answerJoinError(c, &mb.join, mb.id, errFencedInstance)
-	m.answerSyncError(c, &mb.sync, errFencedInstance)
+	m.answerJoinError(c, &mb.join, mb.id, errcode.FencedInstanceID)
+	m.answerSyncError(c, &mb.sync, errcode.FencedInstanceID)
 	m.endSession(c, mb.serial)
 	m.rename(g, mb, id)
 	before.member = mb.serial
@@ -320,7 +321,7 @@ func (m *Manager) replaceDecided(c *step.Context, g *group, w *op, code int16, u
 	}
 	to := mb.join
 	mb.join = parked{}
-	if code != errNone {
+	if code != errcode.None {
 		if !unknown {
 			// The log has the old id, so the old id it is.
 			m.endSession(c, mb.serial)
@@ -346,8 +347,8 @@ func (m *Manager) replaceDecided(c *step.Context, g *group, w *op, code int16, u
 
 // metadataCode is what a member hears when its group could not be written.
 func metadataCode(code int16) int16 {
-	if code == errMessageTooLarge {
-		return errUnknownServerError
+	if code == errcode.MessageTooLarge {
+		return errcode.UnknownServerError
 	}
 	return code
 }

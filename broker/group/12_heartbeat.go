@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -20,42 +21,42 @@ func (m *Manager) Heartbeat(c *step.Context, r *conn.Request) {
 	if m.mayGroup(r, acl.Read, req.Group) {
 		resp.ErrorCode = m.heartbeat(c, &req)
 	} else {
-		resp.ErrorCode = errGroupAuthorization
+		resp.ErrorCode = errcode.GroupAuthorizationFailed
 	}
 	m.responder.Respond(c, r.ID, resp)
 }
 
 func (m *Manager) heartbeat(c *step.Context, req *kmsg.HeartbeatRequest) int16 {
 	if req.Group == "" {
-		return errInvalidGroupID
+		return errcode.InvalidGroupID
 	}
 	s, code := m.find(req.Group)
-	if code == errLoadInProgress {
-		return errNone // nobody knows better yet, and every session starts anew
+	if code == errcode.CoordinatorLoadInProgress {
+		return errcode.None // nobody knows better yet, and every session starts anew
 	}
-	if code != errNone {
+	if code != errcode.None {
 		return code
 	}
 	g := s.groups[req.Group]
 	if g == nil {
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	}
 	if g.isConsumer() {
 		return m.heartbeatClassic(c, g, req)
 	}
-	if code := g.validate(req.MemberID, req.InstanceID); code != errNone {
+	if code := g.validate(req.MemberID, req.InstanceID); code != errcode.None {
 		return code
 	}
 	if req.Generation != g.generation {
-		return errIllegalGeneration
+		return errcode.IllegalGeneration
 	}
 	switch g.state {
 	case PreparingRebalance:
 		m.heardFrom(c, g, g.member(req.MemberID))
-		return errRebalanceInProgress
+		return errcode.RebalanceInProgress
 	case CompletingRebalance, Stable:
 		m.heardFrom(c, g, g.member(req.MemberID))
-		return errNone
+		return errcode.None
 	}
-	return errUnknownMember
+	return errcode.UnknownMemberID
 }

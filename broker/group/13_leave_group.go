@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,13 +28,13 @@ func (m *Manager) LeaveGroup(c *step.Context, r *conn.Request) {
 	}
 	s, code := m.find(req.Group)
 	if req.Group == "" {
-		code = errInvalidGroupID
+		code = errcode.InvalidGroupID
 	}
 	if !m.mayGroup(r, acl.Read, req.Group) {
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	}
 	var g *group
-	if code == errNone {
+	if code == errcode.None {
 		if g = s.groups[req.Group]; g == nil || !g.speaksClassic() {
 			g = nil
 			code = m.leaveUnknown(&req, resp)
@@ -54,7 +55,7 @@ func (m *Manager) LeaveGroup(c *step.Context, r *conn.Request) {
 		out := kmsg.NewLeaveGroupResponseMember()
 		out.MemberID, out.InstanceID = req.Members[i].MemberID, req.Members[i].InstanceID
 		out.ErrorCode = m.leave(c, g, &req.Members[i])
-		left = left || out.ErrorCode == errNone
+		left = left || out.ErrorCode == errcode.None
 		resp.Members = append(resp.Members, out)
 	}
 	if r.Version < leaveManyVersion {
@@ -74,31 +75,31 @@ func (m *Manager) LeaveGroup(c *step.Context, r *conn.Request) {
 // leaveUnknown is the result for a group that does not exist.
 func (m *Manager) leaveUnknown(req *kmsg.LeaveGroupRequest, resp *kmsg.LeaveGroupResponse) int16 {
 	if req.Version < leaveManyVersion {
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	}
 	for i := range req.Members {
 		out := kmsg.NewLeaveGroupResponseMember()
 		out.MemberID, out.InstanceID = req.Members[i].MemberID, req.Members[i].InstanceID
-		out.ErrorCode = errUnknownMember
+		out.ErrorCode = errcode.UnknownMemberID
 		resp.Members = append(resp.Members, out)
 	}
-	return errNone
+	return errcode.None
 }
 
 func (m *Manager) leave(c *step.Context, g *group, who *kmsg.LeaveGroupRequestMember) int16 {
 	if who.MemberID == "" {
 		if who.InstanceID == nil || g.static(*who.InstanceID) == nil {
-			return errUnknownMember
+			return errcode.UnknownMemberID
 		}
 		m.removeMember(c, g, g.static(*who.InstanceID))
-		return errNone
+		return errcode.None
 	}
 	if m.removePending(c, g, who.MemberID) {
-		return errNone
+		return errcode.None
 	}
-	if code := g.validate(who.MemberID, who.InstanceID); code != errNone {
+	if code := g.validate(who.MemberID, who.InstanceID); code != errcode.None {
 		return code
 	}
 	m.removeMember(c, g, g.member(who.MemberID))
-	return errNone
+	return errcode.None
 }

@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,26 +26,26 @@ func (m *Manager) SyncGroup(c *step.Context, r *conn.Request) {
 	to := parked{r.ID, r.Version}
 	s, code := m.find(req.Group)
 	if req.Version >= syncProtocolVersion && (req.ProtocolType == nil || req.Protocol == nil) {
-		code = errInconsistentProtocol
+		code = errcode.InconsistentGroupProtocol
 	}
 	if req.Group == "" {
-		code = errInvalidGroupID
+		code = errcode.InvalidGroupID
 	}
-	if code == errLoadInProgress {
+	if code == errcode.CoordinatorLoadInProgress {
 		// The member knows a generation that may not have been written; joining
 		// again is cheaper than finding out.
-		code = errRebalanceInProgress
+		code = errcode.RebalanceInProgress
 	}
 	if !m.mayGroup(r, acl.Read, req.Group) {
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerSyncError(c, &to, code)
 		return
 	}
 	g := s.groups[req.Group]
 	if g == nil || !g.speaksClassic() {
-		m.answerSyncError(c, &to, errUnknownMember)
+		m.answerSyncError(c, &to, errcode.UnknownMemberID)
 		return
 	}
 	switch {
@@ -52,19 +53,19 @@ func (m *Manager) SyncGroup(c *step.Context, r *conn.Request) {
 		m.syncConsumer(c, g, &req, &to)
 		return
 	case g.modern != nil: // it is about to become one
-		m.answerSyncError(c, &to, errRebalanceInProgress)
+		m.answerSyncError(c, &to, errcode.RebalanceInProgress)
 		return
 	}
-	if code := g.checkSync(&req); code != errNone {
+	if code := g.checkSync(&req); code != errcode.None {
 		m.answerSyncError(c, &to, code)
 		return
 	}
 	mb := g.member(req.MemberID)
 	switch g.state {
 	case PreparingRebalance:
-		m.answerSyncError(c, &to, errRebalanceInProgress)
+		m.answerSyncError(c, &to, errcode.RebalanceInProgress)
 	case CompletingRebalance:
-		m.answerSyncError(c, &mb.sync, errRebalanceInProgress) // void, see update
+		m.answerSyncError(c, &mb.sync, errcode.RebalanceInProgress) // void, see update
 		mb.sync = to
 		m.synced(c, g, mb)
 		if g.leader == mb.id && !g.assigning {
@@ -74,23 +75,23 @@ func (m *Manager) SyncGroup(c *step.Context, r *conn.Request) {
 		m.synced(c, g, mb)
 		m.answerSync(c, g, mb, &to)
 	default:
-		m.answerSyncError(c, &to, errUnknownMember)
+		m.answerSyncError(c, &to, errcode.UnknownMemberID)
 	}
 	m.responder.Detach(c, to.id) // unless it has been answered
 }
 
 func (g *group) checkSync(req *kmsg.SyncGroupRequest) int16 {
-	if code := g.validate(req.MemberID, req.InstanceID); code != errNone {
+	if code := g.validate(req.MemberID, req.InstanceID); code != errcode.None {
 		return code
 	}
 	if req.Generation != g.generation {
-		return errIllegalGeneration
+		return errcode.IllegalGeneration
 	}
 	if req.ProtocolType != nil && *req.ProtocolType != g.protocolType ||
 		req.Protocol != nil && g.protocol != nil && *req.Protocol != *g.protocol {
-		return errInconsistentProtocol
+		return errcode.InconsistentGroupProtocol
 	}
-	return errNone
+	return errcode.None
 }
 
 func (m *Manager) synced(c *step.Context, g *group, mb *member) {
@@ -122,7 +123,7 @@ func (m *Manager) assignDecided(c *step.Context, g *group, w *op, code int16) {
 	if g.state != CompletingRebalance || g.generation != w.generation {
 		return // there is another rebalance already
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.dropAssignments(c, g, metadataCode(code))
 		m.rebalance(c, g)
 		return

@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,12 +24,12 @@ func (m *Manager) DescribeGroups(c *step.Context, r *conn.Request) {
 	for _, id := range req.Groups {
 		if !m.mayGroup(r, acl.Describe, id) {
 			out := kmsg.NewDescribeGroupsResponseGroup()
-			out.Group, out.ErrorCode = id, errGroupAuthorization
+			out.Group, out.ErrorCode = id, errcode.GroupAuthorizationFailed
 			resp.Groups = append(resp.Groups, out)
 			continue
 		}
 		out := m.describe(id, r.Version)
-		if req.IncludeAuthorizedOperations && out.ErrorCode == errNone {
+		if req.IncludeAuthorizedOperations && out.ErrorCode == errcode.None {
 			out.AuthorizedOperations = m.gate.Operations(r.Session, acl.Group, id)
 		}
 		resp.Groups = append(resp.Groups, out)
@@ -40,7 +41,7 @@ func (m *Manager) describe(id string, version int16) kmsg.DescribeGroupsResponse
 	out := kmsg.NewDescribeGroupsResponseGroup()
 	out.Group = id
 	s, code := m.find(id)
-	if code != errNone {
+	if code != errcode.None {
 		out.ErrorCode = code
 		return out
 	}
@@ -48,7 +49,7 @@ func (m *Manager) describe(id string, version int16) kmsg.DescribeGroupsResponse
 	if g == nil || g.isConsumer() || !g.speaksClassic() {
 		out.State = Dead.String()
 		if version >= describeNotFoundVersion {
-			out.ErrorCode = errGroupNotFound
+			out.ErrorCode = errcode.GroupIDNotFound
 		}
 		return out
 	}

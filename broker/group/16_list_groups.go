@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,11 +22,11 @@ func (m *Manager) ListGroups(c *step.Context, r *conn.Request) {
 	}
 	resp := kmsg.NewPtrListGroupsResponse()
 	for _, sh := range m.Shards() {
-		if m.runtime.Check(sh.Partition) == errLoadInProgress {
-			resp.ErrorCode = errLoadInProgress // half a list would be taken for the whole
+		if m.runtime.Check(sh.Partition) == errcode.CoordinatorLoadInProgress {
+			resp.ErrorCode = errcode.CoordinatorLoadInProgress // half a list would be taken for the whole
 		}
 	}
-	if resp.ErrorCode == errNone {
+	if resp.ErrorCode == errcode.None {
 		all := m.gate.MayCluster(r.Session, acl.Describe)
 		for _, v := range m.Groups() {
 			if !all && !m.mayGroup(r, acl.Describe, v.ID) {

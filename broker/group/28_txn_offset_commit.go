@@ -3,6 +3,7 @@ package group
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
@@ -43,14 +44,14 @@ func (m *Manager) TxnOffsetCommit(c *step.Context, r *conn.Request) {
 	if !m.decode(c, r, &req) {
 		return
 	}
-	refused := errNone
+	refused := errcode.None
 	switch {
 	case !m.gate.May(r.Session, acl.Write, acl.TransactionalID, req.TransactionalID):
-		refused = errTransactionalIDAuthorization
+		refused = errcode.TransactionalIDAuthorizationFailed
 	case !m.mayGroup(r, acl.Read, req.Group):
-		refused = errGroupAuthorization
+		refused = errcode.GroupAuthorizationFailed
 	case req.Group == "":
-		refused = errInvalidGroupID
+		refused = errcode.InvalidGroupID
 	}
 	producer := coordinator.Producer{TransactionalID: req.TransactionalID, ID: req.ProducerID, Epoch: req.ProducerEpoch, Joins: r.Version >= txnJoiningVersion}
 	m.commitOffsets(c, r, asCommit(&req), refused, &txnCommit{producer: producer})
@@ -103,10 +104,10 @@ func asTxnCommitResponse(from *kmsg.OffsetCommitResponse, version int16) *kmsg.T
 // it and go on, if it is new enough to know the code that says so. An older one has to end.
 func txnCommitCode(code, version int16) int16 {
 	switch {
-	case code == errInvalidTxnState && version >= txnAbortableVersion:
-		return errTransactionAbortable
-	case code == errTransactionAbortable && version < txnAbortableVersion:
-		return errInvalidTxnState
+	case code == errcode.InvalidTxnState && version >= txnAbortableVersion:
+		return errcode.TransactionAbortable
+	case code == errcode.TransactionAbortable && version < txnAbortableVersion:
+		return errcode.InvalidTxnState
 	}
 	return code
 }

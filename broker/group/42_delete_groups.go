@@ -5,6 +5,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -39,13 +40,13 @@ func (m *Manager) DeleteGroups(c *step.Context, r *conn.Request) {
 		out.Group = id
 		s, g, code := m.mayDelete(id)
 		if !m.mayGroup(r, acl.Delete, id) {
-			code = errGroupAuthorization
+			code = errcode.GroupAuthorizationFailed
 		}
 		out.ErrorCode = code
 		d.resp.Groups = append(d.resp.Groups, out)
 		index := len(d.resp.Groups) - 1
 		switch {
-		case code != errNone:
+		case code != errcode.None:
 		case g.isShare():
 			d.waiting++
 			m.start(c, g, &shareGroupDeletion{d, index})
@@ -53,27 +54,27 @@ func (m *Manager) DeleteGroups(c *step.Context, r *conn.Request) {
 			m.delete(c, s, g, d, index)
 		}
 	}
-	m.deletionDecided(c, d, -1, errNone)
+	m.deletionDecided(c, d, -1, errcode.None)
 }
 
 func (m *Manager) mayDelete(id string) (*shard, *group, int16) {
 	s, code := m.find(id)
-	if code != errNone {
+	if code != errcode.None {
 		return nil, nil, code
 	}
 	g := s.groups[id]
 	switch {
 	case g == nil:
-		return nil, nil, errGroupNotFound
+		return nil, nil, errcode.GroupIDNotFound
 	case g.isShare():
-		return s, g, errNone // that is decided when its turn has come
+		return s, g, errcode.None // that is decided when its turn has come
 	case !g.empty():
-		return nil, nil, errNonEmptyGroup
+		return nil, nil, errcode.NonEmptyGroup
 	case g.writes > 0:
 		// A commit in flight would outlive the deletion; the client tries again.
-		return nil, nil, errNotAvailable
+		return nil, nil, errcode.CoordinatorNotAvailable
 	}
-	return s, g, errNone
+	return s, g, errcode.None
 }
 
 func (m *Manager) delete(c *step.Context, s *shard, g *group, d *deletion, index int) {
@@ -100,7 +101,7 @@ func (m *Manager) delete(c *step.Context, s *shard, g *group, d *deletion, index
 
 // deletionDecided notes how one write ended and answers with the last.
 func (m *Manager) deletionDecided(c *step.Context, d *deletion, index int, code int16) {
-	if code != errNone {
+	if code != errcode.None {
 		d.resp.Groups[index].ErrorCode = metadataCode(code)
 	}
 	if d.waiting--; d.waiting == 0 {
@@ -135,9 +136,9 @@ func (t *shareGroupDeletion) end(d *share.Draft, _ *share.Env, e *errand) {
 	case why != nil:
 		*code = why.ErrorCode
 	case len(d.Members) > 0: // somebody has joined meanwhile
-		*code = errNonEmptyGroup
+		*code = errcode.NonEmptyGroup
 	case e.overtaken:
-		*code = errNotAvailable
+		*code = errcode.CoordinatorNotAvailable
 	default:
 		d.DeleteGroup()
 	}
@@ -147,5 +148,5 @@ func (t *shareGroupDeletion) answer(m *Manager, c *step.Context, _ *errand, err 
 	if err != nil {
 		t.resp.Groups[t.index].ErrorCode = err.Code
 	}
-	m.deletionDecided(c, t.deletion, t.index, errNone)
+	m.deletionDecided(c, t.deletion, t.index, errcode.None)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -34,9 +35,9 @@ func (m *Manager) OffsetDelete(c *step.Context, r *conn.Request) {
 	d := &offsetDeletion{request: parked{r.ID, r.Version}, resp: kmsg.NewPtrOffsetDeleteResponse(), waiting: 1}
 	s, g, code := m.mayDeleteOffsets(req.Group)
 	if !m.mayGroup(r, acl.Delete, req.Group) {
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	}
-	if code == errNone {
+	if code == errcode.None {
 		m.deleteOffsets(c, r, s, g, &req, d)
 	}
 	m.offsetDeletionDecided(c, d, code)
@@ -44,20 +45,20 @@ func (m *Manager) OffsetDelete(c *step.Context, r *conn.Request) {
 
 func (m *Manager) mayDeleteOffsets(id string) (*shard, *group, int16) {
 	if id == "" {
-		return nil, nil, errInvalidGroupID
+		return nil, nil, errcode.InvalidGroupID
 	}
 	s, code := m.find(id)
-	if code != errNone {
+	if code != errcode.None {
 		return nil, nil, code
 	}
 	g := s.groups[id]
 	switch {
 	case g == nil || g.state == Dead || g.isShare():
-		return nil, nil, errGroupNotFound
+		return nil, nil, errcode.GroupIDNotFound
 	case g.state != Empty && g.protocolType != consumerProtocol:
-		return nil, nil, errNonEmptyGroup
+		return nil, nil, errcode.NonEmptyGroup
 	}
-	return s, g, errNone
+	return s, g, errcode.None
 }
 
 // deleteOffsets writes a tombstone for each partition that may be forgotten. A
@@ -79,11 +80,11 @@ func (m *Manager) deleteOffsets(c *step.Context, r *conn.Request, s *shard, g *g
 			_, known := s.store.offset(g.id, at)
 			switch {
 			case !allowed:
-				p.ErrorCode = errTopicAuthorization
+				p.ErrorCode = errcode.TopicAuthorizationFailed
 			case topic == nil || rp.Partition < 0 || int(rp.Partition) >= len(topic.Partitions):
-				p.ErrorCode = errUnknownTopic
+				p.ErrorCode = errcode.UnknownTopicOrPartition
 			case subscribed:
-				p.ErrorCode = errSubscribedToTopic
+				p.ErrorCode = errcode.GroupSubscribedToTopic
 			case known || s.store.isPending(g.id, at) || g.writes > 0: // a commit may be in flight
 				m.records.deleteOffset(g.id, at)
 			}
@@ -126,7 +127,7 @@ func (g *group) subscribedTo(topic string) bool {
 
 // offsetDeletionDecided notes how one write ended and answers with the last.
 func (m *Manager) offsetDeletionDecided(c *step.Context, d *offsetDeletion, code int16) {
-	if code != errNone {
+	if code != errcode.None {
 		d.resp.ErrorCode = metadataCode(code)
 	}
 	if d.waiting--; d.waiting == 0 {

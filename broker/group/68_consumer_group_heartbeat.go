@@ -9,9 +9,9 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -46,7 +46,7 @@ func (m *Manager) ConsumerGroupHeartbeat(c *step.Context, r *conn.Request) {
 		req.MemberID = newMemberID(c)
 	}
 	s, code := m.find(req.Group)
-	if code != errNone {
+	if code != errcode.None {
 		m.answerHeartbeat(c, w, nil, &modern.Error{Code: code})
 		return
 	}
@@ -67,7 +67,7 @@ func newMemberID(c *step.Context) string {
 func blank(s *string) bool { return s != nil && strings.TrimSpace(*s) == "" }
 
 func invalid(why string) *modern.Error {
-	return &modern.Error{Code: kerr.InvalidRequest.Code, Message: why}
+	return &modern.Error{Code: errcode.InvalidRequest, Message: why}
 }
 
 // refuseHeartbeat is what is wrong with a request whatever the group is like.
@@ -75,11 +75,11 @@ func (m *Manager) refuseHeartbeat(r *conn.Request, req *kmsg.ConsumerGroupHeartb
 	joins, leaves := req.MemberEpoch == modern.JoinEpoch, req.MemberEpoch == modern.LeaveEpoch
 	switch {
 	case m.image.FeatureLevel(groupVersion) == 0:
-		return &modern.Error{Code: kerr.UnsupportedVersion.Code, Message: "The cluster has not agreed on " + groupVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + groupVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.Group):
-		return &modern.Error{Code: errGroupAuthorization}
+		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	case slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }):
-		return &modern.Error{Code: errTopicAuthorization}
+		return &modern.Error{Code: errcode.TopicAuthorizationFailed}
 	case blank(&req.MemberID) && (r.Version >= clientMakesIDVersion || req.MemberEpoch > 0 || leaves):
 		return invalid("MemberId can't be empty.")
 	case blank(&req.Group):
@@ -99,7 +99,7 @@ func (m *Manager) refuseHeartbeat(r *conn.Request, req *kmsg.ConsumerGroupHeartb
 	case req.MemberEpoch < modern.LeaveStaticEpoch:
 		return invalid("MemberEpoch is invalid.")
 	case req.ServerAssignor != nil && !slices.Contains(m.cfg.ConsumerGroups.Assignors, *req.ServerAssignor):
-		return &modern.Error{Code: kerr.UnsupportedAssignor.Code, Message: fmt.Sprintf("ServerAssignor %s is not supported. Supported assignors: %s.",
+		return &modern.Error{Code: errcode.UnsupportedAssignor, Message: fmt.Sprintf("ServerAssignor %s is not supported. Supported assignors: %s.",
 			*req.ServerAssignor, strings.Join(m.cfg.ConsumerGroups.Assignors, ", "))}
 	}
 	return nil
@@ -109,7 +109,7 @@ func (m *Manager) refuseHeartbeat(r *conn.Request, req *kmsg.ConsumerGroupHeartb
 // of a classic group, whose members it takes with it.
 func (m *Manager) consumerGroup(c *step.Context, s *shard, req *kmsg.ConsumerGroupHeartbeatRequest) (*group, *modern.Error) {
 	notFound := func(format string) *modern.Error {
-		return &modern.Error{Code: errGroupNotFound, Message: fmt.Sprintf(format, req.Group)}
+		return &modern.Error{Code: errcode.GroupIDNotFound, Message: fmt.Sprintf(format, req.Group)}
 	}
 	g, joins := s.groups[req.Group], req.MemberEpoch == modern.JoinEpoch
 	switch {

@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -32,7 +33,7 @@ func (m *Manager) ConsumerGroupDescribe(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrConsumerGroupDescribeResponse()
 	for _, id := range req.Groups {
 		out := m.describeConsumerGroup(r, id)
-		if req.IncludeAuthorizedOperations && out.ErrorCode == errNone {
+		if req.IncludeAuthorizedOperations && out.ErrorCode == errcode.None {
 			out.AuthorizedOperations = m.gate.Operations(r.Session, acl.Group, id)
 		}
 		resp.Groups = append(resp.Groups, out)
@@ -41,7 +42,7 @@ func (m *Manager) ConsumerGroupDescribe(c *step.Context, r *conn.Request) {
 }
 
 // errHiddenTopic is for whoever may know of a group but not of all that its members have.
-var errHiddenTopic = &modern.Error{Code: errTopicAuthorization, Message: "The group has described topic(s) that the client is not authorized to describe."}
+var errHiddenTopic = &modern.Error{Code: errcode.TopicAuthorizationFailed, Message: "The group has described topic(s) that the client is not authorized to describe."}
 
 func (m *Manager) mayDescribe(r *conn.Request, a kmsg.Assignment) bool {
 	return !slices.ContainsFunc(a.TopicPartitions, func(t kmsg.AssignmentTopicPartition) bool { return !m.mayTopic(r, acl.Describe, t.Topic) })
@@ -53,12 +54,12 @@ func (m *Manager) toDescribe(r *conn.Request, id, feature string) (*shard, *mode
 	s, code := m.find(id)
 	switch {
 	case m.image.FeatureLevel(feature) == 0:
-		return nil, &modern.Error{Code: errUnsupportedVersion}
+		return nil, &modern.Error{Code: errcode.UnsupportedVersion}
 	case !m.mayGroup(r, acl.Describe, id):
-		return nil, &modern.Error{Code: errGroupAuthorization}
+		return nil, &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	case id == "":
-		return nil, &modern.Error{Code: errInvalidGroupID}
-	case code != errNone:
+		return nil, &modern.Error{Code: errcode.InvalidGroupID}
+	case code != errcode.None:
 		return nil, &modern.Error{Code: code}
 	case s.groups[id] == nil:
 		return nil, modern.Refuse(kerr.GroupIDNotFound, "Group %s not found.", id)

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -37,7 +38,7 @@ func (m *Manager) ShareGroupHeartbeat(c *step.Context, r *conn.Request) {
 		return
 	}
 	s, code := m.find(req.GroupID)
-	if code != errNone {
+	if code != errcode.None {
 		m.answerHeartbeat(c, w, nil, &modern.Error{Code: code})
 		return
 	}
@@ -60,11 +61,11 @@ func (m *Manager) ShareGroupHeartbeat(c *step.Context, r *conn.Request) {
 func (m *Manager) refuseShareHeartbeat(r *conn.Request, req *kmsg.ShareGroupHeartbeatRequest) *modern.Error {
 	switch {
 	case m.image.FeatureLevel(config.ShareVersion) == 0:
-		return &modern.Error{Code: errUnsupportedVersion, Message: "The cluster has not agreed on " + config.ShareVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + config.ShareVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.GroupID):
-		return &modern.Error{Code: errGroupAuthorization}
+		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	case slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }):
-		return &modern.Error{Code: errTopicAuthorization}
+		return &modern.Error{Code: errcode.TopicAuthorizationFailed}
 	case req.MemberID == "" || len(req.MemberID) > memberIDMax:
 		return invalid("Invalid member id in the request.")
 	case blank(&req.MemberID):

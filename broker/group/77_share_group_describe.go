@@ -4,6 +4,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,7 +22,7 @@ func (m *Manager) ShareGroupDescribe(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrShareGroupDescribeResponse()
 	for _, id := range req.GroupIDs {
 		out := m.describeShareGroup(r, id)
-		if req.IncludeAuthorizedOperations && out.ErrorCode == errNone {
+		if req.IncludeAuthorizedOperations && out.ErrorCode == errcode.None {
 			out.AuthorizedOperations = m.gate.Operations(r.Session, acl.Group, id)
 		}
 		resp.Groups = append(resp.Groups, out)

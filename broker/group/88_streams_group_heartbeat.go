@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -38,7 +39,7 @@ func (m *Manager) StreamsGroupHeartbeat(c *step.Context, r *conn.Request) {
 		return
 	}
 	s, code := m.find(req.Group)
-	if code != errNone {
+	if code != errcode.None {
 		m.answerHeartbeat(c, w, nil, &modern.Error{Code: code})
 		return
 	}
@@ -68,9 +69,9 @@ func (m *Manager) refuseStreamsHeartbeat(r *conn.Request, req *kmsg.StreamsGroup
 	joins := req.MemberEpoch == modern.JoinEpoch
 	switch {
 	case m.image.FeatureLevel(config.StreamsVersion) == 0:
-		return &modern.Error{Code: errUnsupportedVersion, Message: "The cluster has not agreed on " + config.StreamsVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + config.StreamsVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.Group):
-		return &modern.Error{Code: errGroupAuthorization}
+		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	}
 	if req.Topology != nil {
 		if err := m.refuseTopology(r, req.Topology); err != nil {
@@ -142,7 +143,7 @@ func (m *Manager) refuseTopology(r *conn.Request, t *kmsg.StreamsGroupHeartbeatR
 	case len(invalid) > 0:
 		return modern.Refuse(kerr.StreamsInvalidTopology, "Topic names %s are not valid topic names.", strings.Join(invalid, ","))
 	case slices.ContainsFunc(names, func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }):
-		return &modern.Error{Code: errTopicAuthorization}
+		return &modern.Error{Code: errcode.TopicAuthorizationFailed}
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -29,10 +30,10 @@ func (m *Manager) StreamsGroupDescribe(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrStreamsGroupDescribeResponse()
 	for _, id := range req.Groups {
 		out := m.describeStreamsGroup(r, id)
-		if req.IncludeAuthorizedOperations && out.ErrorCode == errNone {
+		if req.IncludeAuthorizedOperations && out.ErrorCode == errcode.None {
 			out.AuthorizedOperations = m.gate.Operations(r.Session, acl.Group, id)
 		}
-		if req.IncludeTopologyDescription && out.ErrorCode == errNone {
+		if req.IncludeTopologyDescription && out.ErrorCode == errcode.None {
 			out.TopologyDescriptionStatus = notStored
 		}
 		resp.Groups = append(resp.Groups, out)
@@ -63,7 +64,7 @@ func (m *Manager) describeStreamsGroup(r *conn.Request, id string) kmsg.StreamsG
 		for i := range g.Topology.Subtopologies {
 			t := &g.Topology.Subtopologies[i]
 			if slices.ContainsFunc(streams.TopicsOf(t), func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }) {
-				return fail(&modern.Error{Code: errTopicAuthorization, Message: "The described group uses topics that the client is not authorized to describe."})
+				return fail(&modern.Error{Code: errcode.TopicAuthorizationFailed, Message: "The described group uses topics that the client is not authorized to describe."})
 			}
 			out.Topology.Subtopologies = append(out.Topology.Subtopologies, plan.Describe(t))
 		}

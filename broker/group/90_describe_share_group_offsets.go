@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -86,7 +87,7 @@ func (m *Manager) namedOffsets(r *conn.Request, out *kmsg.DescribeShareGroupOffs
 				continue
 			}
 			if p := shareOffsetOf(out, of.Topic, id, index); !allowed {
-				p.ErrorCode, p.ErrorMessage = errTopicAuthorization, textOf(errTopicAuthorization)
+				p.ErrorCode, p.ErrorMessage = errcode.TopicAuthorizationFailed, textOf(errcode.TopicAuthorizationFailed)
 			}
 		}
 	}
@@ -132,7 +133,7 @@ func (t *shareOffsetsOfGroup) answer(m *Manager, c *step.Context, e *errand, _ *
 			continue
 		}
 		p := shareOffsetOf(t.out, topic.Name, topic.ID, e.partitions[i].Partition)
-		if r.ErrorCode != errNone {
+		if r.ErrorCode != errcode.None {
 			continue // as if nobody had read it, as in Kafka
 		}
 		p.StartOffset, p.LeaderEpoch = r.State.StartOffset, r.State.LeaderEpoch
@@ -202,7 +203,7 @@ func (m *Manager) logEndsKnown(c *step.Context, r *caller.Reply) {
 	if r.Status == caller.OK && resp.ReadFrom(r.Body) == nil {
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
-				if done, asked := l.done[topicPartition{t.Topic, p.Partition}]; asked && p.ErrorCode == errNone {
+				if done, asked := l.done[topicPartition{t.Topic, p.Partition}]; asked && p.ErrorCode == errcode.None {
 					shareOffsetOf(l.out, t.Topic, meta.TopicID{}, p.Partition).Lag = p.Offset - done
 				}
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -54,13 +55,13 @@ func (m *Manager) toAdminister(r *conn.Request, id string, right acl.Operation) 
 	s, code := m.find(id)
 	switch {
 	case m.image.FeatureLevel(config.ShareVersion) == 0:
-		code = errUnsupportedVersion
+		code = errcode.UnsupportedVersion
 	case !m.mayGroup(r, right, id):
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	case id == "":
-		code = errInvalidGroupID
+		code = errcode.InvalidGroupID
 	}
-	if code != errNone {
+	if code != errcode.None {
 		return nil, &modern.Error{Code: code}
 	}
 	return s, nil
@@ -84,9 +85,9 @@ func (m *Manager) alterTopic(r *conn.Request, t *offsetAlteration, of *kmsg.Alte
 		op.Partition = p.Partition
 		switch {
 		case !allowed:
-			op.ErrorCode, op.ErrorMessage = errTopicAuthorization, textOf(errTopicAuthorization)
+			op.ErrorCode, op.ErrorMessage = errcode.TopicAuthorizationFailed, textOf(errcode.TopicAuthorizationFailed)
 		case p.Partition < 0 || int(p.Partition) >= partitions:
-			op.ErrorCode, op.ErrorMessage = errUnknownTopic, textOf(errUnknownTopic)
+			op.ErrorCode, op.ErrorMessage = errcode.UnknownTopicOrPartition, textOf(errcode.UnknownTopicOrPartition)
 		default:
 			t.starts[modern.TopicPartition{Topic: out.TopicID, Partition: p.Partition}] = p.StartOffset
 		}
@@ -130,8 +131,8 @@ func (t *offsetAlteration) end(d *share.Draft, env *share.Env, e *errand) {
 		topic := &t.resp.Topics[i]
 		for k := range topic.Partitions {
 			p := &topic.Partitions[k]
-			if at, asked := slices.BinarySearchFunc(e.partitions, modern.TopicPartition{Topic: topic.TopicID, Partition: p.Partition}, modern.TopicPartition.Compare); asked && p.ErrorCode == errNone {
-				if r := &e.results[at]; r.ErrorCode != errNone {
+			if at, asked := slices.BinarySearchFunc(e.partitions, modern.TopicPartition{Topic: topic.TopicID, Partition: p.Partition}, modern.TopicPartition.Compare); asked && p.ErrorCode == errcode.None {
+				if r := &e.results[at]; r.ErrorCode != errcode.None {
 					p.ErrorCode, p.ErrorMessage = failure(&modern.Error{Code: r.ErrorCode, Message: r.Message})
 				}
 			}
@@ -148,17 +149,17 @@ func (t *offsetAlteration) answer(m *Manager, c *step.Context, _ *errand, err *m
 }
 
 // errShareMembers is for what must not happen while members are at work.
-var errShareMembers = &modern.Error{Code: errNonEmptyGroup}
+var errShareMembers = &modern.Error{Code: errcode.NonEmptyGroup}
 
 // textOf returns what Kafka says beside a code where a request is about the offsets of a share group.
 func textOf(code int16) *string {
 	text := ""
 	switch code { // those for which kerr has other words
-	case errInvalidGroupID:
+	case errcode.InvalidGroupID:
 		text = "The group id is invalid."
-	case errTopicAuthorization:
+	case errcode.TopicAuthorizationFailed:
 		text = "Topic authorization failed."
-	case errGroupAuthorization:
+	case errcode.GroupAuthorizationFailed:
 		text = "Group authorization failed."
 	default:
 		text = kerr.ErrorForCode(code).(*kerr.Error).Description

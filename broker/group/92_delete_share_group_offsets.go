@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -34,9 +35,9 @@ func (m *Manager) DeleteShareGroupOffsets(c *step.Context, r *conn.Request) {
 		topic := m.image.Topic(of.Topic)
 		switch {
 		case !m.mayTopic(r, acl.Read, of.Topic):
-			out.ErrorCode, out.ErrorMessage = errTopicAuthorization, textOf(errTopicAuthorization)
+			out.ErrorCode, out.ErrorMessage = errcode.TopicAuthorizationFailed, textOf(errcode.TopicAuthorizationFailed)
 		case topic == nil:
-			out.ErrorCode, out.ErrorMessage = errUnknownTopic, textOf(errUnknownTopic)
+			out.ErrorCode, out.ErrorMessage = errcode.UnknownTopicOrPartition, textOf(errcode.UnknownTopicOrPartition)
 		default:
 			out.TopicID = topic.ID
 		}
@@ -71,12 +72,12 @@ func (t *shareOffsetDeletion) begin(d *share.Draft, env *share.Env) ([]modern.To
 	for i := range t.resp.Topics {
 		topic := &t.resp.Topics[i]
 		switch {
-		case topic.ErrorCode != errNone:
+		case topic.ErrorCode != errcode.None:
 		case slices.Contains(d.Topics(), topic.TopicID):
 			ids = append(ids, topic.TopicID)
 		default:
 			nothing := "There is no offset information to delete."
-			topic.TopicID, topic.ErrorCode, topic.ErrorMessage = meta.TopicID{}, errUnknownTopic, &nothing
+			topic.TopicID, topic.ErrorCode, topic.ErrorMessage = meta.TopicID{}, errcode.UnknownTopicOrPartition, &nothing
 		}
 	}
 	return d.Delete(env, ids), nil
@@ -89,11 +90,11 @@ func (t *shareOffsetDeletion) ask(c *step.Context, p *persister.Persister, k per
 func (t *shareOffsetDeletion) end(d *share.Draft, env *share.Env, e *errand) {
 	for i := range t.resp.Topics {
 		topic := &t.resp.Topics[i]
-		if topic.ErrorCode != errNone {
+		if topic.ErrorCode != errcode.None {
 			continue
 		}
 		at := slices.IndexFunc(e.results, func(r persister.Result) bool {
-			return r.ErrorCode != errNone && e.partitions[r.Token.A].Topic == topic.TopicID
+			return r.ErrorCode != errcode.None && e.partitions[r.Token.A].Topic == topic.TopicID
 		})
 		if at < 0 {
 			if !e.overtaken {

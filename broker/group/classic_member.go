@@ -3,6 +3,7 @@ package group
 import (
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -18,19 +19,19 @@ func (m *Manager) joinConsumer(c *step.Context, g *group, j *joinRequest, sessio
 		id = newMemberID(c)
 	}
 	req, err := consumer.ClassicRequest(m.image, &j.JoinGroupRequest, id)
-	code := errNone
+	code := errcode.None
 	switch {
 	case j.ProtocolType != consumerProtocol, err != nil, !known.Agrees(req.Classic):
-		code = errInconsistentProtocol
+		code = errcode.InconsistentGroupProtocol
 	case j.MemberID != "" && j.InstanceID != nil:
 		code = checkInstance(known, id, *j.InstanceID)
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerJoinError(c, &j.request, j.MemberID, code)
 		return
 	}
 	if j.MemberID == "" && j.InstanceID == nil && j.request.version >= knownIDVersion {
-		m.answerJoinError(c, &j.request, id, errMemberIDRequired)
+		m.answerJoinError(c, &j.request, id, errcode.MemberIDRequired)
 		return
 	}
 	req.ClientID, req.ClientHost = j.clientID, j.host
@@ -52,27 +53,27 @@ func (m *Manager) answerClassicJoin(c *step.Context, w *heartbeat, joined kmsg.R
 func checkInstance(known *consumer.Group, id, instance string) int16 {
 	switch static := known.Static(instance); {
 	case static == nil:
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	case static.ID != id:
-		return errFencedInstance
+		return errcode.FencedInstanceID
 	}
-	return errNone
+	return errcode.None
 }
 
 // classicMember finds who sends a request in a generation.
 func classicMember(known *consumer.Group, id string, instance *string, generation int32) (*consumer.Member, int16) {
 	if instance != nil {
-		if code := checkInstance(known, id, *instance); code != errNone {
+		if code := checkInstance(known, id, *instance); code != errcode.None {
 			return nil, code
 		}
 	}
 	switch mb := known.Member(id); {
 	case mb == nil || mb.Classic == nil:
-		return nil, errUnknownMember
+		return nil, errcode.UnknownMemberID
 	case mb.Epoch != generation:
-		return nil, errIllegalGeneration
+		return nil, errcode.IllegalGeneration
 	default:
-		return mb, errNone
+		return mb, errcode.None
 	}
 }
 
@@ -80,7 +81,7 @@ func classicMember(known *consumer.Group, id string, instance *string, generatio
 func (m *Manager) heartbeatClassic(c *step.Context, g *group, req *kmsg.HeartbeatRequest) int16 {
 	known := g.shard.store.consumer(g.id)
 	mb, code := classicMember(known, req.MemberID, req.InstanceID, req.Generation)
-	if code != errNone {
+	if code != errcode.None {
 		return code
 	}
 	p, env := g.modern.present[mb.ID], m.env(c, g, nil)
@@ -90,11 +91,11 @@ func (m *Manager) heartbeatClassic(c *step.Context, g *group, req *kmsg.Heartbea
 		if !p.owes {
 			m.owe(c, p, mb)
 		}
-		return errRebalanceInProgress
+		return errcode.RebalanceInProgress
 	case !g.busy(): // or other subscriptions may be on their way into the log
 		g.modern.checked = m.image
 	}
-	return errNone
+	return errcode.None
 }
 
 // syncConsumer tells a member its partitions.
@@ -102,14 +103,14 @@ func (m *Manager) syncConsumer(c *step.Context, g *group, req *kmsg.SyncGroupReq
 	known := g.shard.store.consumer(g.id)
 	mb, code := classicMember(known, req.MemberID, req.InstanceID, req.Generation)
 	switch {
-	case code != errNone:
+	case code != errcode.None:
 	case req.ProtocolType != nil && *req.ProtocolType != consumerProtocol, req.Protocol != nil && *req.Protocol != mb.Classic.Protocols[0].Name:
-		code = errInconsistentProtocol
+		code = errcode.InconsistentGroupProtocol
 	case known.TargetEpoch > mb.Epoch && mb.State != consumer.UnrevokedPartitions:
 		m.owe(c, g.modern.present[mb.ID], mb)
-		code = errRebalanceInProgress
+		code = errcode.RebalanceInProgress
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerSyncError(c, to, code)
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -192,12 +193,12 @@ func (l *consumers) answer(id conn.RequestID, req kmsg.Request, resp kmsg.Respon
 	m.busy = false
 	r := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
 	switch {
-	case r.ErrorCode == errUnknownMember, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errGroupNotFound:
+	case r.ErrorCode == errcode.UnknownMemberID, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errcode.GroupIDNotFound:
 		m.epoch = 0
 		m.abandon()
-	case r.ErrorCode == errFencedInstance, r.ErrorCode == kerr.UnreleasedInstanceID.Code:
+	case r.ErrorCode == errcode.FencedInstanceID, r.ErrorCode == kerr.UnreleasedInstanceID.Code:
 		l.restart(m)
-	case r.ErrorCode != errNone:
+	case r.ErrorCode != errcode.None:
 		m.unsure = true
 	case !m.gone:
 		m.epoch = r.MemberEpoch

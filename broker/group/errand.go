@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
@@ -54,7 +55,7 @@ const (
 // failed returns the partitions that could not be done, and one of the reasons.
 func (e *errand) failed() (list []modern.TopicPartition, why *persister.Result) {
 	for i := range e.results {
-		if e.results[i].ErrorCode != errNone {
+		if e.results[i].ErrorCode != errcode.None {
 			list, why = append(list, e.partitions[i]), &e.results[i]
 		}
 	}
@@ -150,6 +151,6 @@ func (m *Manager) takeResults(c *step.Context) {
 func (m *Manager) endErrands(c *step.Context, g *group) {
 	for _, e := range g.modern.errands {
 		delete(m.errands, e.serial)
-		e.answer(m, c, e, &modern.Error{Code: errNotCoordinator})
+		e.answer(m, c, e, &modern.Error{Code: errcode.NotCoordinator})
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -21,7 +22,7 @@ func (m *Manager) setExpiryTimer(c *step.Context, index int32) {
 // (KIP-211), and groups that have nothing left.
 func (m *Manager) expire(c *step.Context, index int32) {
 	s := m.shards[index]
-	if s == nil || m.runtime.Check(index) != errNone {
+	if s == nil || m.runtime.Check(index) != errcode.None {
 		return
 	}
 	m.setExpiryTimer(c, index)
@@ -116,7 +117,7 @@ func (m *Manager) topicsDeleted(c *step.Context, old, image *meta.Image) {
 	}
 	var buf [64]int32
 	for _, index := range m.runtime.Shards(buf[:0]) {
-		if s := m.shards[index]; s != nil && m.runtime.Check(index) == errNone {
+		if s := m.shards[index]; s != nil && m.runtime.Check(index) == errcode.None {
 			m.forgetOffsets(c, s, func(_ *group, at topicPartition) bool { return gone[at.topic] })
 			for _, g := range s.sorted() {
 				m.topicsGone(c, g)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -91,15 +92,15 @@ func (g *group) validate(id string, instance *string) int16 {
 		m := g.static(*instance)
 		switch {
 		case m == nil:
-			return errUnknownMember
+			return errcode.UnknownMemberID
 		case m.id != id:
-			return errFencedInstance
+			return errcode.FencedInstanceID
 		}
 	}
 	if g.member(id) == nil {
-		return errUnknownMember
+		return errcode.UnknownMemberID
 	}
-	return errNone
+	return errcode.None
 }
 
 // enter makes the transition.

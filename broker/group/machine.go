@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -171,11 +172,11 @@ func (m *Manager) Unloaded(c *step.Context, index int32) {
 	s := m.shards[index]
 	for _, g := range s.sorted() {
 		for _, mb := range g.members {
-			m.answerJoinError(c, &mb.join, mb.id, errNotCoordinator)
-			m.answerSyncError(c, &mb.sync, errNotCoordinator)
+			m.answerJoinError(c, &mb.join, mb.id, errcode.NotCoordinator)
+			m.answerSyncError(c, &mb.sync, errcode.NotCoordinator)
 		}
 		if g.modern != nil {
-			m.sendAway(c, g, &modern.Error{Code: errNotCoordinator})
+			m.sendAway(c, g, &modern.Error{Code: errcode.NotCoordinator})
 		}
 		m.forget(c, g)
 	}
@@ -223,7 +224,7 @@ func (m *Manager) Decided(c *step.Context, index int32, w *op, code int16, unkno
 	switch {
 	case g.modern == nil:
 	case g.overdue:
-		m.sendAway(c, g, &modern.Error{Code: errNotAvailable})
+		m.sendAway(c, g, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 	default:
 		m.serve(c, g)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/security"
@@ -177,10 +178,10 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 // find returns the active shard of a group, or the code for the client.
 func (m *Manager) find(group string) (*shard, int16) {
 	index, code := m.runtime.Find(m.image, group)
-	if code != errNone {
+	if code != errcode.None {
 		return nil, code
 	}
-	return m.shards[index], errNone
+	return m.shards[index], errcode.None
 }
 
 // newGroup makes a group that nobody has joined yet.

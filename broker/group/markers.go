@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
@@ -24,10 +25,10 @@ func (m *Manager) SetMarkerAnswerer(a MarkerAnswerer) { m.markers = a }
 // come before WriteMarker returns.
 func (m *Manager) WriteMarker(c *step.Context, partition int32, marker record.Marker, token edge.Token) {
 	code := m.runtime.Check(partition)
-	if code == errNone && m.runtime.Full(partition) {
-		code = errNotAvailable
+	if code == errcode.None && m.runtime.Full(partition) {
+		code = errcode.CoordinatorNotAvailable
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.markers.MarkerWritten(c, token, markerCode(code))
 		return
 	}
@@ -38,8 +39,8 @@ func (m *Manager) WriteMarker(c *step.Context, partition int32, marker record.Ma
 // after: it sent the marker to the leader of a partition, and knows of no group coordinator.
 func markerCode(code int16) int16 {
 	switch code {
-	case errNotAvailable, errLoadInProgress, errNotCoordinator:
-		return errNotLeaderOrFollower
+	case errcode.CoordinatorNotAvailable, errcode.CoordinatorLoadInProgress, errcode.NotCoordinator:
+		return errcode.NotLeaderForPartition
 	}
 	return code
 }

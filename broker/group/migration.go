@@ -4,6 +4,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
@@ -86,8 +87,8 @@ func (m *Manager) migrated(c *step.Context, g *group) {
 		c.Logf(edge.Info, "group %s: it is a consumer group now", g.id)
 		for len(g.members) > 0 {
 			mb := g.members[0]
-			m.answerJoinError(c, &mb.join, mb.id, errRebalanceInProgress)
-			m.answerSyncError(c, &mb.sync, errRebalanceInProgress)
+			m.answerJoinError(c, &mb.join, mb.id, errcode.RebalanceInProgress)
+			m.answerSyncError(c, &mb.sync, errcode.RebalanceInProgress)
 			m.endSession(c, mb.serial)
 			g.remove(mb)
 		}
@@ -100,7 +101,7 @@ func (m *Manager) migrated(c *step.Context, g *group) {
 		}
 	case stored.consumer == nil && stored.metadata != nil && len(stored.metadata.Members) > 0 && len(g.members) == 0:
 		c.Logf(edge.Info, "group %s: it is a classic group now", g.id)
-		m.sendAway(c, g, &modern.Error{Code: errNotAvailable})
+		m.sendAway(c, g, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 		m.endPresences(c, g)
 		g.modern = nil
 		m.reviveClassic(c, g)

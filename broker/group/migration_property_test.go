@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 )
@@ -83,7 +84,7 @@ func newMigrants(t *rapid.T) *migrants {
 			if m != nil {
 				l.answerClassic(m, resp)
 			}
-			if r, ok := resp.(*kmsg.OffsetCommitResponse); ok && r.Topics[0].Partitions[0].ErrorCode == errNone {
+			if r, ok := resp.(*kmsg.OffsetCommitResponse); ok && r.Topics[0].Partitions[0].ErrorCode == errcode.None {
 				l.floor = req.(*kmsg.OffsetCommitRequest).Topics[0].Partitions[0].Offset
 			}
 			return
@@ -206,15 +207,15 @@ func (l *migrants) answerClassic(m *classicLife, resp kmsg.Response) {
 	m.busy = false
 	switch r := resp.(type) {
 	case *kmsg.JoinGroupResponse:
-		if m.follow(l.t, r.ErrorCode); r.ErrorCode == errNone || r.ErrorCode == errMemberIDRequired {
+		if m.follow(l.t, r.ErrorCode); r.ErrorCode == errcode.None || r.ErrorCode == errcode.MemberIDRequired {
 			m.id = r.MemberID
 		}
-		if r.ErrorCode == errNone {
+		if r.ErrorCode == errcode.None {
 			m.generation, m.members, m.joined, m.rejoin = r.Generation, r.Members, true, false
 		}
 	case *kmsg.SyncGroupResponse:
 		m.joined = false
-		if m.follow(l.t, r.ErrorCode); r.ErrorCode != errNone {
+		if m.follow(l.t, r.ErrorCode); r.ErrorCode != errcode.None {
 			m.rejoin = true
 			return
 		}
@@ -247,16 +248,16 @@ func (m *classicLife) restart() {
 
 func (m *classicLife) follow(t *rapid.T, code int16) {
 	switch code {
-	case errInconsistentProtocol:
+	case errcode.InconsistentGroupProtocol:
 		t.Fatalf("%s is told for good that it does not fit into its group", m.id)
-	case errFencedInstance, errGroupMaxSize:
+	case errcode.FencedInstanceID, errcode.GroupMaxSizeReached:
 		m.restart()
-	case errUnknownMember:
+	case errcode.UnknownMemberID:
 		m.id = ""
 		fallthrough
-	case errIllegalGeneration:
+	case errcode.IllegalGeneration:
 		m.generation, m.owned, m.joined, m.rejoin = -1, nil, false, true
-	case errRebalanceInProgress:
+	case errcode.RebalanceInProgress:
 		m.rejoin = true
 	}
 }
@@ -271,7 +272,7 @@ func (l *migrants) oneOwnerOfAll() {
 	if l.image.Topic("orders") == nil {
 		l.floor = 0
 	}
-	if s, code := l.m.find("g"); code != errNone {
+	if s, code := l.m.find("g"); code != errcode.None {
 		return
 	} else if c, _ := l.m.offset(s, "g", topicPartition{"orders", 0}); c.offset < l.floor {
 		l.t.Fatalf("the offset is %d, was %d", c.offset, l.floor)

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
 	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
@@ -128,15 +129,15 @@ func (m *Manager) becomeModern(c *step.Context, g *group, k kind) {
 func (m *Manager) becomeClassic(c *step.Context, g *group) int16 {
 	switch {
 	case g.isShare():
-		return errInconsistentProtocol
+		return errcode.InconsistentGroupProtocol
 	case g.busy():
-		return errNotAvailable // the last member may be about to leave
+		return errcode.CoordinatorNotAvailable // the last member may be about to leave
 	case !g.empty():
-		return errInconsistentProtocol
+		return errcode.InconsistentGroupProtocol
 	}
 	m.endPresences(c, g)
 	g.modern = nil
-	return errNone
+	return errcode.None
 }
 
 // hear takes in a heartbeat. Whoever sends one lives, be it refused for something else.
@@ -148,7 +149,7 @@ func (m *Manager) hear(c *step.Context, g *group, w *heartbeat) {
 		}
 	}
 	if g.overdue || len(live.waiting) >= heartbeatsMax {
-		m.answerHeartbeat(c, w, nil, &modern.Error{Code: errNotAvailable})
+		m.answerHeartbeat(c, w, nil, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 		return
 	}
 	live.waiting = append(live.waiting, w)
@@ -167,13 +168,13 @@ func (m *Manager) serve(c *step.Context, g *group) {
 	if !g.isConsumer() { // nor has it become one, if members wait to leave it
 		live.waiting = slices.DeleteFunc(live.waiting, func(w *heartbeat) bool {
 			if w.leave != nil {
-				m.answerLeave(c, w, &modern.Error{Code: errNotAvailable})
+				m.answerLeave(c, w, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 			}
 			return w.leave != nil
 		})
 	}
 	if len(live.waiting) > 0 && m.runtime.Full(g.shard.index) {
-		m.sendAway(c, g, &modern.Error{Code: errNotAvailable})
+		m.sendAway(c, g, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 	}
 	m.records.Reset()
 	draft := m.newDraft(g)
@@ -285,7 +286,7 @@ func (m *Manager) heartbeatsDecided(c *step.Context, g *group, w *heartbeats, co
 		switch {
 		case hb.late != nil:
 			m.putOff(c, hb.late)
-		case code != errNone:
+		case code != errcode.None:
 			if hb.streams != nil && g != nil && g.isStreams() && g.shard.store.streams(g.id).Member(hb.streams.MemberID) == nil {
 				g.modern.streams.Forget(hb.streams.MemberID)
 			}
@@ -296,7 +297,7 @@ func (m *Manager) heartbeatsDecided(c *step.Context, g *group, w *heartbeats, co
 	}
 	switch {
 	case g == nil || g.modern == nil:
-	case code != errNone:
+	case code != errcode.None:
 		g.modern.checked = nil // what was found has not been written
 	case g.isShare():
 		m.initialize(c, g)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -250,13 +251,13 @@ func (l *lives) forgotten(id conn.RequestID, group string, code int16) {
 	was := l.before[id]
 	delete(l.before, id)
 	switch code {
-	case errNone:
+	case errcode.None:
 		l.gone[group] = max(l.gone[group], was.issued)
-	case errNonEmptyGroup, errSubscribedToTopic:
+	case errcode.NonEmptyGroup, errcode.GroupSubscribedToTopic:
 		if l.doubt[group] == was.issued { // no other deletion is under way
 			l.floor[group], l.doubt[group] = max(l.floor[group], was.floor), was.doubt
 		}
-	case errGroupNotFound:
+	case errcode.GroupIDNotFound:
 		if was.floor > l.gone[group] {
 			l.t.Fatalf("%s is not known, and the offset was %d", group, was.floor)
 		}
@@ -275,7 +276,7 @@ func (l *lives) answer(id conn.RequestID, req kmsg.Request, resp kmsg.Response) 
 	switch r := resp.(type) {
 	case *kmsg.JoinGroupResponse:
 		cl.follow(r.ErrorCode)
-		if r.ErrorCode == 0 || r.ErrorCode == errMemberIDRequired {
+		if r.ErrorCode == 0 || r.ErrorCode == errcode.MemberIDRequired {
 			cl.member = r.MemberID
 		}
 		if r.ErrorCode == 0 {
@@ -306,13 +307,13 @@ func (l *lives) answer(id conn.RequestID, req kmsg.Request, resp kmsg.Response) 
 		l.forgotten(id, r.Groups[0].Group, r.Groups[0].ErrorCode)
 	case *kmsg.OffsetDeleteResponse:
 		code := r.ErrorCode
-		if len(r.Topics) > 0 && code == errNone {
+		if len(r.Topics) > 0 && code == errcode.None {
 			code = r.Topics[0].Partitions[0].ErrorCode
 		}
 		l.forgotten(id, req.(*kmsg.OffsetDeleteRequest).Group, code)
 	case *kmsg.OffsetFetchResponse:
 		g := &r.Groups[0]
-		if g.ErrorCode == errLoadInProgress {
+		if g.ErrorCode == errcode.CoordinatorLoadInProgress {
 			return
 		}
 		if g.ErrorCode != 0 {
@@ -333,9 +334,9 @@ func (l *lives) answer(id conn.RequestID, req kmsg.Request, resp kmsg.Response) 
 // follow is what consumers do about errors.
 func (cl *lifeClient) follow(code int16) {
 	switch code {
-	case errUnknownMember, errFencedInstance, errGroupMaxSize:
+	case errcode.UnknownMemberID, errcode.FencedInstanceID, errcode.GroupMaxSizeReached:
 		cl.member, cl.generation = "", -1
-	case errIllegalGeneration, errRebalanceInProgress, errInconsistentProtocol:
+	case errcode.IllegalGeneration, errcode.RebalanceInProgress, errcode.InconsistentGroupProtocol:
 		cl.generation = -1
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -32,7 +33,7 @@ func (m *Manager) rebalanceOrJoin(c *step.Context, g *group) {
 // rebalance begins the join phase. Members learn of it from their heartbeats.
 func (m *Manager) rebalance(c *step.Context, g *group) {
 	if g.state == CompletingRebalance {
-		m.dropAssignments(c, g, errRebalanceInProgress)
+		m.dropAssignments(c, g, errcode.RebalanceInProgress)
 	}
 	c.Timers.Cancel(groupTimer(timerSync, g))
 	initial := g.state == Empty
@@ -127,7 +128,7 @@ func (m *Manager) emptyDecided(c *step.Context, w *op, code int16) {
 	if w.leave == nil {
 		return
 	}
-	if code != errNone {
+	if code != errcode.None {
 		w.leave.ErrorCode, w.leave.Members = metadataCode(code), nil
 	}
 	m.responder.Respond(c, w.request.id, w.leave)
@@ -146,7 +147,7 @@ func (m *Manager) syncTimeout(c *step.Context, g *group) {
 			continue
 		}
 		c.Logf(edge.Info, "group %s: member %s did not sync in time", g.id, mb.id)
-		m.answerJoinError(c, &mb.join, mb.id, errUnknownMember)
+		m.answerJoinError(c, &mb.join, mb.id, errcode.UnknownMemberID)
 		m.endSession(c, mb.serial)
 		g.remove(mb)
 	}
@@ -183,7 +184,7 @@ func (m *Manager) sessionExpired(c *step.Context, serial uint64) {
 // caller.
 func (m *Manager) removeMember(c *step.Context, g *group, mb *member) {
 	m.endSession(c, mb.serial)
-	m.answerJoinError(c, &mb.join, "", errUnknownMember)
-	m.answerSyncError(c, &mb.sync, errUnknownMember)
+	m.answerJoinError(c, &mb.join, "", errcode.UnknownMemberID)
+	m.answerSyncError(c, &mb.sync, errcode.UnknownMemberID)
 	g.remove(mb)
 }

@@ -3,6 +3,7 @@ package group
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -91,7 +92,7 @@ func (m *Manager) renameDecided(c *step.Context, g *group, code int16) {
 		return
 	}
 	returned := g.returned()
-	if code == errNone || len(returned) == 0 {
+	if code == errcode.None || len(returned) == 0 {
 		m.completeJoin(c, g)
 		return
 	}

@@ -6,10 +6,10 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -110,7 +110,7 @@ func (t *initialization) end(d *share.Draft, env *share.Env, e *errand) {
 func (t *initialization) answer(m *Manager, c *step.Context, e *errand, err *modern.Error) {
 	var fenced []modern.TopicPartition
 	for i, r := range e.results {
-		if r.ErrorCode == kerr.FencedStateEpoch.Code {
+		if r.ErrorCode == errcode.FencedStateEpoch {
 			fenced = append(fenced, e.partitions[i])
 		}
 	}

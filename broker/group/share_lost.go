@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -41,7 +42,7 @@ func (m *Manager) surveyMoved(c *step.Context, old, image *meta.Image) {
 		return
 	}
 	for _, index := range m.runtime.Shards(nil) {
-		if m.runtime.Check(index) != errNone {
+		if m.runtime.Check(index) != errcode.None {
 			continue // Loaded asks
 		}
 		for _, g := range m.shards[index].sorted() {
@@ -84,7 +85,7 @@ func (survey) answer(m *Manager, c *step.Context, e *errand, err *modern.Error) 
 	var lost []modern.TopicPartition
 	for i, p := range e.partitions {
 		// Each state has an epoch above 0.
-		if r := &e.results[i]; r.ErrorCode == errNone && r.State.StateEpoch == 0 && share.Contains(known.Initialized, p) && !e.group.isAsked(p) {
+		if r := &e.results[i]; r.ErrorCode == errcode.None && r.State.StateEpoch == 0 && share.Contains(known.Initialized, p) && !e.group.isAsked(p) {
 			lost = append(lost, p)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -219,7 +220,7 @@ func (l *sharers) beat(m *sharer) {
 // not hear.
 func (l *sharers) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	r, ok := resp.(*kmsg.ShareGroupHeartbeatResponse)
-	if altered, is := resp.(*kmsg.AlterShareGroupOffsetsResponse); is && altered.ErrorCode == errNone {
+	if altered, is := resp.(*kmsg.AlterShareGroupOffsetsResponse); is && altered.ErrorCode == errcode.None {
 		l.altering = false
 	}
 	if !ok {
@@ -243,9 +244,9 @@ func (l *sharers) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) 
 	}
 	m.busy = false
 	switch {
-	case r.ErrorCode == errUnknownMember, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errGroupNotFound:
+	case r.ErrorCode == errcode.UnknownMemberID, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errcode.GroupIDNotFound:
 		m.epoch, m.assigned = modern.JoinEpoch, nil
-	case r.ErrorCode != errNone:
+	case r.ErrorCode != errcode.None:
 		m.unsure = true
 	default:
 		m.epoch = r.MemberEpoch

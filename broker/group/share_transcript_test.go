@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -74,7 +75,7 @@ func (s *shareCoordinator) decide(image *meta.Image, req kmsg.Request) kmsg.Resp
 				refused := s.code
 				switch {
 				case image.TopicByID(t.TopicID) == nil:
-					refused = errUnknownTopic
+					refused = errcode.UnknownTopicOrPartition
 				case p.StateEpoch < s.starts[key(req.GroupID, t.TopicID, p.Partition)].epoch:
 					refused = kerr.FencedStateEpoch.Code
 				}

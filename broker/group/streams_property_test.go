@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/group/assignor"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -163,11 +164,11 @@ func (l *workers) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) 
 	m.busy = false
 	r := resp.(*kmsg.StreamsGroupHeartbeatResponse)
 	switch {
-	case r.ErrorCode == errUnknownMember, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errGroupNotFound:
+	case r.ErrorCode == errcode.UnknownMemberID, r.ErrorCode == kerr.FencedMemberEpoch.Code, r.ErrorCode == errcode.GroupIDNotFound:
 		m.epoch, m.target, m.owned = 0, nil, nil
-	case r.ErrorCode == errFencedInstance, r.ErrorCode == kerr.UnreleasedInstanceID.Code:
+	case r.ErrorCode == errcode.FencedInstanceID, r.ErrorCode == kerr.UnreleasedInstanceID.Code:
 		l.restart(m)
-	case r.ErrorCode != errNone, m.gone:
+	case r.ErrorCode != errcode.None, m.gone:
 	default:
 		if m.epoch = r.MemberEpoch; r.ActiveTasks == nil {
 			return

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/coordinator/fakelog"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -43,7 +44,7 @@ func (l *lives) transact() {
 		l.Log.Slow = true
 	case what < 3:
 		l.Log.Slow = false
-		l.Log.Confirm(rapid.SampledFrom([]int16{0, 0, 0, errInvalidTxnState, 13}).Draw(l.t, "confirm"))
+		l.Log.Confirm(rapid.SampledFrom([]int16{0, 0, 0, errcode.InvalidTxnState, 13}).Draw(l.t, "confirm"))
 		l.Settle()
 	case p.ending:
 		l.world.end(int64(id), p.how)
@@ -76,9 +77,9 @@ func (l *lives) commitInTransaction(producer int64, cl *lifeClient) {
 // ended hears of a marker.
 func (l *lives) ended(producerID int64, code int16) {
 	switch code {
-	case errNone:
+	case errcode.None:
 		l.producers[producerID] = lifeProducer{}
-	case errNotLeaderOrFollower, errMessageTooLarge: // the log is made to refuse with the second
+	case errcode.NotLeaderForPartition, errcode.MessageTooLarge: // the log is made to refuse with the second
 	default:
 		l.t.Fatalf("a marker's code is %d", code)
 	}
@@ -93,13 +94,13 @@ func (l *lives) endAll() {
 // compareWithLog judges what was told of the partition.
 func (l *lives) compareWithLog(group string, got *kmsg.OffsetFetchResponseGroupTopicPartition, stable bool) {
 	want, open := decided(&l.Log, group)
-	if got.ErrorCode == errUnstableOffset {
+	if got.ErrorCode == errcode.UnstableOffsetCommit {
 		if !stable {
 			l.t.Fatalf("%s did not ask for stable offsets", group)
 		}
 		return
 	}
-	if got.ErrorCode != errNone || got.Offset != want {
+	if got.ErrorCode != errcode.None || got.Offset != want {
 		l.t.Fatalf("%s is told %d, code %d; the log says %d", group, got.Offset, got.ErrorCode, want)
 	}
 	if !stable {

@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/group/modern"
 	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -80,7 +81,7 @@ func (m *Manager) Shards() []Shard {
 func (m *Manager) Groups() []View {
 	var list []View
 	for _, index := range m.runtime.Shards(nil) {
-		if m.runtime.Check(index) != errNone {
+		if m.runtime.Check(index) != errcode.None {
 			continue
 		}
 		s := m.shards[index]
@@ -98,7 +99,7 @@ func (m *Manager) Groups() []View {
 // Group returns one group of an active shard; false if there is none.
 func (m *Manager) Group(id string) (View, bool) {
 	s, code := m.find(id)
-	if code != errNone || s.groups[id] == nil {
+	if code != errcode.None || s.groups[id] == nil {
 		return View{}, false
 	}
 	return m.view(s.groups[id]), true
@@ -108,7 +109,7 @@ func (m *Manager) Group(id string) (View, bool) {
 // and partition.
 func (m *Manager) Offsets(id string) []Committed {
 	s, code := m.find(id)
-	if code != errNone {
+	if code != errcode.None {
 		return nil
 	}
 	var list []Committed

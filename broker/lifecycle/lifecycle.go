@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
@@ -292,13 +293,13 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 		return
 	}
 	if resp.ErrorCode != 0 {
-		if resp.ErrorCode == kerr.NotController.Code {
+		if resp.ErrorCode == errcode.NotController {
 			m.missed(c, r.From, notActive)
 			m.again(c, retryBackoff)
 			return
 		}
 		m.heard = c.Now
-		if m.state == PendingControlledShutdown && resp.ErrorCode == kerr.DuplicateBrokerRegistration.Code {
+		if m.state == PendingControlledShutdown && resp.ErrorCode == errcode.DuplicateBrokerRegistration {
 			m.state = ShuttingDown // another process has its place: it leads nothing
 			return
 		}
@@ -321,9 +322,9 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 // cure says what an operator can do about a refused registration.
 func cure(code int16) string {
 	switch code {
-	case kerr.DuplicateBrokerRegistration.Code:
+	case errcode.DuplicateBrokerRegistration:
 		return " Another process has it, or one that was killed is remembered for broker.session.timeout.ms"
-	case kerr.ClusterAuthorizationFailed.Code:
+	case errcode.ClusterAuthorizationFailed:
 		return " The nodes' user needs ClusterAction on the cluster, or a place in super.users"
 	}
 	return ""
@@ -339,11 +340,11 @@ func (m *Manager) heartbeatAnswered(c *step.Context, r *caller.Reply) {
 	}
 	switch resp.ErrorCode {
 	case 0:
-	case kerr.NotController.Code:
+	case errcode.NotController:
 		m.missed(c, r.From, notActive)
 		m.again(c, retryBackoff)
 		return
-	case kerr.StaleBrokerEpoch.Code, kerr.BrokerIDNotRegistered.Code:
+	case errcode.StaleBrokerEpoch, errcode.BrokerIDNotRegistered:
 		// The controller has another registration of this broker, or none. The
 		// broker may have lost nothing, but cannot know what happened meanwhile.
 		c.Logf(edge.Warn, "heartbeat refused (%v), registering again", kerr.ErrorForCode(resp.ErrorCode))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -63,7 +64,7 @@ func (m *Manager) DeleteRecords(c *step.Context, d *DeleteRecords) {
 	}
 	if !m.tryDelete(c, d) {
 		if len(m.deletes.waiting) >= deletesMax {
-			m.endDelete(c, d, errRequestTimedOut)
+			m.endDelete(c, d, errcode.RequestTimedOut)
 		} else {
 			m.deletes.serial++
 			d.serial = m.deletes.serial
@@ -83,23 +84,23 @@ func (m *Manager) deletePart(c *step.Context, part *DeletePart) {
 	p := m.replicas.get(part.Topic, part.Partition)
 	switch {
 	case meta.IsInternalTopic(part.Topic):
-		part.Refuse(errInvalidTopic)
+		part.Refuse(errcode.InvalidTopicException)
 		return
 	case p == nil:
 		part.Refuse(m.absent(part.Topic, part.Partition))
 		return
 	case p.role != Leader || !p.log.Usable():
-		part.Refuse(errNotLeaderOrFollower)
+		part.Refuse(errcode.NotLeaderForPartition)
 		return
 	case p.cfg.CleanupPolicy == config.CleanupCompact:
-		part.Refuse(errPolicyViolation)
+		part.Refuse(errcode.PolicyViolation)
 		return
 	}
 	if part.Offset == DeleteToHighWatermark {
 		part.Offset = p.log.HighWatermark()
 	}
 	if part.Offset < 0 || part.Offset > p.log.HighWatermark() {
-		part.Refuse(errOffsetOutOfRange)
+		part.Refuse(errcode.OffsetOutOfRange)
 		return
 	}
 	m.deleteBefore(c, p, part.Offset)
@@ -137,7 +138,7 @@ func (m *Manager) tryDelete(c *step.Context, d *DeleteRecords) bool {
 		}
 		p := m.replicas.get(part.Topic, part.Partition)
 		if p == nil || p.role != Leader {
-			part.Refuse(errNotLeaderOrFollower)
+			part.Refuse(errcode.NotLeaderForPartition)
 			continue
 		}
 		part.LowWatermark = m.lowWatermark(p)
@@ -148,7 +149,7 @@ func (m *Manager) tryDelete(c *step.Context, d *DeleteRecords) bool {
 		all = false
 	}
 	if all {
-		m.endDelete(c, d, errNone)
+		m.endDelete(c, d, errcode.None)
 	}
 	return all
 }
@@ -176,7 +177,7 @@ func (m *Manager) deleteTimeout(c *step.Context, serial uint32) {
 	for i, d := range m.deletes.waiting {
 		if d.serial == serial {
 			m.deletes.waiting = append(m.deletes.waiting[:i], m.deletes.waiting[i+1:]...)
-			m.endDelete(c, d, errRequestTimedOut)
+			m.endDelete(c, d, errcode.RequestTimedOut)
 			return
 		}
 	}
@@ -193,7 +194,7 @@ func (m *Manager) Producers(topic string, index int32) ([]log.Producer, int16) {
 	case p == nil:
 		return nil, m.absent(topic, index)
 	case p.role != Leader:
-		return nil, errNotLeaderOrFollower
+		return nil, errcode.NotLeaderForPartition
 	}
-	return p.log.Producers(), errNone
+	return p.log.Producers(), errcode.None
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security"
@@ -102,7 +103,7 @@ func (m *Manager) look(c *step.Context, f *Fetch, sp *sessionPart) *FetchResult 
 		HighWatermark: -1, LastStableOffset: -1, LogStartOffset: -1, LeaderID: -1, LeaderEpoch: -1, PreferredReplica: -1,
 		From: len(f.Records), To: len(f.Records), AbortedFrom: len(f.Aborted), AbortedTo: len(f.Aborted), part: sp}
 	p := sp.p
-	if r.ErrorCode = m.fetchCheck(f, sp); r.ErrorCode != errNone {
+	if r.ErrorCode = m.fetchCheck(f, sp); r.ErrorCode != errcode.None {
 		m.hintFetch(r)
 		return r
 	}
@@ -119,7 +120,7 @@ func (m *Manager) look(c *step.Context, f *Fetch, sp *sessionPart) *FetchResult 
 		}
 	}
 	if sp.offset < start || sp.offset > end {
-		r.ErrorCode, r.HighWatermark, r.LastStableOffset, r.LogStartOffset = errOffsetOutOfRange, -1, -1, -1
+		r.ErrorCode, r.HighWatermark, r.LastStableOffset, r.LogStartOffset = errcode.OffsetOutOfRange, -1, -1, -1
 		return r
 	}
 	if f.ReplicaID >= 0 && sp.positionUnread {
@@ -204,30 +205,30 @@ func (m *Manager) read(c *step.Context, f *Fetch, sp *sessionPart, r *FetchResul
 // fetchCheck decides whether the fetcher may read the partition here at all.
 func (m *Manager) fetchCheck(f *Fetch, sp *sessionPart) int16 {
 	if m.gate != nil && !m.admitsFetch(f, sp.topic) {
-		return errTopicAuthorizationFailed
+		return errcode.TopicAuthorizationFailed
 	}
 	p := sp.p
 	if p == nil {
 		if f.session.byID && sp.topic == "" {
-			return errUnknownTopicID
+			return errcode.UnknownTopicID
 		}
 		return m.absent(sp.topic, sp.key.index)
 	}
-	if code := p.checkEpoch(sp.leaderEpoch); code != errNone {
+	if code := p.checkEpoch(sp.leaderEpoch); code != errcode.None {
 		return code
 	}
 	// Consumers that know about racks may read from any replica (KIP-392).
 	leaderOnly := f.ReplicaID >= 0 || f.Version < 11
 	if p.role != Leader && leaderOnly {
-		return errNotLeaderOrFollower
+		return errcode.NotLeaderForPartition
 	}
 	if !p.log.Usable() {
-		return errNotLeaderOrFollower // being truncated: again in a moment
+		return errcode.NotLeaderForPartition // being truncated: again in a moment
 	}
 	if f.ReplicaID >= 0 {
 		return m.checkReplica(p, f)
 	}
-	return errNone
+	return errcode.None
 }
 
 // admitsFetch asks the gate, with every look and of whoever asks now: an incremental
@@ -250,11 +251,11 @@ func (m *Manager) admitsFetch(f *Fetch, topic string) bool {
 func (p *Partition) checkEpoch(asked int32) int16 {
 	switch {
 	case asked == -1 || asked == p.leaderEpoch:
-		return errNone
+		return errcode.None
 	case asked < p.leaderEpoch:
-		return errFencedLeaderEpoch
+		return errcode.FencedLeaderEpoch
 	}
-	return errUnknownLeaderEpoch
+	return errcode.UnknownLeaderEpoch
 }
 
 // checkReplica accepts a follower's fetch only from a registered broker to which the
@@ -263,13 +264,13 @@ func (p *Partition) checkEpoch(asked int32) int16 {
 func (m *Manager) checkReplica(p *Partition, f *Fetch) int16 {
 	b := m.image.Broker(f.ReplicaID)
 	if b == nil || f.ReplicaEpoch < b.Epoch {
-		return errNotLeaderOrFollower
+		return errcode.NotLeaderForPartition
 	}
 	if p.follower(f.ReplicaID) == nil {
 		// Assigned by an image that has not come here yet.
-		return errUnknownLeaderEpoch
+		return errcode.UnknownLeaderEpoch
 	}
-	return errNone
+	return errcode.None
 }
 
 // diverges compares the fetcher's last epoch with this log: where it ends here
@@ -282,7 +283,7 @@ func (m *Manager) diverges(sp *sessionPart, r *FetchResult) bool {
 	epoch, end := sp.p.log.EndOffsetForEpoch(sp.lastEpoch)
 	if epoch < 0 || end < 0 {
 		// Nothing here is as old as that.
-		r.ErrorCode, r.HighWatermark, r.LastStableOffset, r.LogStartOffset = errOffsetOutOfRange, -1, -1, -1
+		r.ErrorCode, r.HighWatermark, r.LastStableOffset, r.LogStartOffset = errcode.OffsetOutOfRange, -1, -1, -1
 		return true
 	}
 	if epoch < sp.lastEpoch || end < sp.offset || forgotten(sp) {
@@ -304,7 +305,7 @@ func forgotten(sp *sessionPart) bool {
 
 // hintFetch names the leader to those who asked the wrong broker.
 func (m *Manager) hintFetch(r *FetchResult) {
-	if r.ErrorCode == errNotLeaderOrFollower || r.ErrorCode == errFencedLeaderEpoch {
+	if r.ErrorCode == errcode.NotLeaderForPartition || r.ErrorCode == errcode.FencedLeaderEpoch {
 		r.LeaderID, r.LeaderEpoch = m.hint(r.Topic, r.Partition)
 	}
 }

@@ -3,6 +3,7 @@ package partition
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 )
@@ -35,7 +36,7 @@ func (m *Manager) Fetch(c *step.Context, f *Fetch) (parked uint32) {
 	f.MaxBytes = min(f.MaxBytes, int32(m.cfg.FetchMaxBytes))
 	f.MinBytes = min(f.MinBytes, f.MaxBytes) // more will never be there
 	s, code := m.openSession(c, f)
-	if code != errNone {
+	if code != errcode.None {
 		f.ErrorCode = code
 		m.answerer.AnswerFetch(c, f)
 		m.putFetch(f)
@@ -73,16 +74,16 @@ func (m *Manager) openSession(c *step.Context, f *Fetch) (*session, int16) {
 		if old := m.sessions.byID[f.SessionID]; old != nil {
 			m.dropSession(old)
 		}
-		return m.fullFetch(c, f, byID), errNone
+		return m.fullFetch(c, f, byID), errcode.None
 	}
 	s := m.sessions.byID[f.SessionID]
 	switch {
 	case s == nil:
-		return nil, errFetchSessionIDNotFound
+		return nil, errcode.FetchSessionIDNotFound
 	case s.epoch != f.SessionEpoch:
-		return nil, errInvalidFetchSessionEpoch
+		return nil, errcode.InvalidFetchSessionEpoch
 	case s.byID != byID:
-		return nil, errFetchSessionTopicID
+		return nil, errcode.FetchSessionTopicIDError
 	}
 	s.epoch, s.lastUsed = nextEpoch(s.epoch), c.Now
 	for i := range f.Asks {
@@ -92,7 +93,7 @@ func (m *Manager) openSession(c *step.Context, f *Fetch) (*session, int16) {
 		if sp == nil {
 			if m.sessions.parts >= m.sessions.partsMax {
 				m.dropSession(s) // its client begins anew, without one
-				return nil, errFetchSessionIDNotFound
+				return nil, errcode.FetchSessionIDNotFound
 			}
 			sp = s.newPart(key)
 			s.parts[key] = sp
@@ -111,7 +112,7 @@ func (m *Manager) openSession(c *step.Context, f *Fetch) (*session, int16) {
 	if len(s.parts) == 0 {
 		m.dropSession(s) // nothing left to speak of: s.id becomes 0
 	}
-	return s, errNone
+	return s, errcode.None
 }
 
 // fullFetch gives a request that names all of its partitions a session to stay
@@ -156,7 +157,7 @@ func (m *Manager) passFetch(c *step.Context, f *Fetch) {
 			m.resolve(s, sp)
 		}
 		r := m.look(c, f, sp)
-		if r.ErrorCode != errNone || r.DivergingEpoch >= 0 || r.PreferredReplica >= 0 {
+		if r.ErrorCode != errcode.None || r.DivergingEpoch >= 0 || r.PreferredReplica >= 0 {
 			f.immediate = true
 		}
 		told := f.full || r.news(sp)
@@ -197,7 +198,7 @@ func (f *Fetch) empty() {
 
 // news says that an incremental response must include the partition.
 func (r *FetchResult) news(sp *sessionPart) bool {
-	return r.Bytes > 0 || r.ErrorCode != errNone || r.DivergingEpoch >= 0 || r.PreferredReplica >= 0 ||
+	return r.Bytes > 0 || r.ErrorCode != errcode.None || r.DivergingEpoch >= 0 || r.PreferredReplica >= 0 ||
 		r.HighWatermark != sp.sentMark || r.LogStartOffset != sp.sentStart
 }
 
@@ -302,7 +303,7 @@ func (m *Manager) answerFetch(c *step.Context, f *Fetch) {
 	if s.epoch != f.expect {
 		// Another fetch of the session has come between: what this one would
 		// tell, that one's client would never hear of (KAFKA-8052).
-		f.ErrorCode = errInvalidFetchSessionEpoch
+		f.ErrorCode = errcode.InvalidFetchSessionEpoch
 		f.empty()
 	} else if f.ReplicaID < 0 && m.answerer.Withholds(c, f) {
 		// The session has told its client nothing, and goes on as before; one that has

@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -239,8 +240,8 @@ func (m *Manager) fetchReply(c *step.Context, r *caller.Reply) {
 		return
 	}
 	switch resp.ErrorCode {
-	case errNone:
-	case errFetchSessionIDNotFound, errInvalidFetchSessionEpoch, errFetchSessionTopicID:
+	case errcode.None:
+	case errcode.FetchSessionIDNotFound, errcode.InvalidFetchSessionEpoch, errcode.FetchSessionTopicIDError:
 		// The session was evicted, or the leader restarted: a full fetch, at once
 		// the first time, since that cannot fail in this way again.
 		f.resetSession()
@@ -298,8 +299,8 @@ func (m *Manager) fetched(c *step.Context, f *fetcher, id meta.TopicID, r *wire.
 		return
 	}
 	switch r.ErrorCode {
-	case errNone:
-	case errOffsetOutOfRange:
+	case errcode.None:
+	case errcode.OffsetOutOfRange:
 		m.probe(c, p)
 		return
 	default:

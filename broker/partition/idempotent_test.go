@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"pgregory.net/rapid"
 )
@@ -74,10 +75,10 @@ func (j *judge) answered(n *node, p *Produce) {
 		}
 		r := &p.Parts[0]
 		switch r.ErrorCode {
-		case errNone:
+		case errcode.None:
 			j.acked = append(j.acked, ackedRecord{fmt.Sprintf("s%d", b.sequence), r.BaseOffset})
-		case errDuplicateSequence:
-		case errOutOfOrderSequence:
+		case errcode.DuplicateSequenceNumber:
+		case errcode.OutOfOrderSequenceNumber:
 			if reg := j.w.registration(); k == 0 && reg.Leader == n.id && reg.LeaderEpoch == n.partition().LeaderEpoch() {
 				j.w.t.Fatalf("%s: sequence %d is out of order, though all before it were acknowledged", n.state(), b.sequence)
 			}

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -96,11 +97,11 @@ func (m *Manager) TakeInternal(owner uint8, dst []InternalResult) []InternalResu
 // valid batch; it is patched in place and retained while it is needed.
 func (m *Manager) AppendInternal(c *step.Context, key log.Partition, batch *edge.Buffer, token edge.Token) (baseOffset int64, errorCode int16) {
 	p, code := m.internalTarget(key)
-	if code == errNone {
+	if code == errcode.None {
 		code = m.mayAppend(p, -1)
 	}
 	var info log.AppendInfo
-	if code == errNone {
+	if code == errcode.None {
 		p.beforeAppend()
 		var err error
 		info, err = p.log.Append(c, batch, 0, batch.Len(), p.leaderEpoch)
@@ -108,7 +109,7 @@ func (m *Manager) AppendInternal(c *step.Context, key log.Partition, batch *edge
 			code = appendError(err)
 		}
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.internal.done(InternalResult{Kind: InternalAppended, Token: token, Error: code, BaseOffset: -1, LastOffset: -1})
 		return -1, code
 	}
@@ -120,7 +121,7 @@ func (m *Manager) AppendInternal(c *step.Context, key log.Partition, batch *edge
 	p.acks.push(ackWait{required: info.LastOffset + 1, token: token, base: info.BaseOffset})
 	m.answerReplicated(c, p)
 	m.settle(c)
-	return info.BaseOffset, errNone
+	return info.BaseOffset, errcode.None
 }
 
 func (m *Manager) internalTarget(key log.Partition) (*Partition, int16) {
@@ -128,7 +129,7 @@ func (m *Manager) internalTarget(key log.Partition) (*Partition, int16) {
 	if p == nil {
 		return nil, m.absent(key.Topic, key.Index)
 	}
-	return p, errNone
+	return p, errcode.None
 }
 
 // ReadInternal reads whole batches of a partition that this broker has a replica
@@ -161,7 +162,7 @@ func (m *Manager) Ongoing(key log.Partition, producer int64, epoch int16) bool {
 func (m *Manager) AppendTransactional(c *step.Context, key log.Partition, batch *edge.Buffer, transactionalID string, joins bool, token edge.Token) {
 	b := record.Batch(batch.Bytes())
 	txn := transaction{transactionalID, b.ProducerID(), b.ProducerEpoch(), joins}
-	if p := m.Get(key); p != nil && m.mayAppend(p, -1) == errNone && m.mustVerify(c, p, txn, verifyWait{batch: batch, token: token}) {
+	if p := m.Get(key); p != nil && m.mayAppend(p, -1) == errcode.None && m.mustVerify(c, p, txn, verifyWait{batch: batch, token: token}) {
 		batch.Retain()
 		m.settle(c)
 		return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -49,8 +50,8 @@ func TestAppendInternal(t *testing.T) {
 	token := func(kind uint8) edge.Token { return edge.Token{Owner: step.OwnerGroup, Kind: kind} }
 	want := []InternalResult{
 		{Kind: InternalAppended, Token: token(1), BaseOffset: 0, LastOffset: 0},
-		{Kind: InternalAppended, Token: token(2), Error: errNotLeaderOrFollower, BaseOffset: 1, LastOffset: 1},
-		{Kind: InternalAppended, Token: token(3), Error: errNotLeaderOrFollower, BaseOffset: -1, LastOffset: -1},
+		{Kind: InternalAppended, Token: token(2), Error: errcode.NotLeaderForPartition, BaseOffset: 1, LastOffset: 1},
+		{Kind: InternalAppended, Token: token(3), Error: errcode.NotLeaderForPartition, BaseOffset: -1, LastOffset: -1},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Fatal(diff)
@@ -174,7 +175,7 @@ func TestPartitionsOfSessionsAreBounded(t *testing.T) {
 		t.Helper()
 		f := &Fetch{ReplicaID: -1, SessionEpoch: sessionEpochInitial, Asks: asks(parts...)}
 		s, code := m.openSession(n.context(), f)
-		if code != errNone || (s.id != 0) != want || q.parts > q.partsMax {
+		if code != errcode.None || (s.id != 0) != want || q.parts > q.partsMax {
 			t.Fatalf("session of %d partitions: id %d, error %d, %d in all", len(parts), s.id, code, q.parts)
 		}
 		return s
@@ -183,12 +184,12 @@ func TestPartitionsOfSessionsAreBounded(t *testing.T) {
 	open(false, 0, 1, 2)
 	open(true, 3, 4)
 	outgrown := &Fetch{ReplicaID: -1, SessionID: three.id, SessionEpoch: 1, Asks: asks(2, 9)}
-	if _, code := m.openSession(n.context(), outgrown); code != errFetchSessionIDNotFound || q.parts != 2 {
+	if _, code := m.openSession(n.context(), outgrown); code != errcode.FetchSessionIDNotFound || q.parts != 2 {
 		t.Fatalf("a partition too many: error %d, %d in all", code, q.parts)
 	}
 	three = open(true, 0, 1, 2)
 	fewer := &Fetch{ReplicaID: -1, SessionID: three.id, SessionEpoch: 1, Forgotten: []FetchForgotten{{Topic: worldTopic, Partition: 1}}}
-	if _, code := m.openSession(n.context(), fewer); code != errNone || q.parts != 4 {
+	if _, code := m.openSession(n.context(), fewer); code != errcode.None || q.parts != 4 {
 		t.Fatalf("a partition fewer: error %d, %d in all", code, q.parts)
 	}
 	open(true, 5)

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
@@ -280,13 +281,13 @@ func (m *Manager) alterDecided(c *step.Context, id [16]byte, r *kmsg.AlterPartit
 	switch r.ErrorCode {
 	case 0:
 		m.alterCommitted(c, p, r)
-	case errOperationNotAttempted, errIneligibleReplica:
+	case errcode.OperationNotAttempted, errcode.IneligibleReplica:
 		// Nothing was recorded, and the same would be refused again: an
 		// ineligible replica becomes eligible with an image.
 		p.pending = pendingISR{isr: p.pending.isr[:0]}
 		m.advance(c, p)
-	case errUnknownTopicOrPartition, errUnknownTopicID, errFencedLeaderEpoch, errInvalidUpdateVersion,
-		errInvalidRequest, errNewLeaderElected, errNotLeaderOrFollower:
+	case errcode.UnknownTopicOrPartition, errcode.UnknownTopicID, errcode.FencedLeaderEpoch, errcode.InvalidUpdateVersion,
+		errcode.InvalidRequest, errcode.NewLeaderElected, errcode.NotLeaderForPartition:
 		// The controller is ahead of us, perhaps by a request of our own whose
 		// answer was lost. Its image will tell; until then the proposal may be
 		// in force, and counts.

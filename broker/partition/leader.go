@@ -3,6 +3,7 @@ package partition
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -90,7 +91,7 @@ func (m *Manager) stepDown(c *step.Context, p *Partition) {
 	}
 	p.pending = pendingISR{isr: p.pending.isr[:0]}
 	p.followers = p.followers[:0]
-	m.failAcks(c, p, errNotLeaderOrFollower)
+	m.failAcks(c, p, errcode.NotLeaderForPartition)
 }
 
 func (p *Partition) follower(id int32) *follower {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
@@ -124,24 +125,24 @@ func (m *Manager) retryLists(c *step.Context) {
 
 // listPart answers one partition; true if it must wait for the disk.
 func (m *Manager) listPart(c *step.Context, p *Partition, l *ListOffsets, part *ListPart) (loading bool) {
-	if part.ErrorCode = p.checkEpoch(part.LeaderEpoch); part.ErrorCode != errNone {
+	if part.ErrorCode = p.checkEpoch(part.LeaderEpoch); part.ErrorCode != errcode.None {
 		return false
 	}
 	if p.role != Leader || !p.log.Usable() {
-		part.ErrorCode = errNotLeaderOrFollower
+		part.ErrorCode = errcode.NotLeaderForPartition
 		return false
 	}
 	// A replica asks for the log itself, a consumer for what it may read.
-	limit, above := p.log.EndOffset(), errNone
+	limit, above := p.log.EndOffset(), errcode.None
 	if l.ReplicaID < 0 {
 		limit = p.log.HighWatermark()
 		if l.ReadCommitted {
 			limit = min(limit, p.lastStableOffset())
 		}
 		if !p.highWatermarkIsCurrent() {
-			above = errOffsetNotAvailable
+			above = errcode.OffsetNotAvailable
 			if l.Version < offsetNotAvailableVersion {
-				above = errLeaderNotAvailable
+				above = errcode.LeaderNotAvailable
 			}
 		}
 	}
@@ -152,7 +153,7 @@ func (m *Manager) listPart(c *step.Context, p *Partition, l *ListOffsets, part *
 func (p *Partition) offsetAt(c *step.Context, part *ListPart, limit int64, above int16) (loading bool) {
 	switch part.Timestamp {
 	case TimestampLatest:
-		if part.ErrorCode = above; above == errNone {
+		if part.ErrorCode = above; above == errcode.None {
 			part.Offset, part.OffsetEpoch = limit, p.leaderEpoch
 		}
 		return false
@@ -199,11 +200,11 @@ func (m *Manager) EndOffsetForEpoch(key log.Partition, currentLeaderEpoch, epoch
 		r.ErrorCode = m.absent(key.Topic, key.Index)
 		return r
 	}
-	if r.ErrorCode = p.checkEpoch(currentLeaderEpoch); r.ErrorCode != errNone {
+	if r.ErrorCode = p.checkEpoch(currentLeaderEpoch); r.ErrorCode != errcode.None {
 		return r
 	}
 	if p.role != Leader || !p.log.Usable() {
-		r.ErrorCode = errNotLeaderOrFollower
+		r.ErrorCode = errcode.NotLeaderForPartition
 		return r
 	}
 	r.LeaderEpoch, r.EndOffset = p.log.EndOffsetForEpoch(epoch)

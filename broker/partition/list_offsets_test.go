@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 )
@@ -23,7 +24,7 @@ func TestLookupGoesOn(t *testing.T) {
 			at = int64(2000 + i)
 		}
 		b := edge.NewBuffer(batch(at, record.NoProducer(record.None), strings.Repeat("x", 1_000_000)))
-		if _, code := n.parts.AppendInternal(n.context(), log.Partition{Topic: worldTopic}, b, edge.Token{}); code != errNone {
+		if _, code := n.parts.AppendInternal(n.context(), log.Partition{Topic: worldTopic}, b, edge.Token{}); code != errcode.None {
 			t.Fatalf("append %d: error %d", i, code)
 		}
 		n.flow()

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -206,7 +207,7 @@ func (n *node) AnswerProduce(_ *step.Context, p *Produce) {
 	}
 	for i := range p.Parts {
 		line := fmt.Sprintf("produce %d: error=%d base=%d", p.Request, p.Parts[i].ErrorCode, p.Parts[i].BaseOffset)
-		if p.Parts[i].ErrorCode != errNone && p.Parts[i].LogStartOffset >= 0 {
+		if p.Parts[i].ErrorCode != errcode.None && p.Parts[i].LogStartOffset >= 0 {
 			line += fmt.Sprintf(" start=%d", p.Parts[i].LogStartOffset)
 		}
 		n.w.said = append(n.w.said, line)

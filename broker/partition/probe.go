@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -104,5 +105,5 @@ func probed(r *caller.Reply) (offset int64, ok bool) {
 		return 0, false
 	}
 	part := &resp.Topics[0].Partitions[0]
-	return part.Offset, part.ErrorCode == errNone && part.Offset >= 0
+	return part.Offset, part.ErrorCode == errcode.None && part.Offset >= 0
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -96,7 +97,7 @@ func (m *Manager) producePart(c *step.Context, req *Produce, index int32) {
 	part := &req.Parts[index]
 	if txn, ok := transactionOf(req, part); ok {
 		p, code := m.produceTarget(req.Session, part)
-		if code == errNone && m.mayAppend(p, req.Acks) == errNone &&
+		if code == errcode.None && m.mayAppend(p, req.Acks) == errcode.None &&
 			m.mustVerify(c, p, txn, verifyWait{produce: req, generation: req.generation, part: index}) {
 			return
 		}
@@ -109,12 +110,12 @@ func (m *Manager) producePart(c *step.Context, req *Produce, index int32) {
 func (m *Manager) appendPart(c *step.Context, req *Produce, index int32) {
 	part := &req.Parts[index]
 	p, code := m.produceTarget(req.Session, part)
-	if code == errNone {
+	if code == errcode.None {
 		m.countProduce(p)
 		code = m.mayAppend(p, req.Acks)
 	}
-	if code != errNone {
-		if code == errNotEnoughReplicas {
+	if code != errcode.None {
+		if code == errcode.NotEnoughReplicas {
 			part.LogStartOffset = p.log.StartOffset()
 		}
 		m.decide(c, req, index, code)
@@ -150,7 +151,7 @@ func (m *Manager) awaitAcks(c *step.Context, p *Partition, req *Produce, index i
 	wait := ackWait{produce: req, generation: req.generation, part: index, required: required}
 	switch {
 	case req.Acks != -1 && p.log.EndOffset() >= required:
-		m.decide(c, req, index, errNone)
+		m.decide(c, req, index, errcode.None)
 	case req.Acks != -1:
 		p.writes.push(wait)
 	case p.log.HighWatermark() >= required:
@@ -165,41 +166,41 @@ func (m *Manager) produceTarget(s *security.Session, part *ProducePart) (*Partit
 	if part.TopicID != (meta.TopicID{}) {
 		t := m.Resolve(part.TopicID)
 		if t == nil {
-			return nil, errUnknownTopicID
+			return nil, errcode.UnknownTopicID
 		}
 		part.Topic = t.Name
 	}
 	if m.gate != nil && !m.gate.May(s, acl.Write, acl.Topic, part.Topic) {
-		return nil, errTopicAuthorizationFailed
+		return nil, errcode.TopicAuthorizationFailed
 	}
 	if meta.IsInternalTopic(part.Topic) {
-		return nil, errInvalidTopic
+		return nil, errcode.InvalidTopicException
 	}
 	p := m.replicas.get(part.Topic, part.Partition)
 	if p == nil {
 		return nil, m.absent(part.Topic, part.Partition)
 	}
-	return p, errNone
+	return p, errcode.None
 }
 
 // absent is the error for a partition that this broker has no replica of.
 func (m *Manager) absent(topic string, index int32) int16 {
 	if m.registration(topic, index) != nil {
-		return errNotLeaderOrFollower
+		return errcode.NotLeaderForPartition
 	}
-	return errUnknownTopicOrPartition
+	return errcode.UnknownTopicOrPartition
 }
 
 // mayAppend checks leadership and, for acks=all, that enough replicas are in
 // sync before anything is written.
 func (m *Manager) mayAppend(p *Partition, acks int16) int16 {
 	if p.role != Leader {
-		return errNotLeaderOrFollower
+		return errcode.NotLeaderForPartition
 	}
 	if acks == -1 && p.underMinISR() {
-		return errNotEnoughReplicas
+		return errcode.NotEnoughReplicas
 	}
-	return errNone
+	return errcode.None
 }
 
 // prepare validates the one batch of a part and brings it into the form that the
@@ -249,11 +250,11 @@ func (m *Manager) prepare(c *step.Context, p *Partition, req *Produce, part *Pro
 }
 
 var (
-	errOneBatch      = &refusal{errInvalidRecord, "a produce request holds exactly one batch for a partition"}
-	errBaseOffset    = &refusal{errInvalidRecord, "the base offset of a produced batch is 0"}
-	errZstd          = &refusal{errUnsupportedCompressionType, "zstd comes with version 7 of Produce"}
-	errTransactional = &refusal{errTransactionalIDDenied, "a transactional batch comes with a transactional id"}
-	errTimestampType = &refusal{errInvalidTimestamp, "a producer may not set the timestamp type to LogAppendTime"}
+	errOneBatch      = &refusal{errcode.InvalidRecord, "a produce request holds exactly one batch for a partition"}
+	errBaseOffset    = &refusal{errcode.InvalidRecord, "the base offset of a produced batch is 0"}
+	errZstd          = &refusal{errcode.UnsupportedCompressionType, "zstd comes with version 7 of Produce"}
+	errTransactional = &refusal{errcode.TransactionalIDAuthorizationFailed, "a transactional batch comes with a transactional id"}
+	errTimestampType = &refusal{errcode.InvalidTimestamp, "a producer may not set the timestamp type to LogAppendTime"}
 )
 
 // zstdVersion is from where on Produce takes zstd (KIP-110): who asks in older

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 )
@@ -77,7 +78,7 @@ func (m *Manager) answerWritten(c *step.Context, p *Partition) {
 		if !ok {
 			return
 		}
-		m.decideWait(c, &w, errNone)
+		m.decideWait(c, &w, errcode.None)
 	}
 }
 
@@ -85,9 +86,9 @@ func (m *Manager) answerWritten(c *step.Context, p *Partition) {
 // error, though the data stays, if those are too few by now.
 func (p *Partition) replicatedCode() int16 {
 	if p.underMinISR() {
-		return errNotEnoughReplicasAfter
+		return errcode.NotEnoughReplicasAfterAppend
 	}
-	return errNone
+	return errcode.None
 }
 
 // failAcks decides everything that waits on a partition.
@@ -118,17 +119,17 @@ func (m *Manager) decideWait(c *step.Context, w *ackWait, code int16) {
 // decide ends one part; with the last one the request is answered.
 func (m *Manager) decide(c *step.Context, req *Produce, index int32, code int16) {
 	part := &req.Parts[index]
-	if code == errNone && part.duplicate {
-		code = errDuplicateSequence
+	if code == errcode.None && part.duplicate {
+		code = errcode.DuplicateSequenceNumber
 	}
 	part.ErrorCode, part.decided = code, true
-	if code != errNone {
+	if code != errcode.None {
 		part.BaseOffset, part.LogAppendTime = -1, -1
 		if !tellsLogStart(code) {
 			part.LogStartOffset = -1
 		}
 	}
-	if code == errNotLeaderOrFollower {
+	if code == errcode.NotLeaderForPartition {
 		part.LeaderID, part.LeaderEpoch = m.hint(part.Topic, part.Partition)
 	}
 	req.waiting--
@@ -163,7 +164,7 @@ func (m *Manager) produceTimeout(c *step.Context, slot uint32) {
 	parts := req.Parts
 	for i := range parts {
 		if !parts[i].decided {
-			m.decide(c, req, int32(i), errRequestTimedOut)
+			m.decide(c, req, int32(i), errcode.RequestTimedOut)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"testing"
 	"time"
+
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 )
 
 // Goal: the cache of fetch sessions gives way as KIP-227 says: first the session
@@ -42,7 +44,7 @@ func TestSessionsGiveWay(t *testing.T) {
 					f.Asks = append(f.Asks, FetchAsk{Topic: worldTopic, Partition: int32(i)})
 				}
 				s, code := m.openSession(w.node(1).context(), f)
-				if code != errNone {
+				if code != errcode.None {
 					t.Fatalf("error %d", code)
 				}
 				return s

@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -86,7 +87,7 @@ func (j *judge) arriveLate(n *node) {
 }
 
 func (x *transactional) answered(p *Produce) {
-	if code := p.Parts[0].ErrorCode; p.Request == x.request && (code == errNone || code == errDuplicateSequence) {
+	if code := p.Parts[0].ErrorCode; p.Request == x.request && (code == errcode.None || code == errcode.DuplicateSequenceNumber) {
 		x.request = 0
 		x.sequence++
 	}
@@ -134,7 +135,7 @@ func (j *judge) markersWritten() {
 			continue
 		}
 		for _, r := range n.parts.TakeInternal(step.OwnerMarkers, nil) {
-			if r.Error != errNone || r.Token.B != x.marker || x.ending == undecided {
+			if r.Error != errcode.None || r.Token.B != x.marker || x.ending == undecided {
 				continue
 			}
 			if x.request != 0 { // its batch may still come
@@ -148,9 +149,9 @@ func (j *judge) markersWritten() {
 // belongs is the coordinator's answer to a verification.
 func (x *transactional) belongs(epoch int16) int16 {
 	if epoch != x.epoch || x.ending != undecided || len(x.open) == 0 {
-		return errInvalidTxnState
+		return errcode.InvalidTxnState
 	}
-	return errNone
+	return errcode.None
 }
 
 // checkCommitted demands that readers of committed records see none of a transaction that

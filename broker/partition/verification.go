@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -142,7 +143,7 @@ func (m *Manager) sendVerifications(c *step.Context) {
 		to := m.transactionCoordinator(v.txn.id)
 		if to == meta.NoLeader {
 			x.list = slices.Delete(x.list, i, i+1)
-			m.verified(c, v, func(log.Partition) int16 { return errNotEnoughReplicas })
+			m.verified(c, v, func(log.Partition) int16 { return errcode.NotEnoughReplicas })
 			continue
 		}
 		x.next++
@@ -191,18 +192,18 @@ func (m *Manager) verifyReply(c *step.Context, r *caller.Reply) {
 	v := m.verify.list[i]
 	resp := kmsg.NewPtrAddPartitionsToTxnResponse()
 	resp.SetVersion(r.Version)
-	code := errNotEnoughReplicas // the producer tries again
+	code := errcode.NotEnoughReplicas // the producer tries again
 	if r.Status == caller.OK && resp.ReadFrom(r.Body) == nil {
 		code = resp.ErrorCode
 	}
-	if v.txn.joins && code == errNone && verdictOn(resp, v.parts[0].key) == errConcurrentTransactions && c.Now < v.until {
+	if v.txn.joins && code == errcode.None && verdictOn(resp, v.parts[0].key) == errcode.ConcurrentTransactions && c.Now < v.until {
 		v.token, v.due = 0, c.Now.Add(clock.Span(m.cfg.AddPartitionsRetryMillis, time.Millisecond))
 		c.Timers.Set(timer.ID{Owner: step.OwnerPartition, Kind: timerVerify, A: r.Token.A}, v.due)
 		return
 	}
 	m.verify.list = slices.Delete(m.verify.list, i, i+1)
 	m.verified(c, v, func(key log.Partition) int16 {
-		if code != errNone {
+		if code != errcode.None {
 			return verifyError(code)
 		}
 		return verifyError(verdictOn(resp, key))
@@ -220,28 +221,28 @@ func verdictOn(resp *kmsg.AddPartitionsToTxnResponse, key log.Partition) int16 {
 			}
 		}
 	}
-	return errInvalidTxnState
+	return errcode.InvalidTxnState
 }
 
 // verifyError is what a producer hears of a coordinator's answer. It knows nothing of the
 // question, so what may be otherwise in a moment is NOT_ENOUGH_REPLICAS, as in Kafka.
 func verifyError(code int16) int16 {
 	switch code {
-	case errNone, errInvalidTxnState, errInvalidProducerEpoch, errConcurrentTransactions:
+	case errcode.None, errcode.InvalidTxnState, errcode.InvalidProducerEpoch, errcode.ConcurrentTransactions:
 		return code
-	case errInvalidProducerIDMapping, errTransactionAbortable:
-		return errInvalidTxnState
-	case errProducerFenced:
-		return errInvalidProducerEpoch
+	case errcode.InvalidProducerIDMapping, errcode.TransactionAbortable:
+		return errcode.InvalidTxnState
+	case errcode.ProducerFenced:
+		return errcode.InvalidProducerEpoch
 	}
-	return errNotEnoughReplicas
+	return errcode.NotEnoughReplicas
 }
 
 // hears is what one hears who waits. That the transaction before is still being completed is an answer for producers
 // whose partitions join with their first batch; others would give up (KIP-890).
 func (w *verifyWait) hears(code int16) int16 {
-	if code == errConcurrentTransactions && (w.produce == nil || w.produce.Version < joiningVersion) {
-		return errNotEnoughReplicas
+	if code == errcode.ConcurrentTransactions && (w.produce == nil || w.produce.Version < joiningVersion) {
+		return errcode.NotEnoughReplicas
 	}
 	return code
 }
@@ -253,21 +254,21 @@ func (m *Manager) verified(c *step.Context, v *verification, codeOf func(log.Par
 		code := codeOf(part.key)
 		switch p := m.Get(part.key); {
 		case p == nil || p.role != Leader || p.leaderEpoch != part.epoch:
-			code = errNotLeaderOrFollower
-		case code == errNone && part.overtaken:
-			code = errInvalidTxnState
+			code = errcode.NotLeaderForPartition
+		case code == errcode.None && part.overtaken:
+			code = errcode.InvalidTxnState
 		}
 		for _, w := range part.waits {
 			code := w.hears(code)
 			switch {
-			case w.produce == nil && code == errNone:
+			case w.produce == nil && code == errcode.None:
 				m.AppendInternal(c, part.key, w.batch, w.token)
 				w.batch.Release()
 			case w.produce == nil:
 				m.internal.done(InternalResult{Kind: InternalAppended, Token: w.token, Error: code, BaseOffset: -1, LastOffset: -1})
 				w.batch.Release()
 			case w.produce.generation != w.generation || w.produce.Parts[w.part].decided: // it has timed out
-			case code == errNone:
+			case code == errcode.None:
 				m.appendPart(c, w.produce, w.part)
 			default:
 				w.produce.refuse(w.part, code)
@@ -279,10 +280,10 @@ func (m *Manager) verified(c *step.Context, v *verification, codeOf func(log.Par
 
 // refuse says why a part's transaction is not to have it.
 func (p *Produce) refuse(part int32, code int16) {
-	if code == errInvalidTxnState {
+	if code == errcode.InvalidTxnState {
 		p.Parts[part].ErrorMessage = "the partition does not belong to the transaction"
 		if p.Version >= abortableVersion {
-			code = errTransactionAbortable
+			code = errcode.TransactionAbortable
 		}
 	}
 	p.Parts[part].ErrorCode = code

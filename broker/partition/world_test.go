@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
@@ -207,15 +208,15 @@ func (w *world) alterPartition(broker int32, r *kmsg.AlterPartitionRequestTopicP
 	for _, e := range r.NewEpochISR {
 		b := w.image.Brokers[e.BrokerID-1]
 		if b.Fenced || b.InControlledShutdown || e.BrokerEpoch != -1 && e.BrokerEpoch != b.Epoch {
-			out.ErrorCode = errIneligibleReplica
+			out.ErrorCode = errcode.IneligibleReplica
 		}
 		isr = append(isr, e.BrokerID)
 	}
 	switch {
 	case p.Leader != broker, r.LeaderEpoch < p.LeaderEpoch:
-		out.ErrorCode = errFencedLeaderEpoch
+		out.ErrorCode = errcode.FencedLeaderEpoch
 	case r.PartitionEpoch != p.PartitionEpoch:
-		out.ErrorCode = errInvalidUpdateVersion
+		out.ErrorCode = errcode.InvalidUpdateVersion
 	}
 	if w.refuseAlter != 0 {
 		out.ErrorCode = w.refuseAlter

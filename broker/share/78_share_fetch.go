@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -33,8 +34,8 @@ func (m *Manager) ShareFetch(c *step.Context, r *conn.Request) {
 	q.minBytes = min(int(req.MinBytes), q.maxBytes) // more will never be there
 	renews := r.Version >= renewVersion && req.IsRenewAck
 	code := m.refuse(r, req.GroupID, req.MemberID)
-	if code == errNone && renews && (req.MaxBytes != 0 || req.MinBytes != 0 || req.MaxRecords != 0 || req.MaxWaitMillis != 0) {
-		code = errInvalidRequest // such a request only renews
+	if code == errcode.None && renews && (req.MaxBytes != 0 || req.MinBytes != 0 || req.MaxRecords != 0 || req.MaxWaitMillis != 0) {
+		code = errcode.InvalidRequest // such a request only renews
 	}
 	acknowledges := false
 	for i := range req.Topics {
@@ -42,14 +43,14 @@ func (m *Manager) ShareFetch(c *step.Context, r *conn.Request) {
 			acknowledges = acknowledges || len(req.Topics[i].Partitions[j].AcknowledgementBatches) > 0
 		}
 	}
-	if code == errNone {
+	if code == errcode.None {
 		code = m.join(c, r, q, req, acknowledges)
 	}
-	if code == errNone && (req.ShareAcquireMode < 0 || req.ShareAcquireMode > 1) {
-		code = errUnknownServerError // with Kafka it has used up its epoch
+	if code == errcode.None && (req.ShareAcquireMode < 0 || req.ShareAcquireMode > 1) {
+		code = errcode.UnknownServerError // with Kafka it has used up its epoch
 	}
-	if q.refusal.code = code; code != errNone {
-		if code == errSessionLimitReached {
+	if q.refusal.code = code; code != errcode.None {
+		if code == errcode.ShareSessionLimitReached {
 			m.park(c, q, q.deadline) // or its client would ask again and again
 			return
 		}
@@ -79,17 +80,17 @@ func (m *Manager) join(c *step.Context, r *conn.Request, q *request, req *kmsg.S
 	case req.ShareSessionEpoch != epochInitial:
 		q.session, code = m.find(c, key, req.ShareSessionEpoch)
 	case acknowledges:
-		code = errInvalidRequest // there is nothing yet
+		code = errcode.InvalidRequest // there is nothing yet
 	case r.Gone:
-		code = errSessionNotFound // nobody would end it
+		code = errcode.ShareSessionNotFound // nobody would end it
 	default:
 		q.session, code = m.begin(c, key, r.Conn)
 	}
-	if code != errNone {
+	if code != errcode.None {
 		return code
 	}
 	if m.enter(c, q, req.ShareSessionEpoch); q.final {
-		return errNone
+		return errcode.None
 	}
 	return m.update(c, q.session, req)
 }
@@ -107,15 +108,15 @@ func (m *Manager) enter(c *step.Context, q *request, epoch int32) {
 func (m *Manager) refuse(r *conn.Request, group, member *string) int16 {
 	switch {
 	case m.image.FeatureLevel(config.ShareVersion) == 0:
-		return errUnsupportedVersion
+		return errcode.UnsupportedVersion
 	case group == nil:
-		return errInvalidRequest
+		return errcode.InvalidRequest
 	case !m.gate.May(r.Session, acl.Read, acl.Group, *group):
-		return errGroupAuthorization
+		return errcode.GroupAuthorizationFailed
 	case !validMember(member):
-		return errInvalidRequest
+		return errcode.InvalidRequest
 	}
-	return errNone
+	return errcode.None
 }
 
 // taken goes on when all acknowledgements of a request have been looked at.

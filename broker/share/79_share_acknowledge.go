@@ -2,6 +2,7 @@ package share
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -17,13 +18,13 @@ func (m *Manager) ShareAcknowledge(c *step.Context, r *conn.Request) {
 	}
 	q := &request{id: r.ID, version: r.Version}
 	q.refusal.code = m.refuse(r, req.GroupID, req.MemberID)
-	if q.refusal.code == errNone && req.ShareSessionEpoch == epochInitial {
-		q.refusal.code = errInvalidSessionEpoch // only a ShareFetch begins a session
+	if q.refusal.code == errcode.None && req.ShareSessionEpoch == epochInitial {
+		q.refusal.code = errcode.InvalidShareSessionEpoch // only a ShareFetch begins a session
 	}
-	if q.refusal.code == errNone {
+	if q.refusal.code == errcode.None {
 		q.session, q.refusal.code = m.find(c, sessionKey{*req.GroupID, *req.MemberID}, req.ShareSessionEpoch)
 	}
-	if q.refusal.code != errNone {
+	if q.refusal.code != errcode.None {
 		m.answerAcknowledge(c, q)
 		return
 	}
@@ -45,7 +46,7 @@ func (m *Manager) ShareAcknowledge(c *step.Context, r *conn.Request) {
 
 func (m *Manager) answerAcknowledge(c *step.Context, q *request) {
 	resp := kmsg.NewPtrShareAcknowledgeResponse()
-	if resp.ErrorCode = q.refusal.code; resp.ErrorCode == errNone {
+	if resp.ErrorCode = q.refusal.code; resp.ErrorCode == errcode.None {
 		resp.AcquisitionLockTimeoutMillis = int32(m.settings(q.session.key.group).RecordLockDurationMillis)
 	}
 	q.sort()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -36,24 +37,24 @@ func (m *Manager) acknowledge(c *step.Context, q *request, id partitionID, list 
 	in := m.responder.Get(q.id)
 	switch {
 	case t == nil:
-		a.acknowledged.code = errUnknownTopicID
+		a.acknowledged.code = errcode.UnknownTopicID
 		return
 	case !valid(list, q.version, renews):
-		a.acknowledged.code = errInvalidRequest
+		a.acknowledged.code = errcode.InvalidRequest
 		return
 	case in != nil && !m.gate.May(in.Session, acl.Read, acl.Topic, t.Name):
-		a.acknowledged.code = errTopicAuthorization
+		a.acknowledged.code = errcode.TopicAuthorizationFailed
 		return
 	case id.index < 0 || int(id.index) >= len(t.Partitions):
-		a.acknowledged.code = errUnknownTopicOrPartition
+		a.acknowledged.code = errcode.UnknownTopicOrPartition
 		return
 	case len(list) == 0:
 		return
 	}
 	k := m.parts[persister.Key{Group: q.session.key.group, Topic: id.topic, Partition: id.index}]
 	if k == nil {
-		if _, _, a.acknowledged.code = m.locate(id.topic, id.index); a.acknowledged.code == errNone {
-			a.acknowledged.code = errUnknownTopicOrPartition // nobody has been given anything of it
+		if _, _, a.acknowledged.code = m.locate(id.topic, id.index); a.acknowledged.code == errcode.None {
+			a.acknowledged.code = errcode.UnknownTopicOrPartition // nobody has been given anything of it
 		}
 		return
 	}
@@ -141,9 +142,9 @@ func (m *Manager) written(c *step.Context, k *part, f failure) {
 		m.tell(c, waiting, f)
 		return
 	}
-	k.records.Settle(k.sent.runs, f.code == errNone)
+	k.records.Settle(k.sent.runs, f.code == errcode.None)
 	k.letters.add(k.sent.changed)
-	if f.code == errNone {
+	if f.code == errcode.None {
 		k.letters.add(k.sent.runs)
 	}
 	switch {
@@ -151,7 +152,7 @@ func (m *Manager) written(c *step.Context, k *part, f failure) {
 		m.tell(c, waiting, f)
 		m.drop(c, k, f)
 		return
-	case f.code != errNone:
+	case f.code != errcode.None:
 		m.lock(c, k, c.Now) // the time of some may be over
 	}
 	m.send(c, k)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/quota"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -38,7 +39,7 @@ func (q *request) sort() {
 
 // misled says that a member has asked a broker that does not lead the partition.
 func (a *answer) misled() bool {
-	return a.code == errNotLeaderOrFollower || a.acknowledged.code == errNotLeaderOrFollower
+	return a.code == errcode.NotLeaderForPartition || a.acknowledged.code == errcode.NotLeaderForPartition
 }
 
 // hint names the leader to those who asked the wrong broker (KIP-951).
@@ -104,11 +105,11 @@ func (m *Manager) answerFetch(c *step.Context, q *request) {
 		if s.waiting == q {
 			s.waiting = nil
 		}
-		if q.refusal.code == errNone && q.reads {
+		if q.refusal.code == errcode.None && q.reads {
 			q.tell(s)
 		}
 	}
-	if q.refusal.code != errNone {
+	if q.refusal.code != errcode.None {
 		q.answers = nil
 	}
 	q.sort()
@@ -177,7 +178,7 @@ func (m *Manager) encode(e *encoder, q *request) {
 	e.int16(q.refusal.code)
 	e.nullable(nil)
 	lock := int32(0)
-	if q.refusal.code == errNone {
+	if q.refusal.code == errcode.None {
 		lock = int32(m.settings(q.session.key.group).RecordLockDurationMillis)
 	}
 	e.int32(lock)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -20,7 +21,7 @@ func TestExtremeNumbers(t *testing.T) {
 		w := newWorld()
 		epoch := int32(0)
 		w.answered = func(_ conn.RequestID, resp kmsg.Response) {
-			if resp, ok := resp.(*kmsg.ShareFetchResponse); ok && resp.ErrorCode != errNone {
+			if resp, ok := resp.(*kmsg.ShareFetchResponse); ok && resp.ErrorCode != errcode.None {
 				epoch = 0
 			}
 		}

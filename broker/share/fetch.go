@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
@@ -79,8 +80,8 @@ const (
 func (m *Manager) serve(c *step.Context, q *request, only *reader) {
 	s := q.session
 	if s == nil || s.over || s.epoch != q.epoch {
-		if q.refusal.code == errNone {
-			q.refusal = failure{code: errInvalidSessionEpoch} // its client has given up on it
+		if q.refusal.code == errcode.None {
+			q.refusal = failure{code: errcode.InvalidShareSessionEpoch} // its client has given up on it
 		}
 		m.answerFetch(c, q)
 		return
@@ -185,7 +186,7 @@ func (q *request) giveBack(from int) {
 
 // look reads what may be there for a member of one partition.
 func (m *Manager) look(c *step.Context, q *request, r *reader, set *config.ShareGroups) {
-	if why := m.resolve(c, q, r); why.code != errNone {
+	if why := m.resolve(c, q, r); why.code != errcode.None {
 		q.answers = append(q.answers, answer{partitionID: r.partitionID, failure: why, reader: r})
 		return
 	}
@@ -258,20 +259,20 @@ func (m *Manager) resolve(c *step.Context, q *request, r *reader) failure {
 			if may(k.replica.Key().Topic) {
 				return failure{}
 			}
-			return failure{code: errTopicAuthorization}
+			return failure{code: errcode.TopicAuthorizationFailed}
 		}
-		if r.part = nil; k.failure.code != errNone {
+		if r.part = nil; k.failure.code != errcode.None {
 			return k.failure
 		}
 	}
 	p, topic, code := m.locate(r.topic, r.index)
-	if r.known = r.known || topic != ""; r.known && code == errUnknownTopicID {
-		code = errUnknownTopicOrPartition // deleted
+	if r.known = r.known || topic != ""; r.known && code == errcode.UnknownTopicID {
+		code = errcode.UnknownTopicOrPartition // deleted
 	}
 	switch {
 	case topic != "" && !may(topic):
-		return failure{code: errTopicAuthorization}
-	case code != errNone:
+		return failure{code: errcode.TopicAuthorizationFailed}
+	case code != errcode.None:
 		return failure{code: code}
 	}
 	r.part = m.open(c, r.session.group, p)

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
@@ -130,7 +131,7 @@ func (m *Manager) Apply(c *step.Context, image *meta.Image) {
 		}
 	}
 	for _, k := range inOrder(gone) {
-		m.drop(c, k, failure{code: errNotLeaderOrFollower})
+		m.drop(c, k, failure{code: errcode.NotLeaderForPartition})
 	}
 	m.Settle(c)
 }

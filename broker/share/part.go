@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
@@ -116,7 +117,7 @@ func (m *Manager) kept(c *step.Context, r *persister.Result) {
 	case r.Token.Kind == tokenWrite:
 		m.written(c, k, f)
 	case k.phase == gone:
-	case f.code != errNone:
+	case f.code != errcode.None:
 		m.drop(c, k, f)
 	case r.Token.Kind == tokenBegin:
 		k.phase = active
@@ -273,14 +274,14 @@ func locksTimer(k *part) timer.ID {
 func (m *Manager) locate(id meta.TopicID, index int32) (*partition.Partition, string, int16) {
 	t := m.partitions.Resolve(id)
 	if t == nil {
-		return nil, "", errUnknownTopicID
+		return nil, "", errcode.UnknownTopicID
 	}
 	if index < 0 || int(index) >= len(t.Partitions) {
-		return nil, t.Name, errUnknownTopicOrPartition
+		return nil, t.Name, errcode.UnknownTopicOrPartition
 	}
 	p := m.partitions.Get(log.Partition{Topic: t.Name, Index: index})
 	if p == nil || p.Role() != partition.Leader || !p.Log().Usable() {
-		return nil, t.Name, errNotLeaderOrFollower
+		return nil, t.Name, errcode.NotLeaderForPartition
 	}
-	return p, t.Name, errNone
+	return p, t.Name, errcode.None
 }

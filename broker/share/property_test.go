@@ -10,6 +10,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/inflight"
 	"github.com/windtunnel/windtunnel/clock"
@@ -148,9 +149,9 @@ func (j *judge) said(q question, code int16) {
 	for at, kind := range q.acks {
 		x := &j.records[at]
 		switch {
-		case code == errNotLeaderOrFollower:
+		case code == errcode.NotLeaderForPartition:
 			x.uncertain = x.uncertain || kind != inflight.Renew && kind != inflight.Release
-		case code != errNone: // not taken
+		case code != errcode.None: // not taken
 		case kind == inflight.Renew:
 			q.m.has = append(q.m.has, at)
 			x.until = q.at.Add(lockTime)
@@ -187,7 +188,7 @@ func (j *judge) hangUp(m *member) {
 		}
 	}
 	if q, waits := j.asked[m.busy]; waits {
-		j.said(question{m: &member{}, acks: q.acks}, errNotLeaderOrFollower)
+		j.said(question{m: &member{}, acks: q.acks}, errcode.NotLeaderForPartition)
 	}
 	old := m.conn
 	m.conn, m.epoch, m.busy, m.has = m.conn+100, 0, 0, nil
@@ -213,7 +214,7 @@ func (j *judge) step() {
 	case 11, 12, 13:
 		j.advance(time.Duration(j.r.Int64N(int64([]time.Duration{time.Second, 20 * time.Second}[j.r.IntN(2)]))))
 	case 14:
-		holds, refuses := j.r.IntN(2) == 0, []int16{0, 0, errUnknownServerError}[j.r.IntN(3)]
+		holds, refuses := j.r.IntN(2) == 0, []int16{0, 0, errcode.UnknownServerError}[j.r.IntN(3)]
 		j.note("the coordinator holds %v, refuses %d", holds, refuses)
 		j.holds, j.refuses = holds, refuses
 		j.settle()

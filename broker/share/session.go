@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -66,7 +67,7 @@ type sessions struct {
 func (m *Manager) begin(c *step.Context, key sessionKey, id edge.ConnID) (*session, int16) {
 	old := m.sessions.byKey[key]
 	if old == nil && int64(len(m.sessions.byKey)) >= m.settings(key.group).SessionsMax {
-		return nil, errSessionLimitReached
+		return nil, errcode.ShareSessionLimitReached
 	}
 	g := m.groups[key.group]
 	if g == nil {
@@ -80,7 +81,7 @@ func (m *Manager) begin(c *step.Context, key sessionKey, id edge.ConnID) (*sessi
 	s := &session{key: key, group: g, conn: id, epoch: epochInitial + 1, asked: c.Now, byID: make(map[partitionID]*reader)}
 	m.sessions.byKey[key] = s
 	m.sessions.byConn[id] = append(m.sessions.byConn[id], s)
-	return s, errNone
+	return s, errcode.None
 }
 
 // find returns the session of a request that goes on with one.
@@ -88,11 +89,11 @@ func (m *Manager) find(c *step.Context, key sessionKey, epoch int32) (*session, 
 	s := m.sessions.byKey[key]
 	switch {
 	case s == nil:
-		return nil, errSessionNotFound
+		return nil, errcode.ShareSessionNotFound
 	case epoch == epochFinal:
-		return s, errNone
+		return s, errcode.None
 	case epoch != s.epoch:
-		return nil, errInvalidSessionEpoch
+		return nil, errcode.InvalidShareSessionEpoch
 	}
 	if s.epoch++; s.epoch < 0 {
 		s.epoch = 1
@@ -103,7 +104,7 @@ func (m *Manager) find(c *step.Context, key sessionKey, epoch int32) (*session, 
 		}
 	}
 	s.asked = c.Now
-	return s, errNone
+	return s, errcode.None
 }
 
 // isSilent says that the group may have lost the member, which hangs: then it may even have been deleted
@@ -141,9 +142,9 @@ func (m *Manager) update(c *step.Context, s *session, req *kmsg.ShareFetchReques
 	}
 	if m.sessions.readers += len(s.readers) - before; m.sessions.readers > readersMax {
 		m.leave(c, s)
-		return errSessionLimitReached
+		return errcode.ShareSessionLimitReached
 	}
-	return errNone
+	return errcode.None
 }
 
 // leave ends a reader's interest in its partition.

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -36,22 +37,22 @@ func (m *Manager) InitProducerID(c *step.Context, r *conn.Request) {
 	if req.ProducerID != noProducer {
 		in.expected = &identity{req.ProducerID, req.ProducerEpoch}
 	}
-	code := errNone
+	code := errcode.None
 	switch {
 	case req.TransactionalID != nil && !m.may(r, acl.Write, *req.TransactionalID):
-		code = errTransactionalIDAuthorization
+		code = errcode.TransactionalIDAuthorizationFailed
 	case req.TransactionalID == nil && !m.gate.MayCluster(r.Session, acl.IdempotentWrite) && !m.gate.MaySome(r.Session, acl.Write, acl.Topic):
 		// Whoever may write to some topic may be idempotent about it (KIP-679).
-		code = errClusterAuthorization
+		code = errcode.ClusterAuthorizationFailed
 	case (req.ProducerID == noProducer) != (req.ProducerEpoch == noEpoch): // one says nothing without the other
-		code = errInvalidRequest
+		code = errcode.InvalidRequest
 	case req.TransactionalID == nil:
 	case *req.TransactionalID == "":
-		code = errInvalidRequest
+		code = errcode.InvalidRequest
 	case req.TransactionTimeoutMillis <= 0 || int64(req.TransactionTimeoutMillis) > m.cfg.TransactionMaxTimeoutMillis:
-		code = errInvalidTransactionTimeout
+		code = errcode.InvalidTransactionTimeout
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerInit(c, in.request, identity{}, code)
 		return
 	}
@@ -62,15 +63,15 @@ func (m *Manager) InitProducerID(c *step.Context, r *conn.Request) {
 func (m *Manager) initialise(c *step.Context, in *initialisation) {
 	if in.id == nil {
 		if id, ok := m.takeProducerID(c, in); ok {
-			m.answerInit(c, in.request, identity{id: id}, errNone)
+			m.answerInit(c, in.request, identity{id: id}, errcode.None)
 		}
 		return
 	}
 	s, code := m.find(*in.id)
-	if code == errNone && m.runtime.Full(s.index) {
-		code = errNotAvailable
+	if code == errcode.None && m.runtime.Full(s.index) {
+		code = errcode.CoordinatorNotAvailable
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerInit(c, in.request, identity{}, code)
 		return
 	}
@@ -89,13 +90,13 @@ func (m *Manager) initialise(c *step.Context, in *initialisation) {
 func (m *Manager) takeOver(c *step.Context, t *transaction, in *initialisation) {
 	now := int64(c.Wall)
 	var next status
-	code := errNone
+	code := errcode.None
 	w := op{kind: opInitialise, request: in.request}
 	switch {
 	case t.next != nil || t.state.prepared():
-		code = errConcurrentTransactions
+		code = errcode.ConcurrentTransactions
 	case in.expected != nil && !t.knows(*in.expected):
-		code = errProducerFenced
+		code = errcode.ProducerFenced
 	default:
 		newID := int64(noProducer)
 		if t.state == Ongoing && t.outlives() || t.state != Ongoing && t.exhausted(in.expected) {
@@ -114,7 +115,7 @@ func (m *Manager) takeOver(c *step.Context, t *transaction, in *initialisation) 
 			next, code = t.initialised(in.expected, newID, in.timeoutMillis, now)
 		}
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerInit(c, in.request, identity{}, code)
 		return
 	}
@@ -126,7 +127,7 @@ func (m *Manager) answerInit(c *step.Context, request parked, p identity, code i
 	resp := kmsg.NewPtrInitProducerIDResponse()
 	resp.ErrorCode = fenced(code, request.version, initFencedVersion)
 	resp.ProducerID, resp.ProducerEpoch = p.id, p.epoch
-	if code != errNone {
+	if code != errcode.None {
 		resp.ProducerID, resp.ProducerEpoch = noProducer, noEpoch
 	}
 	m.responder.Respond(c, request.id, resp)

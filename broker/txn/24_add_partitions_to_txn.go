@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -49,7 +50,7 @@ func (m *Manager) AddPartitionsToTxn(c *step.Context, r *conn.Request) {
 		req.Transactions = append(req.Transactions, one)
 	} else if !m.gate.MayCluster(r.Session, acl.ClusterAction) {
 		resp := kmsg.NewPtrAddPartitionsToTxnResponse()
-		resp.ErrorCode = errClusterAuthorization
+		resp.ErrorCode = errcode.ClusterAuthorizationFailed
 		m.responder.Respond(c, r.ID, resp)
 		return
 	}
@@ -60,7 +61,7 @@ func (m *Manager) AddPartitionsToTxn(c *step.Context, r *conn.Request) {
 		var code int16
 		switch {
 		case r.Version < addBatchVersion && !m.may(r, acl.Write, t.TransactionalID):
-			code = errTransactionalIDAuthorization
+			code = errcode.TransactionalIDAuthorizationFailed
 		case m.refusePartitions(r, &a.results[i]):
 			continue
 		case t.VerifyOnly:
@@ -80,7 +81,7 @@ func (m *Manager) AddPartitionsToTxn(c *step.Context, r *conn.Request) {
 		}
 		a.fail(i, code)
 	}
-	m.additionDecided(c, a, -1, errNone)
+	m.additionDecided(c, a, -1, errcode.None)
 }
 
 func resultsOf(t *kmsg.AddPartitionsToTxnRequestTransaction) []kmsg.AddPartitionsToTxnResponseTransactionTopic {
@@ -114,15 +115,15 @@ func (m *Manager) refusePartitions(r *conn.Request, result *additionResult) (ref
 			p := &t.Partitions[k]
 			switch {
 			case denied:
-				p.ErrorCode = errTopicAuthorization
+				p.ErrorCode = errcode.TopicAuthorizationFailed
 			case topic == nil || p.Partition < 0 || int(p.Partition) >= len(topic.Partitions):
-				p.ErrorCode = errUnknownTopic
+				p.ErrorCode = errcode.UnknownTopicOrPartition
 			}
-			refused = refused || p.ErrorCode != errNone
+			refused = refused || p.ErrorCode != errcode.None
 		}
 	}
 	if refused {
-		result.fail(errOperationNotAttempted)
+		result.fail(errcode.OperationNotAttempted)
 	}
 	return refused
 }
@@ -133,21 +134,21 @@ const inFlight int16 = -2
 // add makes partitions part of the producer's transaction, which begins with the first.
 func (m *Manager) add(c *step.Context, id string, p identity, added []topicPartition, version int16, w op) int16 {
 	t, code := m.lookUp(id)
-	if code != errNone {
+	if code != errcode.None {
 		return code
 	}
 	if t.next != nil || t.state.prepared() {
-		return errConcurrentTransactions // first, since who is admitted is about to change
+		return errcode.ConcurrentTransactions // first, since who is admitted is about to change
 	}
-	if code = t.admits(p); code != errNone {
+	if code = t.admits(p); code != errcode.None {
 		return code
 	}
 	next := t.extended(added, version, int64(c.Wall))
 	if t.state == Ongoing && len(next.partitions) == len(t.partitions) {
-		return errNone
+		return errcode.None
 	}
 	if m.runtime.Full(t.shard) {
-		return errNotAvailable
+		return errcode.CoordinatorNotAvailable
 	}
 	m.write(c, t, next, w)
 	if t.state != Ongoing {
@@ -160,30 +161,30 @@ func (m *Manager) add(c *step.Context, id string, p identity, added []topicParti
 // its way into the log does not matter: they look again when they append (KAFKA-14884).
 func (m *Manager) verify(req *kmsg.AddPartitionsToTxnRequestTransaction, result *additionResult) int16 {
 	t, code := m.lookUp(req.TransactionalID)
-	if code == errNone {
+	if code == errcode.None {
 		code = t.admits(identity{req.ProducerID, req.ProducerEpoch})
 	}
-	if code == errNone && t.state.prepared() {
-		code = errConcurrentTransactions
+	if code == errcode.None && t.state.prepared() {
+		code = errcode.ConcurrentTransactions
 	}
-	if code != errNone {
+	if code != errcode.None {
 		return code
 	}
 	for i := range result.topics {
 		for k := range result.topics[i].Partitions {
 			if p := &result.topics[i].Partitions[k]; !t.contains(topicPartition{result.topics[i].Topic, p.Partition}) {
-				p.ErrorCode = errTransactionAbortable
+				p.ErrorCode = errcode.TransactionAbortable
 			}
 		}
 	}
-	return errNone
+	return errcode.None
 }
 
 // fail gives all partitions that have no error yet the same one.
 func (r *additionResult) fail(code int16) {
 	for i := range r.topics {
 		for k := range r.topics[i].Partitions {
-			if p := &r.topics[i].Partitions[k]; p.ErrorCode == errNone {
+			if p := &r.topics[i].Partitions[k]; p.ErrorCode == errcode.None {
 				p.ErrorCode = code
 			}
 		}

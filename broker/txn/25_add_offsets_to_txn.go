@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
@@ -24,9 +25,9 @@ func (m *Manager) AddOffsetsToTxn(c *step.Context, r *conn.Request) {
 	var code int16
 	switch {
 	case !m.may(r, acl.Write, req.TransactionalID):
-		code = errTransactionalIDAuthorization
+		code = errcode.TransactionalIDAuthorizationFailed
 	case !m.gate.May(r.Session, acl.Read, acl.Group, req.Group):
-		code = errGroupAuthorization
+		code = errcode.GroupAuthorizationFailed
 	default:
 		code = m.add(c, req.TransactionalID, identity{req.ProducerID, req.ProducerEpoch}, []topicPartition{m.offsetsOf(req.Group)}, 0,
 			op{kind: opAddOffsets, request: request})

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,15 +28,15 @@ func (m *Manager) EndTxn(c *step.Context, r *conn.Request) {
 	}
 	request := parked{r.ID, r.Version}
 	if !m.may(r, acl.Write, req.TransactionalID) {
-		m.answerEnd(c, request, identity{}, errTransactionalIDAuthorization)
+		m.answerEnd(c, request, identity{}, errcode.TransactionalIDAuthorizationFailed)
 		return
 	}
 	t, code := m.lookUp(req.TransactionalID)
-	if code == errNone && r.Version >= endRaisesVersion {
+	if code == errcode.None && r.Version >= endRaisesVersion {
 		m.endRaising(c, t, &req, request)
 		return
 	}
-	if code == errNone {
+	if code == errcode.None {
 		code = m.end(c, t, &req, request)
 	}
 	if code != inFlight {
@@ -44,53 +45,53 @@ func (m *Manager) EndTxn(c *step.Context, r *conn.Request) {
 }
 
 func (m *Manager) end(c *step.Context, t *transaction, req *kmsg.EndTxnRequest, request parked) int16 {
-	if code := t.admits(identity{req.ProducerID, req.ProducerEpoch}); code != errNone {
+	if code := t.admits(identity{req.ProducerID, req.ProducerEpoch}); code != errcode.None {
 		return code
 	}
 	if t.next != nil {
-		return errConcurrentTransactions
+		return errcode.ConcurrentTransactions
 	}
 	switch t.state {
 	case completes(req.Commit):
-		return errNone // said before
+		return errcode.None // said before
 	case prepares(req.Commit):
-		return errConcurrentTransactions
+		return errcode.ConcurrentTransactions
 	case Ongoing:
 		if m.runtime.Full(t.shard) {
-			return errNotAvailable
+			return errcode.CoordinatorNotAvailable
 		}
 		// The epoch stays, and the markers say so, however the partitions have joined.
 		m.write(c, t, t.ended(req.Commit, 0, int64(c.Wall)), op{kind: opEnd, request: request})
 		return inFlight
 	}
-	return errInvalidTxnState
+	return errcode.InvalidTxnState
 }
 
 // endRaising ends a transaction that has its epoch for itself.
 func (m *Manager) endRaising(c *step.Context, t *transaction, req *kmsg.EndTxnRequest, request parked) {
 	p := identity{req.ProducerID, req.ProducerEpoch}
 	again := t.hasEnded(p)
-	code := errNone
+	code := errcode.None
 	switch {
 	case t.next != nil || t.state.prepared():
-		code = errConcurrentTransactions // first, since the producer may have an id that is yet to come
+		code = errcode.ConcurrentTransactions // first, since the producer may have an id that is yet to come
 	case again && t.state == completes(req.Commit):
-		m.answerEnd(c, request, t.successor(), errNone)
+		m.answerEnd(c, request, t.successor(), errcode.None)
 		return
 	case again:
-		code = errInvalidTxnState
-	case t.admits(p) != errNone:
+		code = errcode.InvalidTxnState
+	case t.admits(p) != errcode.None:
 		code = t.admits(p)
 	case t.state != Ongoing && req.Commit:
-		code = errInvalidTxnState
+		code = errcode.InvalidTxnState
 	case m.runtime.Full(t.shard):
-		code = errNotAvailable
+		code = errcode.CoordinatorNotAvailable
 	}
 	nextID := int64(noProducer)
-	if code == errNone && t.epoch >= epochMax {
+	if code == errcode.None && t.epoch >= epochMax {
 		nextID, code = m.producerIDAtOnce(c)
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answerEnd(c, request, identity{}, code)
 		return
 	}
@@ -101,7 +102,7 @@ func (m *Manager) endRaising(c *step.Context, t *transaction, req *kmsg.EndTxnRe
 func (m *Manager) answerEnd(c *step.Context, request parked, next identity, code int16) {
 	resp := kmsg.NewPtrEndTxnResponse()
 	resp.ErrorCode = fenced(code, request.version, endFencedVersion)
-	if code == errNone {
+	if code == errcode.None {
 		resp.ProducerID, resp.ProducerEpoch = next.id, next.epoch
 	}
 	m.responder.Respond(c, request.id, resp)

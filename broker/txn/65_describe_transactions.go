@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,14 +28,14 @@ func (m *Manager) describe(r *conn.Request, id string) kmsg.DescribeTransactions
 	out := kmsg.NewDescribeTransactionsResponseTransactionState()
 	out.TransactionalID = id
 	if !m.may(r, acl.Describe, id) {
-		out.ErrorCode = errTransactionalIDAuthorization
+		out.ErrorCode = errcode.TransactionalIDAuthorizationFailed
 		return out
 	}
 	t, code := m.lookUp(id)
-	if code == errInvalidProducerIDMapping || code == errNone && !logged(t) {
-		code = errTransactionalIDNotFound
+	if code == errcode.InvalidProducerIDMapping || code == errcode.None && !logged(t) {
+		code = errcode.TransactionalIDNotFound
 	}
-	if out.ErrorCode = code; code != errNone {
+	if out.ErrorCode = code; code != errcode.None {
 		return out
 	}
 	out.State, out.ProducerID, out.ProducerEpoch = t.state.String(), t.producerID, t.epoch

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,14 +29,14 @@ func (m *Manager) ListTransactions(c *step.Context, r *conn.Request) {
 
 func (m *Manager) list(c *step.Context, r *conn.Request, req *kmsg.ListTransactionsRequest, resp *kmsg.ListTransactionsResponse) int16 {
 	shards := m.runtime.Shards(nil)
-	if slices.ContainsFunc(shards, func(index int32) bool { return m.runtime.Check(index) == errLoadInProgress }) {
-		return errLoadInProgress // half a list would be taken for the whole
+	if slices.ContainsFunc(shards, func(index int32) bool { return m.runtime.Check(index) == errcode.CoordinatorLoadInProgress }) {
+		return errcode.CoordinatorLoadInProgress // half a list would be taken for the whole
 	}
 	var pattern *regexp.Regexp
 	if req.TransactionalIDPattern != nil && *req.TransactionalIDPattern != "" {
 		var err error
 		if pattern, err = regexp.Compile("^(?:" + *req.TransactionalIDPattern + ")$"); err != nil {
-			return errInvalidRegularExpression
+			return errcode.InvalidRegularExpression
 		}
 	}
 	for _, name := range req.StateFilters {
@@ -44,7 +45,7 @@ func (m *Manager) list(c *step.Context, r *conn.Request, req *kmsg.ListTransacti
 		}
 	}
 	for _, index := range shards {
-		if m.runtime.Check(index) != errNone {
+		if m.runtime.Check(index) != errcode.None {
 			continue
 		}
 		for _, t := range m.shards[index].sorted(logged) {
@@ -61,5 +62,5 @@ func (m *Manager) list(c *step.Context, r *conn.Request, req *kmsg.ListTransacti
 			})
 		}
 	}
-	return errNone
+	return errcode.None
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
@@ -41,7 +42,7 @@ func (m *Manager) watchTimeoutsSoon(c *step.Context, index int32) {
 // would, and fences those (KAFKA-6119).
 func (m *Manager) abortTimedOut(c *step.Context, index int32) {
 	s := m.shards[index]
-	if s == nil || m.runtime.Check(index) != errNone {
+	if s == nil || m.runtime.Check(index) != errcode.None {
 		return // the next Loaded looks again
 	}
 	now := int64(c.Wall)
@@ -55,7 +56,7 @@ func (m *Manager) abortTimedOut(c *step.Context, index int32) {
 		nextID := int64(noProducer)
 		if t.outlives() {
 			var code int16
-			if nextID, code = m.producerIDAtOnce(c); code != errNone {
+			if nextID, code = m.producerIDAtOnce(c); code != errcode.None {
 				continue // the next time
 			}
 		}
@@ -76,7 +77,7 @@ func (m *Manager) setExpiryTimer(c *step.Context, index int32) {
 // expire removes transactional ids that nobody has used for transactional.id.expiration.ms.
 func (m *Manager) expire(c *step.Context, index int32) {
 	s := m.shards[index]
-	if s == nil || m.runtime.Check(index) != errNone {
+	if s == nil || m.runtime.Check(index) != errcode.None {
 		return
 	}
 	m.setExpiryTimer(c, index)

@@ -3,6 +3,7 @@ package txn
 import (
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -124,15 +125,15 @@ func (m *Manager) Landed(c *step.Context, _ int32, w *op) {
 
 // Decided answers whoever waits for a write.
 func (m *Manager) Decided(c *step.Context, _ int32, w *op, code int16, _ bool) {
-	if code == errMessageTooLarge {
-		code = errUnknownServerError
+	if code == errcode.MessageTooLarge {
+		code = errcode.UnknownServerError
 	}
 	switch w.kind {
 	case opInitialise:
 		m.answerInit(c, w.request, w.producer, code)
 	case opFence:
-		if code == errNone {
-			code = errConcurrentTransactions // until the transaction is over
+		if code == errcode.None {
+			code = errcode.ConcurrentTransactions // until the transaction is over
 		}
 		m.answerInit(c, w.request, identity{}, code)
 	case opAdd:

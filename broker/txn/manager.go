@@ -21,6 +21,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
@@ -159,25 +160,25 @@ func (m *Manager) Reply(c *step.Context, r *caller.Reply) {
 // find returns the active shard of a transactional id, or the code for the client.
 func (m *Manager) find(id string) (*shard, int16) {
 	index, code := m.runtime.Find(m.image, id)
-	if code != errNone {
+	if code != errcode.None {
 		return nil, code
 	}
-	return m.shards[index], errNone
+	return m.shards[index], errcode.None
 }
 
 // lookUp returns what a producer's request is about, or the code for it.
 func (m *Manager) lookUp(id string) (*transaction, int16) {
 	if id == "" {
-		return nil, errInvalidRequest
+		return nil, errcode.InvalidRequest
 	}
 	s, code := m.find(id)
-	if code != errNone {
+	if code != errcode.None {
 		return nil, code
 	}
 	if t := s.txns[id]; t != nil {
-		return t, errNone
+		return t, errcode.None
 	}
-	return nil, errInvalidProducerIDMapping
+	return nil, errcode.InvalidProducerIDMapping
 }
 
 func (m *Manager) newTransaction(s *shard, id string, first status) *transaction {

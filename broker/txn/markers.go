@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -70,7 +71,7 @@ func (m *Manager) goOn(c *step.Context, t *transaction) {
 
 // complete writes the last record of a transaction.
 func (m *Manager) complete(c *step.Context, t *transaction) {
-	if m.runtime.Check(t.shard) != errNone || m.runtime.Full(t.shard) {
+	if m.runtime.Check(t.shard) != errcode.None || m.runtime.Full(t.shard) {
 		m.markers.complete = append(m.markers.complete, t.serial)
 		m.setMarkersTimer(c)
 		return
@@ -222,13 +223,15 @@ func markerCodes(r *caller.Reply) map[markerKey]int16 {
 
 // isDelivered: the partition has the marker. It has too if it knows a newer epoch, since
 // nobody is given one before the transaction has ended everywhere.
-func isDelivered(code int16) bool { return code == errNone || code == errInvalidProducerEpoch }
+func isDelivered(code int16) bool {
+	return code == errcode.None || code == errcode.InvalidProducerEpoch
+}
 
 // isPassing says of a code that the next attempt, or newer metadata, may do better.
 func isPassing(code int16) bool {
 	switch code {
-	case errUnknownTopic, errNotLeaderOrFollower, errRequestTimedOut, errNotEnoughReplicas, errNotEnoughReplicasAfter, errStorage,
-		errLoadInProgress, errNotAvailable, errNotCoordinator, errCoordinatorFenced:
+	case errcode.UnknownTopicOrPartition, errcode.NotLeaderForPartition, errcode.RequestTimedOut, errcode.NotEnoughReplicas, errcode.NotEnoughReplicasAfterAppend, errcode.KafkaStorageError,
+		errcode.CoordinatorLoadInProgress, errcode.CoordinatorNotAvailable, errcode.NotCoordinator, errcode.TransactionCoordinatorFenced:
 		return true
 	}
 	return false

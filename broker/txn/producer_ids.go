@@ -5,9 +5,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -34,7 +34,7 @@ func (m *Manager) takeProducerID(c *step.Context, in *initialisation) (int64, bo
 		return p.next - 1, true
 	}
 	if len(p.waiting) >= producerIDWaitersMax {
-		m.answerInit(c, in.request, identity{}, errLoadInProgress)
+		m.answerInit(c, in.request, identity{}, errcode.CoordinatorLoadInProgress)
 		return noProducer, false
 	}
 	p.waiting = append(p.waiting, *in)
@@ -47,10 +47,10 @@ func (m *Manager) producerIDAtOnce(c *step.Context) (int64, int16) {
 	p := &m.producerIDs
 	if p.next == p.end {
 		m.fetchProducerIDs(c)
-		return noProducer, errLoadInProgress
+		return noProducer, errcode.CoordinatorLoadInProgress
 	}
 	p.next++
-	return p.next - 1, errNone
+	return p.next - 1, errcode.None
 }
 
 func (m *Manager) fetchProducerIDs(c *step.Context) {
@@ -82,7 +82,7 @@ func (m *Manager) producerIDsAllocated(c *step.Context, r *caller.Reply) {
 		m.network.ControllerFailed(r.From)
 	} else if resp.ReadFrom(r.Body) == nil && resp.ErrorCode == 0 {
 		p.next, p.end = resp.ProducerIDStart, resp.ProducerIDStart+int64(resp.ProducerIDLen)
-	} else if resp.ErrorCode == kerr.NotController.Code {
+	} else if resp.ErrorCode == errcode.NotController {
 		m.network.ControllerFailed(r.From)
 	}
 	if p.next < p.end {

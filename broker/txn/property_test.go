@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -222,7 +223,7 @@ func (r *run) produce(p *producer, at topicPartition) {
 	}
 	belongs := false
 	r.Answered = func(_ conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
-		belongs = resp.(*kmsg.AddPartitionsToTxnResponse).Transactions[0].Topics[0].Partitions[0].ErrorCode == errNone
+		belongs = resp.(*kmsg.AddPartitionsToTxnResponse).Transactions[0].Topics[0].Partitions[0].ErrorCode == errcode.None
 	}
 	req := r.joining(p, at, true)
 	r.m.AddPartitionsToTxn(r.Context(), r.Request("", req))
@@ -253,27 +254,27 @@ func (r *run) mark(at topicPartition, m *kmsg.WriteTxnMarkersRequestMarker) int1
 	w := r.written(place{at, m.ProducerID})
 	switch {
 	case at == r.unwilling:
-		return errNotEnoughReplicas
+		return errcode.NotEnoughReplicas
 	case m.ProducerEpoch < w.epoch, m.TransactionVersion >= 2 && m.ProducerEpoch == w.epoch && w.open != 0:
-		return errInvalidProducerEpoch
+		return errcode.InvalidProducerEpoch
 	case m.CoordinatorEpoch < w.coordinatorEpoch:
-		return errCoordinatorFenced
+		return errcode.TransactionCoordinatorFenced
 	}
 	if w.open != 0 {
 		r.closed = append(r.closed, closing{m.ProducerID, w.open, m.Committed, at})
 	}
 	*w = written{epoch: m.ProducerEpoch, coordinatorEpoch: m.CoordinatorEpoch}
-	return errNone
+	return errcode.None
 }
 
 func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	p := r.waiting[id]
 	delete(r.waiting, id)
 	p.busy = false
-	code := errNone
+	code := errcode.None
 	switch resp := resp.(type) {
 	case *kmsg.InitProducerIDResponse:
-		if code = resp.ErrorCode; code == errNone {
+		if code = resp.ErrorCode; code == errcode.None {
 			p.has, p.had = &identity{resp.ProducerID, resp.ProducerEpoch}, nil
 		}
 	case *kmsg.AddPartitionsToTxnResponse:
@@ -282,7 +283,7 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 		} else {
 			code = resp.Topics[0].Partitions[0].ErrorCode
 		}
-		if code == errNone {
+		if code == errcode.None {
 			t, _ := r.m.lookUp(p.id)
 			if len(p.open) > 0 && t.started != p.began {
 				r.t.Fatalf("%q adds to the transaction that began at %d, and has one from %d", p.id, t.started, p.began)
@@ -290,7 +291,7 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 			p.open, p.began = append(p.open, p.adding), t.started
 		}
 	case *kmsg.EndTxnResponse:
-		if code = resp.ErrorCode; code == errNone {
+		if code = resp.ErrorCode; code == errcode.None {
 			if len(p.open) > 0 {
 				r.told = append(r.told, promise{p.has.id, p.began, *p.ending, p.open})
 			}
@@ -300,10 +301,10 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 		}
 	}
 	switch code {
-	case errNone, errConcurrentTransactions, errNotAvailable, errNotCoordinator, errLoadInProgress, errUnknownServerError:
-	case errProducerFenced, errInvalidProducerIDMapping:
+	case errcode.None, errcode.ConcurrentTransactions, errcode.CoordinatorNotAvailable, errcode.NotCoordinator, errcode.CoordinatorLoadInProgress, errcode.UnknownServerError:
+	case errcode.ProducerFenced, errcode.InvalidProducerIDMapping:
 		*p = producer{id: p.id}
-	case errInvalidTxnState:
+	case errcode.InvalidTxnState:
 		if !r.raising || p.ending == nil || !*p.ending {
 			r.t.Fatalf("%q may not end its transaction", p.id)
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 )
 
 const (
@@ -85,11 +87,11 @@ func (s *status) contains(at topicPartition) bool {
 func (t *transaction) admits(p identity) int16 {
 	switch {
 	case t.producerID != p.id:
-		return errInvalidProducerIDMapping
+		return errcode.InvalidProducerIDMapping
 	case t.epoch != p.epoch:
-		return errProducerFenced
+		return errcode.ProducerFenced
 	}
-	return errNone
+	return errcode.None
 }
 
 // hasEnded says that a producer asks for the end of a transaction that is decided, where each
@@ -137,9 +139,9 @@ func (t *transaction) initialised(expected *identity, newID int64, timeoutMillis
 		// aborted. Nobody else has come since, or there would be no last epoch.
 		s.previousID = t.previousID
 	default:
-		return s, errProducerFenced
+		return s, errcode.ProducerFenced
 	}
-	return s, errNone
+	return s, errcode.None
 }
 
 // extended is the state with more partitions; the first begin the transaction.

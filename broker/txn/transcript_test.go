@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator/fakelog"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -27,11 +28,11 @@ func TestTranscripts(t *testing.T) {
 		w.Answered = s.answer
 		w.told = func(broker int32) { s.printf("markers to broker %d", broker) }
 		w.marked = func(at topicPartition, m *kmsg.WriteTxnMarkersRequestMarker) int16 {
-			if s.codes[at] != errNone {
+			if s.codes[at] != errcode.None {
 				return s.codes[at]
 			}
 			s.printf("  %s-%d: %s of %d/%d, coordinator epoch %d", at.topic, at.partition, outcome(m.Committed), m.ProducerID, m.ProducerEpoch, m.CoordinatorEpoch)
-			return errNone
+			return errcode.None
 		}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			s.lines, s.d, s.sent = s.lines[:0], d, 0
@@ -136,7 +137,7 @@ func (s *script) partitions() (list []topicPartition) {
 // age puts a record in the log as a coordinator would have written it after many producers.
 func (s *script) age(epoch int16) {
 	t, code := s.m.lookUp(s.text("id", "t"))
-	if code != errNone {
+	if code != errcode.None {
 		s.t.Fatal(code)
 	}
 	next := t.status
@@ -213,7 +214,7 @@ func (s *script) addition(id string, version func(int64) int16) kmsg.Request {
 }
 
 func codeName(code int16) string {
-	if code == errNone {
+	if code == errcode.None {
 		return "ok"
 	}
 	return kerr.ErrorForCode(code).(*kerr.Error).Message
@@ -224,7 +225,7 @@ func (s *script) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	case *kmsg.InitProducerIDResponse:
 		s.printf("#%d %s %d/%d", id, codeName(r.ErrorCode), r.ProducerID, r.ProducerEpoch)
 	case *kmsg.AddPartitionsToTxnResponse:
-		if r.ErrorCode != errNone {
+		if r.ErrorCode != errcode.None {
 			s.printf("#%d %s", id, codeName(r.ErrorCode))
 		}
 		for _, t := range r.Topics {
@@ -242,7 +243,7 @@ func (s *script) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	case *kmsg.AddOffsetsToTxnResponse:
 		s.printf("#%d %s", id, codeName(r.ErrorCode))
 	case *kmsg.EndTxnResponse:
-		if r.Version < endRaisesVersion || r.ErrorCode != errNone {
+		if r.Version < endRaisesVersion || r.ErrorCode != errcode.None {
 			s.printf("#%d %s", id, codeName(r.ErrorCode))
 			return
 		}

@@ -3,6 +3,8 @@ package txn
 import (
 	"cmp"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 )
 
 // What invariants and tools see of the coordinator. All of it is copied.
@@ -26,7 +28,7 @@ type Partition struct {
 func (m *Manager) Transactions() []View {
 	var list []View
 	for _, index := range m.runtime.Shards(nil) {
-		if m.runtime.Check(index) != errNone {
+		if m.runtime.Check(index) != errcode.None {
 			continue
 		}
 		for _, t := range m.shards[index].sorted(logged) {

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator/fakelog"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -134,7 +135,7 @@ func (w *world) mark(broker int32, marker *kmsg.WriteTxnMarkersRequestMarker) km
 		topic := kmsg.WriteTxnMarkersResponseMarkerTopic{Topic: t.Topic}
 		for _, p := range t.Partitions {
 			at := topicPartition{t.Topic, p}
-			code := errNotLeaderOrFollower
+			code := errcode.NotLeaderForPartition
 			if w.m.leads(broker, at) {
 				code = w.marked(at, marker)
 			}

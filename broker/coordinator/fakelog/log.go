@@ -7,17 +7,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
-)
-
-// Kafka's error codes, as far as the log has any of its own.
-const (
-	notEnoughReplicasAfterAppend int16 = 20
-	invalidTxnState              int16 = 48
 )
 
 // Log is partition 0 of a coordinator's topic.
@@ -107,7 +102,7 @@ func (l *Log) overtake(producerID int64) {
 			return false
 		}
 		l.results = append(l.results, partition.InternalResult{
-			Kind: partition.InternalAppended, Token: w.token, Error: invalidTxnState, BaseOffset: -1, LastOffset: -1,
+			Kind: partition.InternalAppended, Token: w.token, Error: errcode.InvalidTxnState, BaseOffset: -1, LastOffset: -1,
 		})
 		return true
 	})
@@ -123,7 +118,7 @@ func (l *Log) Commit() {
 // Doubt ends what is in flight so that nobody knows: the batches stay.
 func (l *Log) Doubt() {
 	for i := range l.waiting {
-		l.waiting[i].Error = notEnoughReplicasAfterAppend
+		l.waiting[i].Error = errcode.NotEnoughReplicasAfterAppend
 	}
 	l.Commit()
 }

@@ -1,20 +1,11 @@
 package persister
 
-// Kafka's error codes, as far as a persister speaks of them.
-const (
-	errUnknownServerError int16 = -1
-	errUnknownTopic       int16 = 3
-	errRequestTimedOut    int16 = 7
-	errNetwork            int16 = 13
-	errLoadInProgress     int16 = 14
-	errNotAvailable       int16 = 15
-	errNotCoordinator     int16 = 16
-)
+import "github.com/windtunnel/windtunnel/broker/internal/errcode"
 
 // isPassing says of a code that another attempt may do better, as in Kafka.
 func isPassing(code int16) bool {
 	switch code {
-	case errUnknownTopic, errRequestTimedOut, errNetwork, errLoadInProgress, errNotAvailable, errNotCoordinator:
+	case errcode.UnknownTopicOrPartition, errcode.RequestTimedOut, errcode.NetworkException, errcode.CoordinatorLoadInProgress, errcode.CoordinatorNotAvailable, errcode.NotCoordinator:
 		return true
 	}
 	return false

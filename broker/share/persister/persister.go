@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
@@ -150,13 +151,13 @@ func (p *Persister) do(c *step.Context, x *call) {
 // send puts a call into a request to its coordinator, or into the one after that under way.
 func (p *Persister) send(c *step.Context, x *call) {
 	if c.Now > x.until { // those before it have taken too long, or its coordinator
-		p.decide(c, x, Result{ErrorCode: errRequestTimedOut, Message: "the share coordinator has not answered in time"})
+		p.decide(c, x, Result{ErrorCode: errcode.RequestTimedOut, Message: "the share coordinator has not answered in time"})
 		return
 	}
 	to := x.key.Coordinator(p.image)
 	if to == meta.NoLeader {
 		p.find(c, x.key)
-		p.tryAgain(c, x, errNotAvailable, "the share-partition has no coordinator")
+		p.tryAgain(c, x, errcode.CoordinatorNotAvailable, "the share-partition has no coordinator")
 		return
 	}
 	i := slices.IndexFunc(p.requests, func(r *request) bool { return r.to == to && r.api == x.api && r.group == x.key.Group })
@@ -202,11 +203,11 @@ func (p *Persister) Reply(c *step.Context, reply *caller.Reply) bool {
 		a, ok := answers[partition{x.key.Topic, x.key.Partition}]
 		switch {
 		case !ok && reply.Status == caller.TimedOut:
-			a = Result{ErrorCode: errRequestTimedOut, Message: "the coordinator does not answer"}
+			a = Result{ErrorCode: errcode.RequestTimedOut, Message: "the coordinator does not answer"}
 		case !ok && reply.Status != caller.OK:
-			a = Result{ErrorCode: errNetwork, Message: "the coordinator cannot be reached"}
+			a = Result{ErrorCode: errcode.NetworkException, Message: "the coordinator cannot be reached"}
 		case !ok:
-			a = Result{ErrorCode: errUnknownServerError, Message: "the coordinator says nothing of the share-partition"}
+			a = Result{ErrorCode: errcode.UnknownServerError, Message: "the coordinator says nothing of the share-partition"}
 		}
 		if isPassing(a.ErrorCode) {
 			p.tryAgain(c, x, a.ErrorCode, a.Message)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
@@ -99,9 +100,9 @@ func (r *run) answer(how int) {
 	if err := req.ReadFrom(call.Body); err != nil {
 		r.t.Fatal(err)
 	}
-	code := [...]int16{0, 0, errLoadInProgress, 74}[how]
+	code := [...]int16{0, 0, errcode.CoordinatorLoadInProgress, 74}[how]
 	if call.epoch != r.epoch {
-		code = errNotCoordinator
+		code = errcode.NotCoordinator
 	}
 	resp := kmsg.NewPtrWriteShareGroupStateResponse()
 	resp.SetVersion(call.Version)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -76,7 +77,7 @@ func (m *Manager) begin(c *step.Context, r *conn.Request, q *request) {
 		if allowed {
 			m.do(c, &q.parts[i])
 		} else {
-			m.answer(c, &q.parts[i], errClusterAuthorization, "")
+			m.answer(c, &q.parts[i], errcode.ClusterAuthorizationFailed, "")
 		}
 	}
 }
@@ -84,31 +85,31 @@ func (m *Manager) begin(c *step.Context, r *conn.Request, q *request) {
 // do decides an operation at once, or has it wait for a record: its own or the one before.
 func (m *Manager) do(c *step.Context, o *operation) {
 	index, code := m.runtime.Find(m.image, o.key.String())
-	if code == errNone && m.runtime.Full(index) {
-		code = errNotAvailable
+	if code == errcode.None && m.runtime.Full(index) {
+		code = errcode.CoordinatorNotAvailable
 	}
-	if code != errNone {
+	if code != errcode.None {
 		m.answer(c, o, code, "")
 		return
 	}
 	s := m.shards[index]
 	if q := s.writing[o.key]; q != nil {
 		if q.late || len(q.waiting) == waitingMax {
-			m.answer(c, o, errNotAvailable, "")
+			m.answer(c, o, errcode.CoordinatorNotAvailable, "")
 		} else {
 			q.waiting = append(q.waiting, *o)
 		}
 		return
 	}
 	p := s.parts[o.key]
-	if code, why := m.check(p, o); code != errNone {
+	if code, why := m.check(p, o); code != errcode.None {
 		m.answer(c, o, code, why)
 		return
 	}
 	m.records.Reset()
 	m.perform(p, o, int64(c.Wall))
 	if m.records.Len() == 0 {
-		m.answer(c, o, errNone, "")
+		m.answer(c, o, errcode.None, "")
 		return
 	}
 	o.behind = new(queue)
@@ -119,27 +120,27 @@ func (m *Manager) do(c *step.Context, o *operation) {
 // check says why an operation is refused, in Kafka's order.
 func (m *Manager) check(p *sharePartition, o *operation) (code int16, why string) {
 	if o.kind == opRepeat || o.kind == opForget {
-		return errNone, ""
+		return errcode.None, ""
 	}
 	leads, epoch := o.kind == opRead || o.kind == opWrite, o.kind == opWrite || o.kind == opInitialize
 	topic := m.image.TopicByID(o.key.Topic)
 	switch {
 	case o.key.Partition < 0:
-		return errInvalidRequest, "The partition cannot be negative."
+		return errcode.InvalidRequest, "The partition cannot be negative."
 	case leads && o.said.LeaderEpoch < 0:
-		return errInvalidRequest, "The leader epoch cannot be negative."
+		return errcode.InvalidRequest, "The leader epoch cannot be negative."
 	case epoch && o.said.StateEpoch < 0:
-		return errInvalidRequest, "The state epoch cannot be negative."
+		return errcode.InvalidRequest, "The state epoch cannot be negative."
 	case leads && p == nil:
-		return errInvalidRequest, "The share-partition has not been initialized."
+		return errcode.InvalidRequest, "The share-partition has not been initialized."
 	case leads && o.said.LeaderEpoch < p.leaderEpoch:
-		return errFencedLeaderEpoch, ""
+		return errcode.FencedLeaderEpoch, ""
 	case epoch && p != nil && o.said.StateEpoch < p.StateEpoch:
-		return errFencedStateEpoch, ""
+		return errcode.FencedStateEpoch, ""
 	case topic == nil || int(o.key.Partition) >= len(topic.Partitions):
-		return errUnknownTopic, ""
+		return errcode.UnknownTopicOrPartition, ""
 	}
-	return errNone, ""
+	return errcode.None, ""
 }
 
 // perform finds what an operation asks for, and puts the record that it needs.
@@ -178,7 +179,7 @@ func (m *Manager) answer(c *step.Context, o *operation, code int16, why string) 
 		return
 	}
 	var message *string
-	if code != errNone {
+	if code != errcode.None {
 		if why == "" {
 			why = kerr.ErrorForCode(code).Error()
 		}

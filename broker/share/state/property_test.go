@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -141,7 +142,7 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	case *kmsg.DeleteShareGroupStateResponse:
 		r.begun(&o, resp.Topics[0].Partitions[0].ErrorCode, promise{start: -1})
 	case *kmsg.WriteShareGroupStateResponse:
-		if resp.Topics[0].Partitions[0].ErrorCode != errNone || p.doubt {
+		if resp.Topics[0].Partitions[0].ErrorCode != errcode.None || p.doubt {
 			return
 		}
 		if o.said.LeaderEpoch < p.leaderEpoch || o.said.StateEpoch < p.stateEpoch {
@@ -155,7 +156,7 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 			}
 		}
 	case *kmsg.ReadShareGroupStateResponse:
-		if got := resp.Topics[0].Partitions[0]; got.ErrorCode == errNone {
+		if got := resp.Topics[0].Partitions[0]; got.ErrorCode == errcode.None {
 			r.read(&o, p, &got)
 		}
 	}
@@ -165,9 +166,9 @@ func (r *run) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 func (r *run) begun(o *operation, code int16, now promise) {
 	p := r.promise(o.key)
 	switch code {
-	case errNone:
+	case errcode.None:
 		*p = now
-	case errInvalidRequest, errFencedStateEpoch:
+	case errcode.InvalidRequest, errcode.FencedStateEpoch:
 	default: // perhaps
 		p.doubt = true
 	}

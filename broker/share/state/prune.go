@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
@@ -36,7 +37,7 @@ func (m *Manager) setTimer(c *step.Context, kind uint8, index int32, millis int6
 // that a coordinator before it can have heard of.
 func (m *Manager) prune(c *step.Context, index int32) {
 	s := m.shards[index]
-	if s == nil || m.runtime.Check(index) != errNone {
+	if s == nil || m.runtime.Check(index) != errcode.None {
 		return // Loaded sets the timer again
 	}
 	m.setTimer(c, timerPrune, index, m.cfg.PruneIntervalMillis)
@@ -54,7 +55,7 @@ func (m *Manager) prune(c *step.Context, index int32) {
 // all and none has changed enough since to have a new one of its own.
 func (m *Manager) repeatCold(c *step.Context, index int32) {
 	s := m.shards[index]
-	if s == nil || m.runtime.Check(index) != errNone {
+	if s == nil || m.runtime.Check(index) != errcode.None {
 		return
 	}
 	m.setTimer(c, timerCold, index, m.cfg.ColdIntervalMillis)

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator/fakelog"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -141,7 +142,7 @@ func (s *script) answer(id conn.RequestID, _ kmsg.Request, resp kmsg.Response) {
 	parts := 0
 	print := func(partition int32, code int16, message *string, found string) {
 		parts++
-		if code != errNone {
+		if code != errcode.None {
 			found = kerr.ErrorForCode(code).(*kerr.Error).Message
 			if !strings.HasPrefix(*message, found) {
 				found += " " + *message
