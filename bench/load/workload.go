@@ -10,6 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/windtunnel/windtunnel/broker/config"
+	javaproperties "github.com/windtunnel/windtunnel/internal/properties"
 )
 
 // Workload is an OpenMessaging Benchmark workload file, with that project's key
@@ -151,18 +152,15 @@ func readYAML(path string, into any) error {
 	return nil
 }
 
-// lines reads a block of key=value lines, in order.
+// lines reads a block in Java's .properties format, in order. The last of a repeated key wins.
 func lines(block, text string, add func(key, value string) error) error {
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if line == "" || strings.HasPrefix(line, "#") {
-			continue
-		}
-		key, value, ok := strings.Cut(line, "=")
-		if !ok {
-			return fmt.Errorf("%s: %q is not key=value", block, line)
-		}
-		if err := add(strings.TrimSpace(key), strings.TrimSpace(value)); err != nil {
+	entries, err := javaproperties.Parse([]byte(text))
+	if err != nil {
+		return fmt.Errorf("%s: %w", block, err)
+	}
+	entries, _ = javaproperties.Latest(entries)
+	for _, e := range entries {
+		if err := add(e.Key, strings.TrimSpace(e.Value)); err != nil {
 			return err
 		}
 	}

@@ -32,21 +32,38 @@ type Entry struct {
 // optionsMax bounds the options of an entry.
 const optionsMax = 10_000
 
-// Parse reads an entry. Errors never show a password.
-func Parse(text string) (*Entry, error) {
-	p := parser{text: text}
-	e := &Entry{Module: p.word(), Users: make(map[string]string)}
-	switch e.Module {
-	case PlainModule, ScramModule, OAuthModule:
-	case "":
-		return nil, fmt.Errorf("expected a login module, such as %s", PlainModule)
-	default:
-		return nil, fmt.Errorf("login module %q is unknown; there are %s, %s and %s", e.Module, PlainModule, ScramModule, OAuthModule)
+// Login is a login module and its options, whatever they mean.
+type Login struct {
+	Module  string
+	Options []Option // in the order of the text
+}
+
+// Option is one name=value of a login module.
+type Option struct{ Name, Value string }
+
+// Get returns the value of an option, or "" if it is not set.
+func (l *Login) Get(name string) string {
+	for _, o := range l.Options {
+		if o.Name == name {
+			return o.Value
+		}
 	}
-	switch flag := p.word(); flag {
+	return ""
+}
+
+// ParseLogin checks only the syntax, for clients, whose modules have other options than
+// a broker's. Values may be in double or single quotes, and comments are Java's. Errors
+// never show a password.
+func ParseLogin(text string) (*Login, error) {
+	p := parser{text: text}
+	l := &Login{Module: p.word()}
+	if l.Module == "" {
+		return nil, fmt.Errorf("expected a login module, such as %s", PlainModule)
+	}
+	switch flag := p.word(); strings.ToLower(flag) {
 	case "required", "requisite", "sufficient", "optional":
 	default:
-		return nil, fmt.Errorf("expected the control flag %q behind the login module, got %q", "required", flag)
+		return nil, fmt.Errorf("expected the control flag %q after the login module, got %q", "required", flag)
 	}
 	seen := make(map[string]bool)
 	for !p.end() {
@@ -60,12 +77,28 @@ func Parse(text string) (*Entry, error) {
 		if seen[name] = true; len(seen) > optionsMax {
 			return nil, fmt.Errorf("more than %d options", optionsMax)
 		}
-		if err := e.set(name, value); err != nil {
-			return nil, err
-		}
+		l.Options = append(l.Options, Option{name, value})
 	}
 	if p.err != nil {
 		return nil, p.err
+	}
+	return l, nil
+}
+
+// Parse reads a broker's entry. Errors never show a password.
+func Parse(text string) (*Entry, error) {
+	l, err := ParseLogin(text)
+	if err != nil {
+		return nil, err
+	}
+	if l.Module != PlainModule && l.Module != ScramModule && l.Module != OAuthModule {
+		return nil, fmt.Errorf("login module %q is not supported; use %s, %s or %s", l.Module, PlainModule, ScramModule, OAuthModule)
+	}
+	e := &Entry{Module: l.Module, Users: make(map[string]string)}
+	for _, o := range l.Options {
+		if err := e.set(o.Name, o.Value); err != nil {
+			return nil, err
+		}
 	}
 	if (e.Username == "") != (e.Password == "") {
 		return nil, fmt.Errorf("options username and password go together")
@@ -76,6 +109,7 @@ func Parse(text string) (*Entry, error) {
 func (e *Entry) set(name, value string) error {
 	user, isUser := strings.CutPrefix(name, "user_")
 	switch {
+	case name == "serviceName": // only Kerberos reads it, but many files set it for every mechanism
 	case value == "":
 		return fmt.Errorf("option %q is empty", name)
 	case name == "username" && e.Module != OAuthModule:
@@ -96,12 +130,25 @@ type parser struct {
 	err  error
 }
 
-func (p *parser) space() { p.text = strings.TrimLeft(p.text, " \t\r\n") }
+// space skips white space and comments.
+func (p *parser) space() {
+	for {
+		p.text = strings.TrimLeft(p.text, " \t\r\n")
+		switch {
+		case strings.HasPrefix(p.text, "//"):
+			_, p.text, _ = strings.Cut(p.text, "\n")
+		case strings.HasPrefix(p.text, "/*"):
+			_, p.text, _ = strings.Cut(p.text[2:], "*/")
+		default:
+			return
+		}
+	}
+}
 
 // word reads up to white space, "=", ";" or a quote.
 func (p *parser) word() string {
 	p.space()
-	n := strings.IndexAny(p.text, " \t\r\n=;\"")
+	n := strings.IndexAny(p.text, " \t\r\n=;\"'")
 	if n < 0 {
 		n = len(p.text)
 	}
@@ -118,8 +165,11 @@ func (p *parser) end() bool {
 		p.err = fmt.Errorf("the entry must end with a semicolon")
 	case p.text[0] != ';':
 		return false
-	case strings.TrimSpace(p.text[1:]) != "":
-		p.err = fmt.Errorf("there is text behind the semicolon: a property holds one login module")
+	default:
+		p.text = p.text[1:]
+		if p.space(); p.text != "" {
+			p.err = fmt.Errorf("there is text after the semicolon: a property holds one login module")
+		}
 	}
 	return true
 }
@@ -131,15 +181,15 @@ func (p *parser) option() (name, value string, err error) {
 	}
 	p.space()
 	if !strings.HasPrefix(p.text, "=") {
-		return "", "", fmt.Errorf("expected = behind option %q", name)
+		return "", "", fmt.Errorf("expected = after option %q", name)
 	}
 	p.text = p.text[1:]
 	p.space()
-	if !strings.HasPrefix(p.text, `"`) {
+	if strings.IndexAny(p.text, `"'`) != 0 {
 		if value = p.word(); value == "" {
 			return "", "", fmt.Errorf("option %q has no value", name)
 		}
-		if strings.Contains(value, "'") || strings.HasPrefix(p.text, `"`) || strings.HasPrefix(p.text, "=") {
+		if strings.IndexAny(p.text, `"'=`) == 0 {
 			return "", "", fmt.Errorf("the value of option %q needs double quotes around it", name)
 		}
 		return name, value, nil
@@ -147,7 +197,7 @@ func (p *parser) option() (name, value string, err error) {
 	var b strings.Builder
 	for i := 1; i < len(p.text); i++ {
 		switch c := p.text[i]; {
-		case c == '"':
+		case c == p.text[0]:
 			p.text = p.text[i+1:]
 			return name, b.String(), nil
 		case c == '\\' && i+1 < len(p.text):

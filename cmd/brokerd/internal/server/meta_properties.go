@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/properties"
 )
 
 // metaProperties is what Kafka keeps in meta.properties (version 1).
@@ -18,19 +20,20 @@ type metaProperties struct {
 // encode writes the file as Java's Properties would, keys in name order.
 func (p *metaProperties) encode() []byte {
 	var out bytes.Buffer
-	fmt.Fprintf(&out, "cluster.id=%s\ndirectory.id=%s\nnode.id=%d\nversion=1\n",
-		p.ClusterID, base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID)
+	fmt.Fprintf(&out, "%s\ndirectory.id=%s\nnode.id=%d\nversion=1\n",
+		properties.Line("cluster.id", p.ClusterID), base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID)
 	return out.Bytes()
 }
 
 // parseMetaProperties reads meta.properties.
 func parseMetaProperties(b []byte) (metaProperties, error) {
 	p := metaProperties{NodeID: -1}
-	for _, line := range strings.Split(string(b), "\n") {
-		key, value, ok := strings.Cut(strings.TrimSpace(line), "=")
-		if !ok || strings.HasPrefix(key, "#") {
-			continue
-		}
+	entries, err := properties.Parse(b)
+	if err != nil {
+		return p, err
+	}
+	for _, e := range entries {
+		key, value := e.Key, strings.TrimSpace(e.Value)
 		switch key {
 		case "version":
 			if value != "1" {
@@ -41,13 +44,13 @@ func parseMetaProperties(b []byte) (metaProperties, error) {
 		case "node.id":
 			n, err := strconv.ParseInt(value, 10, 32)
 			if err != nil || n < 0 {
-				return p, fmt.Errorf("meta.properties: node.id %q is no number from 0 up", value)
+				return p, fmt.Errorf("meta.properties: node.id %q is not a non-negative number", value)
 			}
 			p.NodeID = int32(n)
 		case "directory.id":
 			raw, err := base64.RawURLEncoding.DecodeString(value)
 			if err != nil || len(raw) != len(p.DirectoryID) {
-				return p, fmt.Errorf("meta.properties: directory.id %q is no uuid", value)
+				return p, fmt.Errorf("meta.properties: directory.id %q is not a UUID", value)
 			}
 			copy(p.DirectoryID[:], raw)
 		}

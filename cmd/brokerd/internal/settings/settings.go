@@ -6,13 +6,13 @@ package settings
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/properties"
 )
 
 // Given is a property and where it was given.
@@ -33,27 +33,24 @@ func propertyOf(variable string) string {
 	return strings.NewReplacer(".scram.sha.256.", ".scram-sha-256.", ".scram.sha.512.", ".scram-sha-512.").Replace(name)
 }
 
-// fileBytesMax bounds a configuration file.
-const fileBytesMax = 4 << 20
-
 // File reads a .properties file, or a YAML one by its extension.
 func File(path string) ([]Given, error) {
-	info, err := os.Stat(path)
+	if extension := strings.ToLower(filepath.Ext(path)); extension == ".yaml" || extension == ".yml" {
+		data, err := properties.ReadBounded(path)
+		if err != nil {
+			return nil, fmt.Errorf("read the configuration: %w", err)
+		}
+		return parseYAML(path, []byte(properties.Decode(data)))
+	}
+	entries, err := properties.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration: %w", err)
 	}
-	if info.Size() > fileBytesMax {
-		return nil, fmt.Errorf("read the configuration: %s has %d bytes, at most %d are read", path, info.Size(), fileBytesMax)
+	given := make([]Given, len(entries))
+	for i, e := range entries {
+		given[i] = Given{config.KV{Name: e.Key, Value: e.Value}, fmt.Sprintf("%s:%d", path, e.Line)}
 	}
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the configuration: %w", err)
-	}
-	switch strings.ToLower(filepath.Ext(path)) {
-	case ".yaml", ".yml":
-		return parseYAML(path, data)
-	}
-	return parseProperties(path, string(data))
+	return given, nil
 }
 
 // ofService matches what follows the prefix in variables that Kubernetes sets for a Service

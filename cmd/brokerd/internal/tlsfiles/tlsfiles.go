@@ -1,18 +1,16 @@
 // Package tlsfiles turns Kafka's ssl properties into what crypto/tls wants: keys
-// and authorities from PEM files, read again on request, and names from the
+// and authorities from keystores, read again on request, and names from the
 // subjects of clients' certificates.
 package tlsfiles
 
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
-	"errors"
 	"fmt"
-	"os"
 	"sync/atomic"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/keystore"
 )
 
 // Files is what one listener's properties name, as last read.
@@ -38,64 +36,19 @@ func Load(settings config.TLS) (*Files, error) {
 	return f, f.Reload()
 }
 
-// Reload reads the files again. If that fails, what was read before stays in
-// force.
+// Reload reads the files again. If that fails, the previous keys stay active.
 func (f *Files) Reload() error {
-	m := &material{}
-	if path := f.settings.KeystoreLocation; path != "" {
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return fmt.Errorf("ssl.keystore.location: %w", err)
-		}
-		c, err := keystore(data, string(f.settings.KeyPassword))
-		if err != nil {
-			return fmt.Errorf("ssl.keystore.location %s: %w", path, err)
-		}
-		m.certificate = c
+	s := &f.settings
+	certificate, err := keystore.Keystore{Location: s.KeystoreLocation, KeyPassword: string(s.KeyPassword)}.Load()
+	if err != nil {
+		return err
 	}
-	if path := f.settings.TruststoreLocation; path != "" {
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return fmt.Errorf("ssl.truststore.location: %w", err)
-		}
-		m.authorities = x509.NewCertPool()
-		if !m.authorities.AppendCertsFromPEM(data) {
-			return fmt.Errorf("ssl.truststore.location %s: no certificate in it; PEM files have -----BEGIN CERTIFICATE-----", path)
-		}
+	authorities, err := keystore.Truststore{Location: s.TruststoreLocation}.Load()
+	if err != nil {
+		return err
 	}
-	f.current.Store(m)
+	f.current.Store(&material{certificate, authorities})
 	return nil
-}
-
-// keystore finds a chain and its key in one PEM file, in any order.
-func keystore(data []byte, password string) (*tls.Certificate, error) {
-	var chain, key []byte
-	for rest := data; ; {
-		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
-			break
-		}
-		switch block.Type {
-		case "CERTIFICATE":
-			chain = append(chain, pem.EncodeToMemory(block)...)
-		case "ENCRYPTED PRIVATE KEY":
-			clear, err := unseal(block.Bytes, password)
-			if err != nil {
-				return nil, fmt.Errorf("the private key is encrypted: %w", err)
-			}
-			key = append(key, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: clear})...)
-		default:
-			if block.Headers["DEK-Info"] != "" { // as openssl wrote it before PKCS#8
-				return nil, fmt.Errorf("the private key is encrypted: %w", errOtherScheme)
-			}
-			key = append(key, pem.EncodeToMemory(block)...)
-		}
-	}
-	if chain == nil || key == nil {
-		return nil, errors.New("want a certificate (-----BEGIN CERTIFICATE-----) and its private key (-----BEGIN PRIVATE KEY-----) in one PEM file")
-	}
-	c, err := tls.X509KeyPair(chain, key)
-	return &c, err
 }
 
 // HasKey tells whether the files can serve a listener.

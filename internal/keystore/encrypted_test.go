@@ -1,4 +1,4 @@
-package tlsfiles
+package keystore
 
 import (
 	"crypto/ecdsa"
@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/windtunnel/windtunnel/broker/config"
 )
 
 // Goal: a key that openssl has encrypted is the key that it was. Method: one key
@@ -16,12 +14,11 @@ import (
 
 func load(t *testing.T, name, password string) (*ecdsa.PrivateKey, error) {
 	t.Helper()
-	settings := config.TLS{KeystoreLocation: filepath.Join("testdata", name), KeyPassword: config.Password(password), PrincipalMappingRules: "DEFAULT"}
-	files, err := Load(settings)
+	c, err := Keystore{Location: filepath.Join("testdata", name), KeyPassword: password}.Load()
 	if err != nil {
 		return nil, err
 	}
-	return files.current.Load().certificate.PrivateKey.(*ecdsa.PrivateKey), nil
+	return c.PrivateKey.(*ecdsa.PrivateKey), nil
 }
 
 func TestEncryptedKeys(t *testing.T) {
@@ -37,7 +34,7 @@ func TestEncryptedKeys(t *testing.T) {
 	}
 	for _, c := range []struct{ name, password, want string }{
 		{"aes256.pem", "", "set ssl.key.password, or write the key without one"},
-		{"aes256.pem", "guess", "ssl.key.password is not its password"},
+		{"aes256.pem", "guess", "ssl.key.password is wrong"},
 		{"des3.pem", "hush", "only PBES2 with PBKDF2 and AES is read; openssl pkcs8 -topk8"},
 		{"pkcs12.pem", "hush", "only PBES2 with PBKDF2 and AES is read"},
 		{"scrypt.pem", "hush", "only PBES2 with PBKDF2 and AES is read"},

@@ -1,4 +1,4 @@
-package tlsfiles
+package keystore
 
 import (
 	"crypto/aes"
@@ -61,7 +61,7 @@ type pbkdf2Parameters struct {
 
 var (
 	errDamaged       = errors.New("it is damaged")
-	errWrongPassword = errors.New("ssl.key.password is not its password") // or it is damaged: nothing tells
+	errWrongPassword = errors.New("ssl.key.password is wrong") // or it is damaged: nothing tells
 	errOtherScheme   = errors.New("only PBES2 with PBKDF2 and AES is read; openssl pkcs8 -topk8 -in old -out new writes it")
 )
 
