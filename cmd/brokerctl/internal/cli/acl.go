@@ -3,6 +3,7 @@ package cli
 import (
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -147,13 +148,13 @@ func (a *App) aclListCommand() *cobra.Command {
 func (s *session) findACLs(b *kadm.ACLBuilder) (*aclList, error) {
 	results, err := s.admin.DescribeACLs(s.ctx, b)
 	if err != nil {
-		return nil, refusal("list ACLs", err, "")
+		return nil, ops.Refusal("list ACLs", err, "")
 	}
 	list := &aclList{ACLs: []aclRow{}}
 	seen := map[aclRow]bool{}
 	for _, r := range results {
 		if r.Err != nil {
-			return nil, refusal("list ACLs", r.Err, r.ErrMessage)
+			return nil, ops.Refusal("list ACLs", r.Err, r.ErrMessage)
 		}
 		for _, d := range r.Described {
 			row := aclRow{d.Principal, d.Permission.String(), d.Operation.String(), d.Type.String(), d.Name, d.Pattern.String(), d.Host}
@@ -188,12 +189,12 @@ func (a *App) aclCreateCommand() *cobra.Command {
 		}, func(s *session, _ []string) error {
 			results, err := s.admin.CreateACLs(s.ctx, b)
 			if err != nil {
-				return refusal("create ACLs", err, "")
+				return ops.Refusal("create ACLs", err, "")
 			}
 			list := &aclList{ACLs: []aclRow{}}
 			for _, r := range results {
 				if r.Err != nil {
-					return refusal("create ACL for "+r.Principal+" on "+r.Name, r.Err, r.ErrMessage)
+					return ops.Refusal("create ACL for "+r.Principal+" on "+r.Name, r.Err, r.ErrMessage)
 				}
 				list.ACLs = append(list.ACLs, aclRow{r.Principal, r.Permission.String(), r.Operation.String(), r.Type.String(), r.Name, r.Pattern.String(), r.Host})
 			}
@@ -228,11 +229,11 @@ func (a *App) aclDeleteCommand() *cobra.Command {
 			if !dry && len(list.ACLs) > 0 {
 				results, err := s.admin.DeleteACLs(s.ctx, b)
 				if err != nil {
-					return refusal("delete ACLs", err, "")
+					return ops.Refusal("delete ACLs", err, "")
 				}
 				for _, r := range results {
 					if r.Err != nil {
-						return refusal("delete ACLs", r.Err, r.ErrMessage)
+						return ops.Refusal("delete ACLs", r.Err, r.ErrMessage)
 					}
 				}
 			}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/profile"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
@@ -172,6 +173,7 @@ func helpOrUnknown(parent *cobra.Command, args []string) error {
 // session is one command's conversation with a cluster.
 type session struct {
 	*App
+	*ops.Session
 	ctx    context.Context
 	client *connect.Client
 	admin  *kadm.Client
@@ -251,7 +253,7 @@ func (a *App) open(cmd *cobra.Command, more ...kgo.Opt) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &session{App: a, ctx: cmd.Context(), client: client, admin: kadm.NewClient(client.Client)}
+	s := &session{App: a, Session: ops.NewSession(cmd.Context(), client), ctx: cmd.Context(), client: client, admin: kadm.NewClient(client.Client)}
 	s.admin.SetTimeoutMillis(int32(client.Timeout().Milliseconds()))
 	return s, nil
 }
@@ -270,18 +272,4 @@ func (a *App) note(format string, args ...any) {
 func (a *App) shows(cmd *cobra.Command, path string, view any) *cobra.Command {
 	a.views["brokerctl "+path] = reflect.TypeOf(view)
 	return cmd
-}
-
-// limited bounds one request with all its retries.
-func (s *session) limited() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(s.ctx, s.client.Timeout())
-}
-
-// refusal says what a broker has refused, with its own words if it had any. Another error, or none, stays
-// what it is.
-func refusal(attempted string, err error, brokerWords string) error {
-	if sorted, ok := problem.FromKafka(err, attempted, brokerWords); ok {
-		return sorted
-	}
-	return err
 }

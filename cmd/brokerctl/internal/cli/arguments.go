@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
@@ -58,32 +57,6 @@ func keyValues(flag string, words []string) ([][2]string, error) {
 			return nil, problem.Input("%s %q: write key=value", flag, word)
 		}
 		out = append(out, [2]string{key, value})
-	}
-	return out, nil
-}
-
-// partitionsMax bounds a list of partitions, as Kafka clusters are.
-const partitionsMax = 1_000_000
-
-// partitionNumbers reads numbers and ranges such as 0,3,5-7; no text is no list.
-func partitionNumbers(text string) ([]int32, error) {
-	if text == "" {
-		return nil, nil
-	}
-	var out []int32
-	for word := range strings.SplitSeq(text, ",") {
-		low, high, ranged := strings.Cut(strings.TrimSpace(word), "-")
-		if !ranged {
-			high = low
-		}
-		from, err := strconv.ParseInt(low, 10, 32)
-		to, toErr := strconv.ParseInt(high, 10, 32)
-		if err != nil || toErr != nil || from < 0 || to < from || to-from >= partitionsMax || len(out) > partitionsMax {
-			return nil, problem.Input("%q is no list of partitions; write it like 0,3,5-7", text)
-		}
-		for p := from; p <= to; p++ {
-			out = append(out, int32(p))
-		}
 	}
 	return out, nil
 }

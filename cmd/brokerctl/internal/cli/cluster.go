@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -103,9 +104,9 @@ func (s *session) clusterInfo(sample *sampleFlag) (*clusterInfo, error) {
 	}
 	view.PerSecond = rate.total()
 	view.Size = sizes.total()
-	_, findings, limited := s.assessQuorum(&metadata) // last, since the connection waits for the answer
+	_, findings, limited := s.AssessQuorum(&metadata) // last, since the connection waits for the answer
 	view.Controller = metadata.Controller
-	if findings = append(findings, assess(metadata, nil)...); len(findings) > 0 {
+	if findings = append(findings, ops.Assess(metadata, nil)...); len(findings) > 0 {
 		view.Status = fmt.Sprintf("unhealthy: %s", findings[0].Problem)
 	} else if limited {
 		view.Status = "healthy, of what the user may see"

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -13,24 +14,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// findingEntry is one thing that is wrong.
-type findingEntry struct {
-	Problem string `json:"problem" head:"PROBLEM" doc:"what is wrong: broker unreachable, controller silent, no controller, no leader, under min.insync.replicas, replica offline or not in sync"`
-	Where   string `json:"where" head:"WHERE" doc:"the broker, the controller, or topic/partition"`
-	Detail  string `json:"detail" head:"DETAIL" doc:"more about it"`
-}
-
 type clusterHealth struct {
-	Healthy      bool           `json:"healthy" head:"Healthy" doc:"whether nothing was found"`
-	Brokers      show.Share     `json:"brokers" head:"Brokers" doc:"brokers that answered, of those that the cluster lists"`
-	Controller   int32          `json:"controller" head:"Controller" doc:"id of the active controller, -1 when there is none"`
-	Controllers  *show.Share    `json:"controllers" head:"Controllers" doc:"controllers that the active one has heard of, of all; null when the cluster does not tell"`
-	Leaders      show.Share     `json:"leaders" head:"With leader" doc:"partitions with a leader, of all"`
-	InSync       show.Share     `json:"inSync" head:"In sync" doc:"replicas in sync, of all replicas"`
-	Preferred    show.Share     `json:"preferredLeaders" head:"Preferred" doc:"partitions led by their first replica, of all; fewer is no fault"`
-	Limited      bool           `json:"limited" doc:"whether the user may not describe the cluster; then topics may be missing here"`
-	Findings     []findingEntry `json:"findings" doc:"what is wrong, the worst first"`
-	FindingCount int            `json:"findingCount" doc:"how many there are; findings holds the first 1000"`
+	Healthy      bool          `json:"healthy" head:"Healthy" doc:"whether nothing was found"`
+	Brokers      show.Share    `json:"brokers" head:"Brokers" doc:"brokers that answered, of those that the cluster lists"`
+	Controller   int32         `json:"controller" head:"Controller" doc:"id of the active controller, -1 when there is none"`
+	Controllers  *show.Share   `json:"controllers" head:"Controllers" doc:"controllers that the active one has heard of, of all; null when the cluster does not tell"`
+	Leaders      show.Share    `json:"leaders" head:"With leader" doc:"partitions with a leader, of all"`
+	InSync       show.Share    `json:"inSync" head:"In sync" doc:"replicas in sync, of all replicas"`
+	Preferred    show.Share    `json:"preferredLeaders" head:"Preferred" doc:"partitions led by their first replica, of all; fewer is no fault"`
+	Limited      bool          `json:"limited" doc:"whether the user may not describe the cluster; then topics may be missing here"`
+	Findings     []ops.Finding `json:"findings" doc:"what is wrong, the worst first"`
+	FindingCount int           `json:"findingCount" doc:"how many there are; findings holds the first 1000"`
 }
 
 // findingsMax bounds what is printed; the count is told.
@@ -76,12 +70,12 @@ func (s *session) clusterHealth() (*clusterHealth, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := &clusterHealth{Findings: []findingEntry{}}
-	var findings []findingEntry
+	view := &clusterHealth{Findings: []ops.Finding{}}
+	var findings []ops.Finding
 	for _, b := range metadata.Brokers {
 		view.Brokers.Of++
 		if err := s.reach(b.NodeID); err != nil {
-			findings = append(findings, findingEntry{"broker unreachable", fmt.Sprintf("broker %d", b.NodeID), fmt.Sprintf("%s:%d: %s", b.Host, b.Port, s.client.Reason(err))})
+			findings = append(findings, ops.Finding{Problem: "broker unreachable", Where: fmt.Sprintf("broker %d", b.NodeID), Detail: fmt.Sprintf("%s:%d: %s", b.Host, b.Port, s.client.Reason(err))})
 			continue
 		}
 		view.Brokers.Count++
@@ -90,9 +84,9 @@ func (s *session) clusterHealth() (*clusterHealth, error) {
 	if err != nil {
 		return nil, err
 	}
-	controllers, silent, limited := s.assessQuorum(&metadata) // last, since the connection waits for the answer
+	controllers, silent, limited := s.AssessQuorum(&metadata) // last, since the connection waits for the answer
 	view.Controller, view.Controllers, view.Limited = metadata.Controller, controllers, limited
-	findings = slices.Concat(findings, silent, assess(metadata, minimums))
+	findings = slices.Concat(findings, silent, ops.Assess(metadata, minimums))
 	for _, topic := range metadata.Topics {
 		for _, p := range topic.Partitions {
 			view.Leaders.Of++
@@ -156,31 +150,4 @@ func (s *session) minimumsInSync(topics kadm.TopicDetails) (map[string]int, erro
 		}
 	}
 	return out, nil
-}
-
-// assess finds what is wrong with a cluster from its metadata, the worst first.
-// minimums are min.insync.replicas by topic as far as they are known.
-func assess(metadata kadm.Metadata, minimums map[string]int) []findingEntry {
-	var noLeader, belowMinimum, notInSync []findingEntry
-	for _, topic := range metadata.Topics.Sorted() {
-		for _, p := range topic.Partitions.Sorted() {
-			where := fmt.Sprintf("%s/%d", topic.Topic, p.Partition)
-			inSync := fmt.Sprintf("in sync %s of %s", show.IDs(p.ISR), show.IDs(p.Replicas))
-			switch minimum := minimums[topic.Topic]; {
-			case p.Leader < 0:
-				noLeader = append(noLeader, findingEntry{"no leader", where, inSync})
-			case len(p.ISR) < minimum:
-				belowMinimum = append(belowMinimum, findingEntry{"under min.insync.replicas", where, fmt.Sprintf("%s, %d wanted", inSync, minimum)})
-			case len(p.OfflineReplicas) > 0:
-				notInSync = append(notInSync, findingEntry{"replica offline", where, "offline " + show.IDs(p.OfflineReplicas).String()})
-			case len(p.ISR) < len(p.Replicas):
-				notInSync = append(notInSync, findingEntry{"replica not in sync", where, inSync})
-			}
-		}
-	}
-	out := append(append(noLeader, belowMinimum...), notInSync...)
-	if metadata.Controller < 0 {
-		out = append([]findingEntry{{"no controller", "cluster", "without a majority nothing can be changed"}}, out...)
-	}
-	return out
 }

@@ -2,10 +2,10 @@ package cli
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -20,41 +20,23 @@ func (a *App) configCommand() *cobra.Command {
 		a.shows(a.configSetCommand(), "config set", topicResults{}))
 }
 
-// resource is what has a configuration.
-type resource struct {
-	kind kmsg.ConfigResourceType
-	name string // empty for the defaults of all brokers
-}
-
-func (r resource) String() string {
-	switch {
-	case r.kind == kmsg.ConfigResourceTypeTopic:
-		return "topic " + r.name
-	case r.kind == kmsg.ConfigResourceTypeGroupConfig:
-		return "group " + r.name
-	case r.name == "":
-		return "all brokers"
-	}
-	return "broker " + r.name
-}
-
 // parseResource reads "topic/orders", "group/billing", "broker/1" and "brokers".
-func parseResource(text string) (resource, error) {
+func parseResource(text string) (ops.Resource, error) {
 	kind, name, ok := strings.Cut(text, "/")
 	switch {
 	case text == "brokers":
-		return resource{kind: kmsg.ConfigResourceTypeBroker}, nil
+		return ops.Resource{Kind: kmsg.ConfigResourceTypeBroker}, nil
 	case ok && kind == "topic" && name != "":
-		return resource{kmsg.ConfigResourceTypeTopic, name}, nil
+		return ops.Resource{Kind: kmsg.ConfigResourceTypeTopic, Name: name}, nil
 	case ok && kind == "group" && name != "":
-		return resource{kmsg.ConfigResourceTypeGroupConfig, name}, nil
+		return ops.Resource{Kind: kmsg.ConfigResourceTypeGroupConfig, Name: name}, nil
 	case ok && kind == "broker":
 		if _, err := strconv.ParseInt(name, 10, 32); err != nil {
-			return resource{}, problem.Input("%q: a broker has a number, as in broker/1", text)
+			return ops.Resource{}, problem.Input("%q: a broker has a number, as in broker/1", text)
 		}
-		return resource{kmsg.ConfigResourceTypeBroker, name}, nil
+		return ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: name}, nil
 	}
-	return resource{}, problem.Input("%q has no configuration; write topic/NAME, group/NAME, broker/ID or brokers (the defaults of all)", text)
+	return ops.Resource{}, problem.Input("%q has no configuration; write topic/NAME, group/NAME, broker/ID or brokers (the defaults of all)", text)
 }
 
 func (a *App) completeResources(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
@@ -77,120 +59,18 @@ func (a *App) completeResources(cmd *cobra.Command, args []string, word string) 
 	})(cmd, args, word)
 }
 
-type synonymRow struct {
-	Name   string `json:"name" doc:"name of the property it falls back to"`
-	Value  string `json:"value" doc:"its value there"`
-	Source string `json:"source" doc:"where that comes from"`
-}
-
-type configRow struct {
-	Name      string       `json:"name" head:"PROPERTY" doc:"name of the property"`
-	Value     string       `json:"value" head:"VALUE" doc:"its value as Kafka writes it; (hidden) for a secret"`
-	Source    string       `json:"source" head:"SOURCE" doc:"topic, broker, all brokers, file, default or group"`
-	Sensitive bool         `json:"sensitive" head:"SECRET" wide:"yes" doc:"whether the value is hidden"`
-	ReadOnly  bool         `json:"readOnly" head:"READ ONLY" wide:"yes" doc:"whether only a restart can change it"`
-	Synonyms  []synonymRow `json:"synonyms" doc:"every place that the value could come from, the strongest first"`
-	Doc       string       `json:"doc" head:"MEANING" wide:"yes" doc:"what it means, where the broker tells"`
-}
-
 type configView struct {
-	Resource   string      `json:"resource" doc:"what it is the configuration of"`
-	Properties []configRow `json:"properties" doc:"the properties by name"`
+	Resource   string          `json:"resource" doc:"what it is the configuration of"`
+	Properties []ops.ConfigRow `json:"properties" doc:"the properties by name"`
 }
 
 func (v configView) Text(t *show.Text) {
 	t.Table(v.Properties, v.Resource+": everything is at its default; --all shows it")
 }
 
-// sourceNames are what the sources of DescribeConfigs mean to people.
-var sourceNames = map[kmsg.ConfigSource]string{
-	kmsg.ConfigSourceDynamicTopicConfig:         "topic",
-	kmsg.ConfigSourceDynamicBrokerConfig:        "broker",
-	kmsg.ConfigSourceDynamicDefaultBrokerConfig: "all brokers",
-	kmsg.ConfigSourceStaticBrokerConfig:         "file",
-	kmsg.ConfigSourceDefaultConfig:              "default",
-	kmsg.ConfigSourceGroupConfig:                "group",
-}
-
-func sourceName(source kmsg.ConfigSource) string {
-	if name, ok := sourceNames[source]; ok {
-		return name
-	}
-	return strings.ToLower(source.String())
-}
-
-// setOnly leaves out what nobody has set. That includes what a cluster writes down for
-// all brokers by itself, as Kafka 4 does with the default of min.insync.replicas.
-func setOnly(rows []configRow) []configRow {
-	defaults, everywhere := sourceNames[kmsg.ConfigSourceDefaultConfig], sourceNames[kmsg.ConfigSourceDynamicDefaultBrokerConfig]
-	out := []configRow{}
-	for _, row := range rows {
-		unchanged := slices.ContainsFunc(row.Synonyms, func(s synonymRow) bool { return s.Source == defaults && s.Value == row.Value })
-		if row.Source != defaults && (row.Source != everywhere || !unchanged) {
-			out = append(out, row)
-		}
-	}
-	return out
-}
-
-// describeConfig reads all properties of a topic or broker. It sends the request
-// itself because kadm leaves out which are read-only and what they mean.
-func (s *session) describeConfig(kind kmsg.ConfigResourceType, name string) ([]configRow, error) {
-	request := kmsg.NewPtrDescribeConfigsRequest()
-	request.IncludeSynonyms, request.IncludeDocumentation = true, true
-	wanted := kmsg.NewDescribeConfigsRequestResource()
-	wanted.ResourceType, wanted.ResourceName = kind, name
-	request.Resources = append(request.Resources, wanted)
-	ctx, cancel := s.limited()
-	defer cancel()
-	response, err := request.RequestWith(ctx, s.client)
-	if err != nil {
-		return nil, err
-	}
-	rows := []configRow{}
-	for _, r := range response.Resources {
-		if err := kerr.ErrorForCode(r.ErrorCode); err != nil {
-			words := ""
-			if r.ErrorMessage != nil {
-				words = *r.ErrorMessage
-			}
-			if kind == kmsg.ConfigResourceTypeTopic {
-				return nil, s.topicProblem("read the configuration of topic", name, err, words)
-			}
-			return nil, refusal(fmt.Sprintf("read the configuration of %s", resource{kind, name}), err, words)
-		}
-		for _, c := range r.Configs {
-			rows = append(rows, configRowOf(c))
-		}
-	}
-	sortBy(rows, func(r configRow) string { return r.Name })
-	return rows, nil
-}
-
-func configRowOf(c kmsg.DescribeConfigsResponseResourceConfig) configRow {
-	row := configRow{Name: c.Name, Source: sourceName(c.Source), Sensitive: c.IsSensitive, ReadOnly: c.ReadOnly, Synonyms: []synonymRow{}}
-	switch {
-	case c.IsSensitive:
-		row.Value = "(hidden)"
-	case c.Value != nil:
-		row.Value = *c.Value
-	}
-	if c.Documentation != nil {
-		row.Doc = *c.Documentation
-	}
-	for _, synonym := range c.ConfigSynonyms {
-		out := synonymRow{Name: synonym.Name, Source: sourceName(synonym.Source)}
-		if synonym.Value != nil && !c.IsSensitive {
-			out.Value = *synonym.Value
-		}
-		row.Synonyms = append(row.Synonyms, out)
-	}
-	return row
-}
-
 func (a *App) configGetCommand() *cobra.Command {
 	var all bool
-	var r resource
+	var r ops.Resource
 	cmd := &cobra.Command{
 		Use: "get topic/NAME|group/NAME|broker/ID|brokers [PROPERTY...]", Short: "Show what was set, or the properties that are named",
 		Args: atLeastOne("topic/NAME|group/NAME|broker/ID|brokers"), ValidArgsFunction: a.completeResources,
@@ -199,43 +79,24 @@ func (a *App) configGetCommand() *cobra.Command {
 			r, err = parseResource(args[0])
 			return err
 		}, func(s *session, args []string) error {
-			rows, err := s.describeConfig(r.kind, r.name)
+			rows, err := s.DescribeConfig(r.Kind, r.Name)
 			if err != nil {
 				return err
 			}
 			view := configView{Resource: r.String(), Properties: rows}
 			switch names := args[1:]; {
 			case len(names) > 0:
-				if view.Properties, err = named(rows, names); err != nil {
+				if view.Properties, err = ops.NamedConfigs(rows, names); err != nil {
 					return err
 				}
 			case !all:
-				view.Properties = setOnly(rows)
+				view.Properties = ops.SetOnly(rows)
 			}
 			return s.show(view)
 		}),
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show what is at its default too")
 	return cmd
-}
-
-// named picks properties by name, in the order of the names.
-func named(rows []configRow, names []string) ([]configRow, error) {
-	byName := map[string]configRow{}
-	var known []string
-	for _, row := range rows {
-		byName[row.Name] = row
-		known = append(known, row.Name)
-	}
-	var out []configRow
-	for _, name := range names {
-		row, ok := byName[name]
-		if !ok {
-			return nil, problem.Missing("property %q does not exist%s", name, problem.Nearest(name, known, "brokerctl config get --all lists those that do"))
-		}
-		out = append(out, row)
-	}
-	return out, nil
 }
 
 // configChange is what to change about a configuration.
@@ -283,9 +144,9 @@ func (f *configChange) exist(s *session, topic string) error {
 	if len(f.remove) == 0 {
 		return nil
 	}
-	rows, err := s.describeConfig(kmsg.ConfigResourceTypeTopic, topic)
+	rows, err := s.DescribeConfig(kmsg.ConfigResourceTypeTopic, topic)
 	if err == nil {
-		_, err = named(rows, f.remove)
+		_, err = ops.NamedConfigs(rows, f.remove)
 	}
 	return err
 }
@@ -309,7 +170,7 @@ func describeChanges(changes []kadm.AlterConfig) string {
 
 func (a *App) configSetCommand() *cobra.Command {
 	var f configChange
-	var r resource
+	var r ops.Resource
 	var changes []kadm.AlterConfig
 	cmd := &cobra.Command{
 		Use: "set topic/NAME|group/NAME|broker/ID|brokers [KEY=VALUE...]", Short: "Set and unset properties",
@@ -323,10 +184,10 @@ func (a *App) configSetCommand() *cobra.Command {
 			changes, err = f.changes()
 			return err
 		}, func(s *session, _ []string) (err error) {
-			switch r.kind {
+			switch r.Kind {
 			case kmsg.ConfigResourceTypeTopic:
-				if err = f.exist(s, r.name); err == nil {
-					err = s.alterTopic(r.name, changes, f.dry)
+				if err = f.exist(s, r.Name); err == nil {
+					err = s.AlterTopic(r.Name, changes, f.dry)
 				}
 			case kmsg.ConfigResourceTypeGroupConfig:
 				err = s.alterGroup(r, changes, f.dry)
@@ -343,12 +204,12 @@ func (a *App) configSetCommand() *cobra.Command {
 	return cmd
 }
 
-func (s *session) alterBroker(r resource, changes []kadm.AlterConfig, dry bool) error {
+func (s *session) alterBroker(r ops.Resource, changes []kadm.AlterConfig, dry bool) error {
 	var ids []int32
-	if r.name != "" {
-		id, err := strconv.ParseInt(r.name, 10, 32)
+	if r.Name != "" {
+		id, err := strconv.ParseInt(r.Name, 10, 32)
 		if err != nil {
-			return problem.Input("broker/%s: %w", r.name, err)
+			return problem.Input("broker/%s: %w", r.Name, err)
 		}
 		ids = append(ids, int32(id))
 	}
@@ -361,7 +222,7 @@ func (s *session) alterBroker(r resource, changes []kadm.AlterConfig, dry bool) 
 		return err
 	}
 	for _, response := range responses {
-		if err := refusal("alter the configuration of "+r.String(), response.Err, response.ErrMessage); err != nil {
+		if err := ops.Refusal("alter the configuration of "+r.String(), response.Err, response.ErrMessage); err != nil {
 			return err
 		}
 	}
@@ -369,15 +230,15 @@ func (s *session) alterBroker(r resource, changes []kadm.AlterConfig, dry bool) 
 }
 
 // alterGroup sends the request itself because kadm alters topics and brokers only.
-func (s *session) alterGroup(r resource, changes []kadm.AlterConfig, dry bool) error {
+func (s *session) alterGroup(r ops.Resource, changes []kadm.AlterConfig, dry bool) error {
 	wanted := kmsg.NewIncrementalAlterConfigsRequestResource()
-	wanted.ResourceType, wanted.ResourceName = r.kind, r.name
+	wanted.ResourceType, wanted.ResourceName = r.Kind, r.Name
 	for _, c := range changes {
 		wanted.Configs = append(wanted.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: c.Name, Op: kmsg.IncrementalAlterConfigOp(c.Op), Value: c.Value})
 	}
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources, request.ValidateOnly = append(request.Resources, wanted), dry
-	ctx, cancel := s.limited()
+	ctx, cancel := s.Limited()
 	defer cancel()
 	response, err := request.RequestWith(ctx, s.client)
 	if err != nil {
@@ -388,7 +249,7 @@ func (s *session) alterGroup(r resource, changes []kadm.AlterConfig, dry bool) e
 		if answer.ErrorMessage != nil {
 			words = *answer.ErrorMessage
 		}
-		if err := refusal("alter the configuration of "+r.String(), kerr.ErrorForCode(answer.ErrorCode), words); err != nil {
+		if err := ops.Refusal("alter the configuration of "+r.String(), kerr.ErrorForCode(answer.ErrorCode), words); err != nil {
 			return err
 		}
 	}

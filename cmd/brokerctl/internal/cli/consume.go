@@ -8,7 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -39,7 +41,7 @@ type consumeFlags struct {
 	readCommitted bool
 
 	// What check has read of them.
-	from   position
+	from   ops.Position
 	wanted []int32
 }
 
@@ -49,13 +51,13 @@ func (f *consumeFlags) check(now time.Time) (err error) {
 		return problem.Input("--num %d and --max-length %d: neither may be negative; 0 is no limit", f.count, f.cut)
 	case f.group != "" && f.partitions != "":
 		return problem.Input("--group assigns the partitions itself; leave out --partitions")
-	case f.protocol.value == typeShare && (f.group == "" || f.untilEnd || f.offset != offsetStart || f.readCommitted):
+	case f.protocol.value == survey.TypeShare && (f.group == "" || f.untilEnd || f.offset != offsetStart || f.readCommitted):
 		return problem.Input("--group-protocol share wants --group, whose own configuration says where it begins and what it reads; leave out --offset, --until-end and --read-committed")
 	}
-	if f.wanted, err = partitionNumbers(f.partitions); err != nil {
+	if f.wanted, err = ops.PartitionNumbers(f.partitions); err != nil {
 		return err
 	}
-	f.from, err = parsePosition(f.offset, now)
+	f.from, err = ops.ParsePosition(f.offset, now)
 	return err
 }
 
@@ -67,7 +69,7 @@ func (f *consumeFlags) addTo(cmd *cobra.Command) {
 	set.Int64VarP(&f.count, "num", "n", 0, "stop after this `number` of records; 0 is never")
 	set.BoolVarP(&f.untilEnd, "until-end", "e", false, "stop at what is the end now")
 	set.StringVarP(&f.group, "group", "g", "", "read as a member of this `group` and commit what was printed; --offset counts where it has committed nothing")
-	f.protocol = choiceFlag{"classic", []string{"classic", typeConsumer, typeShare}}
+	f.protocol = choiceFlag{"classic", []string{"classic", survey.TypeConsumer, survey.TypeShare}}
 	set.Var(&f.protocol, "group-protocol", "who assigns the partitions of --group: its members, or its coordinator (KIP-848); share for a share group, which accepts what was printed (KIP-932)")
 	set.StringVarP(&f.layout, "layout", "f", "", "print each record in this `format`, see above")
 	set.StringVar(&f.null, "null", "NULL", "what a null key or value prints as (`text`)")
@@ -144,15 +146,15 @@ type consumePlan struct {
 	options []kgo.Opt
 	// ends are the offsets to reach with --until-end, of the partitions that have
 	// not been read to the end yet; nil without it.
-	ends map[topicPartition]int64
+	ends map[ops.TopicPartition]int64
 }
 
 func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, error) {
-	bounds, err := s.bounds(topics, f.wanted)
+	bounds, err := s.Bounds(topics, f.wanted)
 	if err != nil {
 		return nil, err
 	}
-	starts, err := s.resolve(bounds, f.from)
+	starts, err := s.Resolve(bounds, f.from)
 	if err != nil {
 		return nil, err
 	}
@@ -174,18 +176,18 @@ func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, e
 	} else {
 		assigned := map[string]map[int32]kgo.Offset{}
 		for _, b := range bounds {
-			if assigned[b.topic] == nil {
-				assigned[b.topic] = map[int32]kgo.Offset{}
+			if assigned[b.Topic] == nil {
+				assigned[b.Topic] = map[int32]kgo.Offset{}
 			}
-			assigned[b.topic][b.partition] = kgo.NewOffset().At(starts[b.topicPartition])
+			assigned[b.Topic][b.Partition] = kgo.NewOffset().At(starts[b.TopicPartition])
 		}
 		plan.options = append(plan.options, kgo.ConsumePartitions(assigned))
 	}
 	if f.untilEnd {
-		plan.ends = map[topicPartition]int64{}
+		plan.ends = map[ops.TopicPartition]int64{}
 		for _, b := range bounds {
-			if starts[b.topicPartition] < b.end {
-				plan.ends[b.topicPartition] = b.end
+			if starts[b.TopicPartition] < b.End {
+				plan.ends[b.TopicPartition] = b.End
 			}
 		}
 	}
@@ -193,27 +195,27 @@ func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, e
 }
 
 // endAtStable moves the ends to where open transactions begin.
-func (s *session) endAtStable(bounds []partitionBounds, topics []string) error {
+func (s *session) endAtStable(bounds []ops.Bounds, topics []string) error {
 	stable, err := s.admin.ListCommittedOffsets(s.ctx, topics...)
 	if err != nil {
 		return err
 	}
 	for i, b := range bounds {
-		if found, ok := stable.Lookup(b.topic, b.partition); ok && found.Err == nil {
-			bounds[i].end = found.Offset
+		if found, ok := stable.Lookup(b.Topic, b.Partition); ok && found.Err == nil {
+			bounds[i].End = found.Offset
 		}
 	}
 	return nil
 }
 
 // asMember has the reader join a group.
-func (s *session) asMember(topics []string, bounds []partitionBounds, starts map[topicPartition]int64, f *consumeFlags) ([]kgo.Opt, error) {
-	lag, err := s.groupLag(f.group)
+func (s *session) asMember(topics []string, bounds []ops.Bounds, starts map[ops.TopicPartition]int64, f *consumeFlags) ([]kgo.Opt, error) {
+	lag, err := s.GroupLag(f.group)
 	if err != nil && problem.StatusOf(err) != problem.StatusMissing {
 		return nil, err
 	}
-	shared := f.protocol.value == typeShare
-	switch is := lag.ProtocolType == typeShare; {
+	shared := f.protocol.value == survey.TypeShare
+	switch is := lag.ProtocolType == survey.TypeShare; {
 	case is && !shared:
 		return nil, problem.Input("group %q is a share group; add --group-protocol share", f.group)
 	case err == nil && shared && !is:
@@ -226,7 +228,7 @@ func (s *session) asMember(topics []string, bounds []partitionBounds, starts map
 		return options, nil
 	}
 	options := []kgo.Opt{kgo.ConsumeTopics(topics...), kgo.ConsumerGroup(f.group), kgo.AutoCommitMarks()}
-	if f.protocol.value == typeConsumer {
+	if f.protocol.value == survey.TypeConsumer {
 		options = append(options, kgo.ServerSideBalancer())
 	}
 	return options, s.startGroup(lag, bounds, starts, f)
@@ -235,22 +237,22 @@ func (s *session) asMember(topics []string, bounds []partitionBounds, starts map
 // startGroup commits the offsets of --offset for the partitions where the group
 // has committed nothing, so that all its members begin there. A group that has
 // members may not be told so; it goes on by itself.
-func (s *session) startGroup(lag describedGroup, bounds []partitionBounds, starts map[topicPartition]int64, f *consumeFlags) error {
+func (s *session) startGroup(lag survey.Group, bounds []ops.Bounds, starts map[ops.TopicPartition]int64, f *consumeFlags) error {
 	if len(lag.Members) > 0 {
 		return nil
 	}
 	commits := kadm.Offsets{}
 	for _, b := range bounds {
-		if before, ok := committed(lag, b.topicPartition); ok {
-			starts[b.topicPartition] = max(before, b.start)
+		if before, ok := lag.Committed(b.Topic, b.Partition); ok {
+			starts[b.TopicPartition] = max(before, b.Start)
 			continue
 		}
-		commits.Add(kadm.Offset{Topic: b.topic, Partition: b.partition, At: starts[b.topicPartition], LeaderEpoch: -1})
+		commits.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: starts[b.TopicPartition], LeaderEpoch: -1})
 	}
 	if len(commits) == 0 {
 		return nil
 	}
-	return s.commit("begin group", f.group, commits)
+	return s.Commit("begin group", f.group, commits)
 }
 
 // done tells whether all ends are reached.
@@ -258,7 +260,7 @@ func (p *consumePlan) done() bool { return p.ends != nil && len(p.ends) == 0 }
 
 // wants tells whether a record is one to print, and strikes off an end that it reaches.
 func (p *consumePlan) wants(r *kgo.Record) bool {
-	at := topicPartition{r.Topic, r.Partition}
+	at := ops.TopicPartition{Topic: r.Topic, Partition: r.Partition}
 	end, open := p.ends[at]
 	if open && r.Offset >= end-1 {
 		delete(p.ends, at)
@@ -288,7 +290,7 @@ func (s *session) readRecords(plan *consumePlan, f *consumeFlags, print func(*kg
 				return fmt.Errorf("print to stdout: %w", err)
 			}
 			printed++
-			if f.protocol.value == typeShare {
+			if f.protocol.value == survey.TypeShare {
 				record.Ack(kgo.AckAccept)
 			} else if f.group != "" {
 				s.client.MarkCommitRecords(record)
@@ -302,12 +304,12 @@ func (s *session) readRecords(plan *consumePlan, f *consumeFlags, print func(*kg
 	switch {
 	case f.group == "":
 		return nil
-	case f.protocol.value == typeShare:
+	case f.protocol.value == survey.TypeShare:
 		s.client.MarkAcks(kgo.AckRelease) // what came and was not printed
 		return s.client.FlushAcks(s.ctx)
 	}
 	if err := s.client.CommitMarkedOffsets(s.ctx); err != nil {
-		return s.groupProblem("commit for group", f.group, err)
+		return s.GroupProblem("commit for group", f.group, err)
 	}
 	return nil
 }
@@ -325,7 +327,7 @@ func joinsAgain(e kgo.FetchError) bool {
 func (s *session) poll(f *consumeFlags) (kgo.Fetches, error) {
 	ctx, cancel := s.ctx, func() {}
 	if f.untilEnd {
-		ctx, cancel = s.limited()
+		ctx, cancel = s.Limited()
 	}
 	defer cancel()
 	fetches := s.client.PollFetches(ctx)
@@ -340,5 +342,5 @@ func (s *session) poll(f *consumeFlags) (kgo.Fetches, error) {
 	case errors.Is(failed.Err, context.Canceled):
 		return nil, failed.Err
 	}
-	return nil, s.topicProblem("read topic", failed.Topic, failed.Err, "")
+	return nil, s.TopicProblem("read topic", failed.Topic, failed.Err, "")
 }

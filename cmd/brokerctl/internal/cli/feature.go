@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -147,5 +148,5 @@ func (s *session) updateFeatures(updates []kmsg.UpdateFeaturesRequestFeatureUpda
 	if words == nil {
 		words = new(string)
 	}
-	return refusal("change features", kerr.ErrorForCode(code), *words)
+	return ops.Refusal("change features", kerr.ErrorForCode(code), *words)
 }

@@ -66,30 +66,6 @@ func parseByteRate(text string) (int64, error) {
 	return units.ParseSize(text)
 }
 
-// wordDisable says "no limit" where a duration or a size is expected.
-const wordDisable = "disable"
-
-// retentionText turns 36h, 10GiB or disable into Kafka's number: milliseconds or
-// bytes, and -1 for no limit.
-func retentionText(text string, parse func(string) (int64, error)) (string, error) {
-	if strings.EqualFold(text, wordDisable) {
-		return "-1", nil
-	}
-	value, err := parse(text)
-	if err != nil {
-		return "", fmt.Errorf("%w; or %s for no limit", err, wordDisable)
-	}
-	if value <= 0 {
-		return "", fmt.Errorf("%q would keep nothing; %s is no limit", text, wordDisable)
-	}
-	return fmt.Sprint(value), nil
-}
-
-func parseMillis(text string) (int64, error) {
-	duration, err := units.ParseDuration(text)
-	return duration.Milliseconds(), err
-}
-
 // choiceFlag is one of a few words.
 type choiceFlag struct {
 	value   string

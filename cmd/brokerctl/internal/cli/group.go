@@ -1,16 +1,9 @@
 package cli
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"time"
-
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/spf13/cobra"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 func (a *App) groupCommand() *cobra.Command {
@@ -45,7 +38,7 @@ func (a *App) groupListCommand() *cobra.Command {
 			if err = partly(err); err != nil {
 				return err
 			}
-			lags, err := s.lags(listed.Groups())
+			lags, err := s.Lags(listed.Groups())
 			if err != nil {
 				return err
 			}
@@ -62,54 +55,6 @@ func (a *App) groupListCommand() *cobra.Command {
 		}),
 	}
 }
-
-// describedGroup is a group and how far it is behind.
-type describedGroup struct {
-	kadm.DescribedGroupLag
-	coordinated *kadm.DescribedConsumerGroup // a consumer, share or streams group; nil for a classic group
-}
-
-// The types of groups whose coordinator assigns the partitions.
-const (
-	typeConsumer = "consumer"
-	typeShare    = "share"
-	typeStreams  = "streams"
-)
-
-// lags describes groups by name. Asking for no group would mean all of them.
-func (s *session) lags(groups []string) (map[string]describedGroup, error) {
-	if len(groups) == 0 {
-		return nil, nil
-	}
-	classic, err := s.admin.Lag(s.ctx, groups...)
-	if err = partly(err); err != nil {
-		return nil, err
-	}
-	lags := make(map[string]describedGroup, len(classic))
-	for name, lag := range classic {
-		lags[name] = describedGroup{DescribedGroupLag: lag}
-		// Kafka calls them dead, others tell a state but no member.
-		unknown := lag.State == groupDead || errors.Is(lag.DescribeErr, kerr.GroupIDNotFound)
-		if !unknown && (len(lag.Members) > 0 || lag.State == groupEmpty) {
-			continue
-		}
-		for _, describe := range []func(string) (describedGroup, error){s.lagOfConsumerProtocol, s.lagOfShareGroup, s.lagOfStreamsGroup} {
-			// Brokers that do not know a protocol have none of its groups.
-			if other, err := describe(name); err == nil && other.DescribeErr == nil {
-				lags[name] = other
-				break
-			}
-		}
-	}
-	return lags, nil
-}
-
-// The states that a group without members has: groupDead is also how one is
-// described that does not exist.
-const (
-	groupDead  = "Dead"
-	groupEmpty = "Empty"
-)
 
 type groupPartition struct {
 	Topic     string     `json:"topic" head:"TOPIC" doc:"name of the topic"`
@@ -162,7 +107,7 @@ func (a *App) groupDescribeCommand() *cobra.Command {
 		RunE: a.connected(func(s *session, args []string) error {
 			view := groupDescriptions{Groups: []groupDescription{}}
 			for _, name := range args {
-				lag, err := s.groupLag(name)
+				lag, err := s.GroupLag(name)
 				if err != nil {
 					return err
 				}
@@ -173,83 +118,13 @@ func (a *App) groupDescribeCommand() *cobra.Command {
 	}
 }
 
-// groupLag describes one group; one that does not exist is an error with the
-// nearest name.
-func (s *session) groupLag(name string) (describedGroup, error) {
-	var lag describedGroup
-	err := s.withCoordinator(func() error {
-		lags, err := s.lags([]string{name})
-		lag = lags[name]
-		return cmp.Or(err, lag.Error())
-	})
-	if err != nil {
-		return lag, s.groupProblem("describe group", name, err)
-	}
-	// A group that nobody has heard of is described as dead.
-	if lag.State == groupDead {
-		return lag, s.groupProblem("describe group", name, kerr.GroupIDNotFound)
-	}
-	return lag, nil
-}
-
-// coordinatorPollInterval is how often a command looks whether a coordinator has
-// come up.
-const coordinatorPollInterval = 100 * time.Millisecond
-
-// withCoordinator repeats a request while the coordinator of a group or of a transaction
-// comes up: the first one of a cluster creates its topic, and after an election
-// a coordinator reads it again. It also waits for a transaction that is being ended. The client does not wait for that by itself.
-func (s *session) withCoordinator(request func() error) error {
-	ctx, cancel := s.limited()
-	defer cancel()
-	for {
-		err := request()
-		cause := problem.Cause(err)
-		if !errors.Is(cause, kerr.CoordinatorNotAvailable) && !errors.Is(cause, kerr.CoordinatorLoadInProgress) && !errors.Is(cause, kerr.NotCoordinator) &&
-			!errors.Is(cause, kerr.ConcurrentTransactions) {
-			return err
-		}
-		select {
-		case <-time.After(coordinatorPollInterval):
-		case <-ctx.Done():
-			return err
-		}
-	}
-}
-
-// commit writes offsets for a group that has no members.
-func (s *session) commit(attempted, group string, offsets kadm.Offsets) error {
-	err := s.withCoordinator(func() error {
-		responses, err := s.admin.CommitOffsets(s.ctx, group, offsets)
-		return cmp.Or(err, responses.Error())
-	})
-	if errors.Is(err, kerr.UnknownMemberID) {
-		err = kerr.NonEmptyGroup
-	}
-	if err != nil {
-		return s.groupProblem(attempted, group, err)
-	}
-	return nil
-}
-
-// groupProblem says why something failed for a group.
-func (s *session) groupProblem(attempted, name string, err error) error {
-	if errors.Is(err, kerr.GroupIDNotFound) {
-		// Only for the suggestion: without it the error is still said.
-		if all, listErr := s.admin.ListGroups(s.ctx); listErr == nil {
-			return problem.Missing("group %q does not exist%s", name, problem.Nearest(name, all.Groups(), "brokerctl group list shows those that do"))
-		}
-	}
-	return refusal(fmt.Sprintf("%s %q", attempted, name), err, "")
-}
-
-func describeGroup(lag describedGroup) groupDescription {
+func describeGroup(lag survey.Group) groupDescription {
 	d := groupDescription{
 		Name: lag.Group, State: lag.State, Protocol: lag.Protocol, Coordinator: lag.Coordinator.NodeID,
-		Members: len(lag.Members), Lag: lag.Lag.Total(), Consumers: lag.members(), Partitions: []groupPartition{},
+		Members: len(lag.Members), Lag: lag.Lag.Total(), Consumers: membersOf(lag), Partitions: []groupPartition{},
 	}
-	if lag.coordinated != nil {
-		d.Epoch, d.TargetEpoch = &lag.coordinated.Epoch, &lag.coordinated.AssignmentEpoch
+	if lag.Coordinated != nil {
+		d.Epoch, d.TargetEpoch = &lag.Coordinated.Epoch, &lag.Coordinated.AssignmentEpoch
 	}
 	for _, p := range lag.Lag.Sorted() {
 		row := groupPartition{Topic: p.Topic, Partition: p.Partition}
@@ -299,7 +174,7 @@ func (a *App) groupDeleteCommand() *cobra.Command {
 		Example: "  brokerctl group delete billing --confirm billing",
 		RunE: a.connected(func(s *session, args []string) error {
 			for _, name := range args {
-				if _, err := s.groupLag(name); err != nil {
+				if _, err := s.GroupLag(name); err != nil {
 					return err
 				}
 			}
@@ -316,7 +191,7 @@ func (a *App) groupDeleteCommand() *cobra.Command {
 				if r.Err == nil {
 					view.Results = append(view.Results, groupResult{r.Group, "deleted"})
 				} else if failed == nil {
-					failed = s.groupProblem("delete group", r.Group, r.Err)
+					failed = s.GroupProblem("delete group", r.Group, r.Err)
 				}
 			}
 			if len(view.Results) > 0 {

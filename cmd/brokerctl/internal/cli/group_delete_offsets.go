@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
@@ -32,7 +34,7 @@ func (v forgottenOffsets) Text(t *show.Text) {
 func (a *App) groupDeleteOffsetsCommand() *cobra.Command {
 	var confirm confirmation
 	var topics []string
-	var chosen []chosenTopic
+	var chosen []ops.ChosenTopic
 	var dry bool
 	cmd := &cobra.Command{
 		Use: "delete-offsets GROUP --topic TOPIC", Short: "Have a group forget how far it is in a topic", Args: exactly("GROUP"),
@@ -44,25 +46,25 @@ them again it begins where its auto.offset.reset says.`,
 			if len(topics) == 0 {
 				return problem.Input("say which topic with --topic")
 			}
-			chosen, err = chosenTopics(topics)
+			chosen, err = ops.ChosenTopics(topics)
 			return err
 		}, func(s *session, args []string) error {
-			lag, err := s.groupLag(args[0])
+			lag, err := s.GroupLag(args[0])
 			if err != nil {
 				return err
 			}
-			shared := lag.ProtocolType == typeShare
-			if i := slices.IndexFunc(chosen, func(c chosenTopic) bool { return c.partitions != nil }); shared && i >= 0 {
-				return problem.Input("group %q is a share group, which forgets whole topics; write --topic %s", lag.Group, chosen[i].name)
+			shared := lag.ProtocolType == survey.TypeShare
+			if i := slices.IndexFunc(chosen, func(c ops.ChosenTopic) bool { return c.Partitions != nil }); shared && i >= 0 {
+				return problem.Input("group %q is a share group, which forgets whole topics; write --topic %s", lag.Group, chosen[i].Name)
 			}
 			view := forgottenOffsets{Group: lag.Group, Dry: dry, Partitions: []forgottenRow{}}
 			offsets := kadm.TopicsSet{}
 			for _, p := range lag.Lag.Sorted() {
-				if !slices.ContainsFunc(chosen, func(c chosenTopic) bool { return c.has(p.Topic, p.Partition) }) {
+				if !slices.ContainsFunc(chosen, func(c ops.ChosenTopic) bool { return c.Has(p.Topic, p.Partition) }) {
 					continue
 				}
 				row := forgottenRow{Topic: p.Topic, Partition: p.Partition}
-				if at, ok := committed(lag, topicPartition{p.Topic, p.Partition}); ok {
+				if at, ok := lag.Committed(p.Topic, p.Partition); ok {
 					row.Committed = &at
 				} else if !shared {
 					continue
@@ -75,7 +77,7 @@ them again it begins where its auto.offset.reset says.`,
 					return err
 				}
 				if err := s.deleteOffsets(lag, offsets); err != nil {
-					return s.groupProblem("delete offsets of group", lag.Group, err)
+					return s.GroupProblem("delete offsets of group", lag.Group, err)
 				}
 			}
 			return s.show(view)
@@ -88,8 +90,8 @@ them again it begins where its auto.offset.reset says.`,
 	return cmd
 }
 
-func (s *session) deleteOffsets(lag describedGroup, offsets kadm.TopicsSet) error {
-	if lag.ProtocolType == typeShare {
+func (s *session) deleteOffsets(lag survey.Group, offsets kadm.TopicsSet) error {
+	if lag.ProtocolType == survey.TypeShare {
 		responses, err := s.admin.DeleteShareGroupOffsets(s.ctx, lag.Group, offsets.Topics()...)
 		return cmp.Or(err, responses.Error())
 	}

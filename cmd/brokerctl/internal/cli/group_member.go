@@ -1,11 +1,12 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
@@ -48,45 +49,20 @@ func (p partitionSet) String() string {
 	}
 	words := make([]string, len(p))
 	for i, topic := range p {
-		words[i] = topic.Topic + ":" + runs(topic.Partitions)
+		words[i] = topic.Topic + ":" + ops.Runs(topic.Partitions)
 	}
 	return strings.Join(words, " ")
 }
 
-// runs writes sorted numbers as 0-2,7.
-func runs(numbers []int32) string {
-	var words []string
-	for len(numbers) > 0 {
-		n := 1
-		for n < len(numbers) && numbers[n] == numbers[0]+int32(n) {
-			n++
-		}
-		word := fmt.Sprint(numbers[0])
-		if n > 1 {
-			word = fmt.Sprintf("%d-%d", numbers[0], numbers[n-1])
-		}
-		words, numbers = append(words, word), numbers[n:]
-	}
-	return strings.Join(words, ",")
-}
-
-func (g describedGroup) members() []groupMember {
+func membersOf(g survey.Group) []groupMember {
 	out := []groupMember{}
-	if g.coordinated == nil {
-		for _, m := range g.Members {
-			row := groupMember{Client: m.ClientID, Instance: m.InstanceID, Member: m.MemberID, Host: m.ClientHost}
-			assigned := kadm.TopicsSet{}
-			if a, ok := m.Assigned.AsConsumer(); ok {
-				for _, topic := range a.Topics {
-					assigned.Add(topic.Topic, topic.Partitions...)
-				}
-			}
-			row.Assigned = partitionsOf(assigned)
-			out = append(out, row)
+	if g.Coordinated == nil {
+		for i, m := range g.Members {
+			out = append(out, groupMember{Client: m.ClientID, Instance: m.InstanceID, Member: m.MemberID, Host: m.ClientHost, Assigned: partitionsOf(g.Assignment(i))})
 		}
 		return out
 	}
-	for _, m := range g.coordinated.Members {
+	for _, m := range g.Coordinated.Members {
 		row := groupMember{
 			Client: m.ClientID, Instance: m.InstanceID, Member: m.MemberID, Host: m.ClientHost, Rack: m.RackID, Epoch: &m.MemberEpoch,
 			Subscribed: show.Pointer(show.Names(slices.Sorted(slices.Values(m.SubscribedTopics)))), Pattern: m.SubscribedTopicRegex,

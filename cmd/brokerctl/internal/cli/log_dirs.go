@@ -54,7 +54,7 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 		RunE: a.connected(func(s *session, _ []string) error {
 			var only kadm.TopicsSet
 			if len(topics) > 0 {
-				details, err := s.lookupTopics(topics)
+				details, err := s.LookupTopics(topics)
 				if err != nil {
 					return err
 				}

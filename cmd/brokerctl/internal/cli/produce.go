@@ -103,7 +103,7 @@ func (a *App) produce(cmd *cobra.Command, topic string, values []string, f *prod
 		return err
 	}
 	defer s.client.Close()
-	details, err := s.lookupTopics([]string{topic})
+	details, err := s.LookupTopics([]string{topic})
 	if err != nil {
 		return s.client.Explain(err)
 	}
@@ -325,7 +325,7 @@ func (w *recordWriter) failure(err error) error {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		return problem.Missing("write to topic %q: it was deleted meanwhile", w.topic)
 	}
-	return w.s.topicProblem("write to topic", w.topic, err, "")
+	return w.s.TopicProblem("write to topic", w.topic, err, "")
 }
 
 // writeAll sends everything that the source gives, up to what cannot be sent. The client's own

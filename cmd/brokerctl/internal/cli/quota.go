@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/units"
@@ -251,7 +252,7 @@ func (s *session) quotasOf(entity kadm.ClientQuotaEntity, alone bool) ([]quotaRo
 	}
 	described, err := s.admin.DescribeClientQuotas(s.ctx, alone, wanted)
 	if err != nil {
-		return nil, refusal("list quotas", err, "")
+		return nil, ops.Refusal("list quotas", err, "")
 	}
 	rows := []quotaRow{}
 	for _, d := range described {
@@ -270,19 +271,19 @@ func (s *session) quotasOf(entity kadm.ClientQuotaEntity, alone bool) ([]quotaRo
 	return rows, nil
 }
 
-func (s *session) alterQuotas(entity kadm.ClientQuotaEntity, ops []kadm.AlterClientQuotaOp, dry bool) error {
+func (s *session) alterQuotas(entity kadm.ClientQuotaEntity, changes []kadm.AlterClientQuotaOp, dry bool) error {
 	alter := s.admin.AlterClientQuotas
 	if dry {
 		alter = s.admin.ValidateAlterClientQuotas
 	}
 	attempted := "change the quotas of " + strings.Trim(entity.String(), "{}")
-	altered, err := alter(s.ctx, []kadm.AlterClientQuotaEntry{{Entity: entity, Ops: ops}})
+	altered, err := alter(s.ctx, []kadm.AlterClientQuotaEntry{{Entity: entity, Ops: changes}})
 	if err != nil {
-		return refusal(attempted, err, "")
+		return ops.Refusal(attempted, err, "")
 	}
 	for _, e := range altered {
 		if e.Err != nil {
-			return refusal(attempted, e.Err, e.ErrMessage)
+			return ops.Refusal(attempted, e.Err, e.ErrMessage)
 		}
 	}
 	return nil
@@ -327,11 +328,11 @@ user alone, both before that of a client id alone, and a default behind each.
 			}
 			return nil
 		}, func(s *session, _ []string) error {
-			var ops []kadm.AlterClientQuotaOp
+			var changes []kadm.AlterClientQuotaOp
 			for _, v := range values {
-				ops = append(ops, kadm.AlterClientQuotaOp{Key: v.Key, Value: v.Value})
+				changes = append(changes, kadm.AlterClientQuotaOp{Key: v.Key, Value: v.Value})
 			}
-			if err := s.alterQuotas(entity, ops, dry); err != nil {
+			if err := s.alterQuotas(entity, changes, dry); err != nil {
 				return err
 			}
 			return s.show(quotaList{dry, quotaRows(entity, values), "set"})
@@ -373,11 +374,11 @@ func (a *App) quotaDeleteCommand() *cobra.Command {
 			if len(names) > 0 {
 				rows = slices.DeleteFunc(rows, func(r quotaRow) bool { return !slices.Contains(names, r.Quota) })
 			}
-			var ops []kadm.AlterClientQuotaOp
+			var changes []kadm.AlterClientQuotaOp
 			for _, r := range rows {
-				ops = append(ops, kadm.AlterClientQuotaOp{Key: r.Quota, Remove: true})
+				changes = append(changes, kadm.AlterClientQuotaOp{Key: r.Quota, Remove: true})
 			}
-			if err := s.alterQuotas(entity, ops, dry); err != nil {
+			if err := s.alterQuotas(entity, changes, dry); err != nil {
 				return err
 			}
 			return s.show(quotaList{dry, rows, "deleted"})

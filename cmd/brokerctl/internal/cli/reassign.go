@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/placement"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
@@ -70,7 +71,7 @@ plan is what reassign execute reads, and kafka-reassign-partitions too.`,
 			if err != nil {
 				return err
 			}
-			if _, err := s.lookupTopics(topics); err != nil {
+			if _, err := s.LookupTopics(topics); err != nil {
 				return err
 			}
 			plan, err := planMoves(metadata.Topics, topics, targets, func(before int) int {
@@ -179,13 +180,13 @@ func (v reassignStatus) Text(t *show.Text) {
 func (s *session) movesInProgress() ([]moveInProgress, error) {
 	request := kmsg.NewPtrListPartitionReassignmentsRequest()
 	request.TimeoutMillis = int32(s.client.Timeout().Milliseconds())
-	ctx, cancel := s.limited()
+	ctx, cancel := s.Limited()
 	defer cancel()
 	response, err := request.RequestWith(ctx, s.client)
 	if err != nil {
 		return nil, err
 	}
-	if err := refusal("list reassignments", kerr.ErrorForCode(response.ErrorCode), ""); err != nil {
+	if err := ops.Refusal("list reassignments", kerr.ErrorForCode(response.ErrorCode), ""); err != nil {
 		return nil, err
 	}
 	out := []moveInProgress{}
@@ -219,7 +220,7 @@ func (a *App) reassignCancelCommand() *cobra.Command {
 		Use: "cancel [TOPIC...]", Short: "Stop moves; replicas stay where they were", ValidArgsFunction: a.completeTopics,
 		Long: "Stop the moves of topics, or without one named all of them. The replicas go back to\nwhere they were. A throttle is lifted if nothing moves any more.",
 		RunE: a.connected(func(s *session, args []string) error {
-			if _, err := s.lookupTopics(args); err != nil {
+			if _, err := s.LookupTopics(args); err != nil {
 				return err
 			}
 			moves, err := s.movesInProgress()

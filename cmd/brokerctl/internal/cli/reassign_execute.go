@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -38,9 +39,9 @@ func readPlan(path string) (*reassignPlan, error) {
 		return nil, problem.Input("%s: %w; brokerctl reassign plan --format json writes a plan", path, err)
 	}
 	plan := &reassignPlan{Version: file.Version, Partitions: []move{}}
-	seen := map[topicPartition]bool{}
+	seen := map[ops.TopicPartition]bool{}
 	for i, p := range file.Partitions {
-		at := topicPartition{p.Topic, p.Partition}
+		at := ops.TopicPartition{Topic: p.Topic, Partition: p.Partition}
 		switch {
 		case p.Topic == "" || p.Partition < 0 || len(p.Replicas) == 0:
 			return nil, problem.Input("%s: partitions[%d] needs topic, partition and replicas", path, i)
@@ -112,7 +113,7 @@ func (s *session) refreshBefore(plan *reassignPlan) error {
 	}
 	changed := []move{}
 	for _, m := range plan.Partitions {
-		if replicas := now[topicPartition{m.Topic, m.Partition}]; !slices.Equal(replicas, m.Replicas) {
+		if replicas := now[ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}]; !slices.Equal(replicas, m.Replicas) {
 			m.Before = replicas
 			changed = append(changed, m)
 		}
@@ -122,19 +123,19 @@ func (s *session) refreshBefore(plan *reassignPlan) error {
 }
 
 // replicasNow are the brokers that have each partition of a plan.
-func (s *session) replicasNow(plan *reassignPlan) (map[topicPartition]show.IDs, error) {
-	details, err := s.lookupTopics(plan.topics())
+func (s *session) replicasNow(plan *reassignPlan) (map[ops.TopicPartition]show.IDs, error) {
+	details, err := s.LookupTopics(plan.topics())
 	if err != nil {
 		return nil, err
 	}
-	now := map[topicPartition]show.IDs{}
+	now := map[ops.TopicPartition]show.IDs{}
 	for _, d := range details {
 		for _, p := range d.Partitions {
-			now[topicPartition{d.Topic, p.Partition}] = p.Replicas
+			now[ops.TopicPartition{Topic: d.Topic, Partition: p.Partition}] = p.Replicas
 		}
 	}
 	for _, m := range plan.Partitions {
-		if _, ok := now[topicPartition{m.Topic, m.Partition}]; !ok {
+		if _, ok := now[ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}]; !ok {
 			return nil, problem.Missing("topic %q has no partition %d", m.Topic, m.Partition)
 		}
 	}
@@ -185,7 +186,7 @@ func (s *session) alterAssignments(attempted string, request kadm.AlterPartition
 		return err
 	}
 	for _, r := range responses.Sorted() {
-		if err := refusal(fmt.Sprintf("%s %s/%d", attempted, r.Topic, r.Partition), r.Err, r.ErrMessage); err != nil {
+		if err := ops.Refusal(fmt.Sprintf("%s %s/%d", attempted, r.Topic, r.Partition), r.Err, r.ErrMessage); err != nil {
 			return err
 		}
 	}
@@ -215,7 +216,7 @@ func (s *session) waitForMoves(request kadm.AlterPartitionAssignmentsReq, limit 
 		case <-s.ctx.Done():
 			return s.ctx.Err()
 		case <-deadline.C:
-			return problem.Unreachable("not done after %s: %s still on the way; brokerctl reassign status shows more", limit, count(int32(len(list)), "partition"))
+			return problem.Unreachable("not done after %s: %s still on the way; brokerctl reassign status shows more", limit, ops.Count(int32(len(list)), "partition"))
 		}
 	}
 }

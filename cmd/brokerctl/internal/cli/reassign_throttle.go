@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -21,7 +22,7 @@ var (
 
 // copying is a partition whose records some brokers have and others get.
 type copying struct {
-	topicPartition
+	ops.TopicPartition
 	from, to []int32
 }
 
@@ -34,17 +35,17 @@ func (s *session) copies(plan *reassignPlan) ([]copying, error) {
 	without := func(ids, others []int32) []int32 {
 		return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return slices.Contains(others, id) })
 	}
-	from := map[topicPartition][]int32{}
+	from := map[ops.TopicPartition][]int32{}
 	var out []copying
 	for _, m := range moves {
-		at := topicPartition{m.Topic, m.Partition}
+		at := ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}
 		from[at] = without(m.Replicas, m.Adding)
-		if !slices.ContainsFunc(plan.Partitions, func(p move) bool { return at == topicPartition{p.Topic, p.Partition} }) {
+		if !slices.ContainsFunc(plan.Partitions, func(p move) bool { return at == ops.TopicPartition{Topic: p.Topic, Partition: p.Partition} }) {
 			out = append(out, copying{at, from[at], m.Adding})
 		}
 	}
 	for _, m := range plan.Partitions {
-		at := topicPartition{m.Topic, m.Partition}
+		at := ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}
 		sources, moving := from[at]
 		if !moving {
 			sources = m.Before
@@ -53,7 +54,7 @@ func (s *session) copies(plan *reassignPlan) ([]copying, error) {
 	}
 	out = slices.DeleteFunc(out, func(c copying) bool { return len(c.to) == 0 })
 	slices.SortFunc(out, func(a, b copying) int {
-		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition))
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return out, nil
 }
@@ -70,24 +71,24 @@ func (s *session) throttle(plan *reassignPlan, bytesPerSecond int64) error {
 	replicas := map[string][]string{} // by property and topic
 	note := func(property string, c copying, ids []int32) {
 		for _, id := range ids {
-			replicas[property+c.topic] = append(replicas[property+c.topic], fmt.Sprintf("%d:%d", c.partition, id))
+			replicas[property+c.Topic] = append(replicas[property+c.Topic], fmt.Sprintf("%d:%d", c.Partition, id))
 		}
 		brokers = append(brokers, ids...)
 	}
 	for _, c := range copies {
-		topics = append(topics, c.topic)
+		topics = append(topics, c.Topic)
 		note(throttledReplicas[0], c, c.from)
 		note(throttledReplicas[1], c, c.to)
 	}
 	for _, topic := range slices.Compact(topics) {
-		if err := s.alterTopic(topic, setEach(throttledReplicas, func(property string) string { return strings.Join(replicas[property+topic], ",") }), false); err != nil {
+		if err := s.AlterTopic(topic, setEach(throttledReplicas, func(property string) string { return strings.Join(replicas[property+topic], ",") }), false); err != nil {
 			return err
 		}
 	}
 	slices.Sort(brokers)
 	for _, id := range slices.Compact(brokers) {
 		rates := setEach(throttledRates, func(string) string { return strconv.FormatInt(bytesPerSecond, 10) })
-		if err := s.alterBroker(resource{kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id))}, rates, false); err != nil {
+		if err := s.alterBroker(ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: strconv.Itoa(int(id))}, rates, false); err != nil {
 			return err
 		}
 	}
@@ -130,7 +131,7 @@ func (s *session) unthrottle(topics []string) error {
 	for _, topic := range throttled {
 		if set := ownOf(topic, throttledReplicas, kmsg.ConfigSourceDynamicTopicConfig); len(set) > 0 {
 			lifted = true
-			if err := s.alterTopic(topic.Name, set, false); err != nil {
+			if err := s.AlterTopic(topic.Name, set, false); err != nil {
 				return err
 			}
 		}
@@ -145,7 +146,7 @@ func (s *session) unthrottle(topics []string) error {
 	for _, broker := range throttled {
 		if set := ownOf(broker, throttledRates, kmsg.ConfigSourceDynamicBrokerConfig); len(set) > 0 {
 			lifted = true
-			if err := s.alterBroker(resource{kmsg.ConfigResourceTypeBroker, broker.Name}, set, false); err != nil {
+			if err := s.alterBroker(ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: broker.Name}, set, false); err != nil {
 				return err
 			}
 		}

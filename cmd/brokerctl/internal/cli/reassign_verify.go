@@ -3,6 +3,7 @@ package cli
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -70,7 +71,7 @@ func (s *session) verify(plan *reassignPlan) (*reassignVerdict, error) {
 	}
 	view := &reassignVerdict{Moves: []verifiedMove{}}
 	for _, m := range plan.Partitions {
-		row := verifiedMove{m.Topic, m.Partition, m.Replicas, now[topicPartition{m.Topic, m.Partition}], moveElsewhere}
+		row := verifiedMove{m.Topic, m.Partition, m.Replicas, now[ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}], moveElsewhere}
 		switch {
 		case slices.ContainsFunc(ongoing, func(p moveInProgress) bool { return p.Topic == m.Topic && p.Partition == m.Partition }):
 			row.State = moveOngoing

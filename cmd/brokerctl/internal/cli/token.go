@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -75,7 +76,7 @@ func (a *App) tokenListCommand() *cobra.Command {
 		RunE: a.connected(func(s *session, _ []string) error {
 			tokens, err := s.admin.DescribeDelegationTokens(s.ctx, users(owners)...)
 			if err != nil {
-				return refusal("list tokens", err, "")
+				return ops.Refusal("list tokens", err, "")
 			}
 			list := tokenList{Tokens: []tokenRow{}}
 			for i := range tokens {
@@ -108,7 +109,7 @@ func (a *App) tokenCreateCommand() *cobra.Command {
 			}
 			token, err := s.admin.CreateDelegationToken(s.ctx, wanted)
 			if err != nil {
-				return refusal("create token", err, "")
+				return ops.Refusal("create token", err, "")
 			}
 			return s.show(tokenRowOf(&token))
 		}),
@@ -138,7 +139,7 @@ func (v tokenEnd) Text(t *show.Text) {
 func (s *session) tokenPassword(id string) ([]byte, error) {
 	tokens, err := s.admin.DescribeDelegationTokens(s.ctx)
 	if err != nil {
-		return nil, refusal("find token "+id, err, "")
+		return nil, ops.Refusal("find token "+id, err, "")
 	}
 	for i := range tokens {
 		if tokens[i].TokenID == id {
@@ -160,7 +161,7 @@ func (s *session) moveTokenEnd(verb, id string, period *durationFlag, move func(
 	}
 	end, err := move(s.ctx, mac, after)
 	if err != nil {
-		return 0, refusal(verb+" token "+id, err, "")
+		return 0, ops.Refusal(verb+" token "+id, err, "")
 	}
 	return show.Instant(end.UnixMilli()), nil
 }

@@ -2,15 +2,11 @@ package cli
 
 import (
 	"encoding/base64"
-	"errors"
-	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 func (a *App) topicCommand() *cobra.Command {
@@ -25,32 +21,6 @@ func (a *App) topicCommand() *cobra.Command {
 		a.shows(a.topicRetentionCommand(), "topic retention", topicResults{}),
 		a.shows(a.topicReplicationFactorCommand(), "topic replication-factor", reassignPlan{}),
 		a.shows(a.topicDeleteRecordsCommand(), "topic delete-records", deletedRecords{}))
-}
-
-// lookupTopics finds topics by name, or all when none is named. A topic that does
-// not exist is an error with the nearest name.
-func (s *session) lookupTopics(names []string) ([]kadm.TopicDetail, error) {
-	found, err := s.admin.ListTopicsWithInternal(s.ctx, names...)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range names {
-		if err := found[name].Err; err != nil {
-			return nil, s.topicProblem("topic", name, err, "")
-		}
-	}
-	return found.Sorted(), nil
-}
-
-// topicProblem says why something failed for a topic.
-func (s *session) topicProblem(attempted, name string, err error, brokerWords string) error {
-	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		// Only for the suggestion: without it the error is still said.
-		if all, listErr := s.admin.ListTopics(s.ctx); listErr == nil {
-			return problem.Missing("topic %q does not exist%s", name, problem.Nearest(name, all.Names(), "brokerctl topic list shows those that do"))
-		}
-	}
-	return refusal(fmt.Sprintf("%s %q", attempted, name), err, brokerWords)
 }
 
 type topicRow struct {
@@ -80,7 +50,7 @@ func (a *App) topicListCommand() *cobra.Command {
 		Use: "list [TOPIC...]", Short: "List topics with partitions, replicas and records", ValidArgsFunction: a.completeTopics,
 		Example: "  brokerctl topic list --sample 2s\n  brokerctl topic list --format json | jq -r '.topics[].name'",
 		RunE: a.connected(func(s *session, args []string) error {
-			topics, err := s.lookupTopics(args)
+			topics, err := s.LookupTopics(args)
 			if err != nil {
 				return err
 			}

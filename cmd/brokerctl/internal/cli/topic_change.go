@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -36,30 +37,11 @@ func (f *createFlags) addTo(cmd *cobra.Command) {
 
 // properties joins the flags to Kafka's properties.
 func (f *createFlags) properties() (map[string]*string, error) {
-	out := map[string]*string{}
 	pairs, err := keyValues("--config", f.config)
 	if err != nil {
 		return nil, err
 	}
-	policy := policy{compact: f.compaction, remove: !f.compaction}
-	if f.retention != "" {
-		text, err := retentionText(f.retention, parseMillis)
-		if err != nil {
-			return nil, problem.Input("--retention: %w", err)
-		}
-		pairs = append(pairs, [2]string{retentionMillis, text})
-		policy.remove = policy.remove || text != "-1"
-	}
-	if f.compaction {
-		pairs = append(pairs, [2]string{cleanupPolicy, policy.String()})
-	}
-	for _, pair := range pairs {
-		if _, twice := out[pair[0]]; twice {
-			return nil, problem.Input("%s is given twice", pair[0])
-		}
-		out[pair[0]] = &pair[1]
-	}
-	return out, nil
+	return ops.NewTopicConfig(pairs, f.retention, f.compaction)
 }
 
 func (a *App) topicCreateCommand() *cobra.Command {
@@ -88,13 +70,13 @@ func (a *App) topicCreateCommand() *cobra.Command {
 			for _, r := range responses.Sorted() {
 				switch {
 				case r.Err == nil && r.NumPartitions > 0:
-					results = append(results, topicResult{r.Topic, fmt.Sprintf("created with %s and %s", count(r.NumPartitions, "partition"), count(int32(r.ReplicationFactor), "replica"))})
+					results = append(results, topicResult{r.Topic, fmt.Sprintf("created with %s and %s", ops.Count(r.NumPartitions, "partition"), ops.Count(int32(r.ReplicationFactor), "replica"))})
 				case r.Err == nil:
 					results = append(results, topicResult{r.Topic, "created"})
 				case f.ifNotExists && errors.Is(r.Err, kerr.TopicAlreadyExists):
 					results = append(results, topicResult{r.Topic, "exists already"})
 				case failed == nil:
-					failed = s.topicProblem("create topic", r.Topic, r.Err, r.ErrMessage)
+					failed = s.TopicProblem("create topic", r.Topic, r.Err, r.ErrMessage)
 				}
 			}
 			return s.showResults(f.dry, results, failed)
@@ -104,21 +86,13 @@ func (a *App) topicCreateCommand() *cobra.Command {
 	return cmd
 }
 
-// count writes a number of things.
-func count(n int32, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
-}
-
 func (a *App) topicDeleteCommand() *cobra.Command {
 	var confirm confirmation
 	cmd := &cobra.Command{
 		Use: "delete TOPIC...", Short: "Delete topics and all their records", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
 		Example: "  brokerctl topic delete orders --confirm orders",
 		RunE: a.connected(func(s *session, args []string) error {
-			if _, err := s.lookupTopics(args); err != nil {
+			if _, err := s.LookupTopics(args); err != nil {
 				return err
 			}
 			if err := confirm.demand(a, "deleting topic", args); err != nil {
@@ -134,7 +108,7 @@ func (a *App) topicDeleteCommand() *cobra.Command {
 				if r.Err == nil {
 					results = append(results, topicResult{r.Topic, "deleted"})
 				} else if failed == nil {
-					failed = s.topicProblem("delete topic", r.Topic, r.Err, r.ErrMessage)
+					failed = s.TopicProblem("delete topic", r.Topic, r.Err, r.ErrMessage)
 				}
 			}
 			return s.showResults(false, results, failed)
@@ -157,7 +131,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 			}
 			return nil
 		}, func(s *session, args []string) error {
-			topics, err := s.lookupTopics(args)
+			topics, err := s.LookupTopics(args)
 			if err != nil {
 				return err
 			}
@@ -171,7 +145,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 				if want <= have {
 					return s.showResults(dry, results, problem.Input("topic %q has %d partitions already, and none can be taken away", topic.Topic, have))
 				}
-				if err := s.setPartitions(topic.Topic, want, dry); err != nil {
+				if err := s.SetPartitions(topic.Topic, want, dry); err != nil {
 					return s.showResults(dry, results, err)
 				}
 				results = append(results, topicResult{topic.Topic, fmt.Sprintf("%d partitions, %d before", want, have)})
@@ -185,23 +159,6 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 	return cmd
 }
 
-func (s *session) setPartitions(topic string, want int, dry bool) error {
-	update := s.admin.UpdatePartitions
-	if dry {
-		update = s.admin.ValidateUpdatePartitions
-	}
-	responses, err := update(s.ctx, want, topic)
-	if err != nil {
-		return err
-	}
-	for _, r := range responses.Sorted() {
-		if r.Err != nil {
-			return s.topicProblem("add partitions to topic", r.Topic, r.Err, r.ErrMessage)
-		}
-	}
-	return nil
-}
-
 func (a *App) topicAlterConfigCommand() *cobra.Command {
 	var f configChange
 	var changes []kadm.AlterConfig
@@ -212,7 +169,7 @@ func (a *App) topicAlterConfigCommand() *cobra.Command {
 			changes, err = f.changes()
 			return err
 		}, func(s *session, args []string) error {
-			if _, err := s.lookupTopics(args); err != nil {
+			if _, err := s.LookupTopics(args); err != nil {
 				return err
 			}
 			if err := f.exist(s, args[0]); err != nil {
@@ -221,7 +178,7 @@ func (a *App) topicAlterConfigCommand() *cobra.Command {
 			slices.Sort(args)
 			var results []topicResult
 			for _, topic := range args {
-				if err := s.alterTopic(topic, changes, f.dry); err != nil {
+				if err := s.AlterTopic(topic, changes, f.dry); err != nil {
 					return s.showResults(f.dry, results, err)
 				}
 				results = append(results, topicResult{topic, describeChanges(changes)})
@@ -231,22 +188,4 @@ func (a *App) topicAlterConfigCommand() *cobra.Command {
 	}
 	f.addTo(cmd)
 	return cmd
-}
-
-// alterTopic changes properties of one topic, all or none.
-func (s *session) alterTopic(topic string, changes []kadm.AlterConfig, dry bool) error {
-	alter := s.admin.AlterTopicConfigs
-	if dry {
-		alter = s.admin.ValidateAlterTopicConfigs
-	}
-	responses, err := alter(s.ctx, changes, topic)
-	if err != nil {
-		return err
-	}
-	for _, r := range responses {
-		if r.Err != nil {
-			return s.topicProblem("alter the configuration of topic", topic, r.Err, r.ErrMessage)
-		}
-	}
-	return nil
 }

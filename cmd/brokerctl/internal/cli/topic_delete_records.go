@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -31,7 +32,7 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 	var confirm confirmation
 	var before, partitions string
 	var wanted []int32
-	var target position
+	var target ops.Position
 	var dry bool
 	cmd := &cobra.Command{
 		Use: "delete-records TOPIC --before OFFSET", Short: "Delete the records before an offset or a time",
@@ -41,17 +42,17 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 			if before == "" {
 				return problem.Input("say --before: an offset, end, -N from the end or @time")
 			}
-			if wanted, err = partitionNumbers(partitions); err != nil {
+			if wanted, err = ops.PartitionNumbers(partitions); err != nil {
 				return err
 			}
-			target, err = parsePosition(before, a.Now())
+			target, err = ops.ParsePosition(before, a.Now())
 			return err
 		}, func(s *session, args []string) error {
-			bounds, err := s.bounds(args, wanted)
+			bounds, err := s.Bounds(args, wanted)
 			if err != nil {
 				return err
 			}
-			targets, err := s.resolve(bounds, target)
+			targets, err := s.Resolve(bounds, target)
 			if err != nil {
 				return err
 			}
@@ -74,19 +75,19 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 	return cmd
 }
 
-func (s *session) deleteRecords(bounds []partitionBounds, targets map[topicPartition]int64, dry bool) (*deletedRecords, error) {
+func (s *session) deleteRecords(bounds []ops.Bounds, targets map[ops.TopicPartition]int64, dry bool) (*deletedRecords, error) {
 	view := &deletedRecords{Dry: dry, Partitions: []deletedRow{}}
 	request := kadm.Offsets{}
-	starts := map[topicPartition]int64{}
+	starts := map[ops.TopicPartition]int64{}
 	for _, b := range bounds {
-		target := targets[b.topicPartition]
-		if target <= b.start {
+		target := targets[b.TopicPartition]
+		if target <= b.Start {
 			continue
 		}
-		starts[b.topicPartition] = b.start
-		request.Add(kadm.Offset{Topic: b.topic, Partition: b.partition, At: target})
+		starts[b.TopicPartition] = b.Start
+		request.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: target})
 		if dry {
-			view.Partitions = append(view.Partitions, deletedRow{b.topic, b.partition, b.start, target, target - b.start})
+			view.Partitions = append(view.Partitions, deletedRow{b.Topic, b.Partition, b.Start, target, target - b.Start})
 		}
 	}
 	if dry || len(request) == 0 {
@@ -98,9 +99,9 @@ func (s *session) deleteRecords(bounds []partitionBounds, targets map[topicParti
 	}
 	for _, r := range responses.Sorted() {
 		if r.Err != nil {
-			return nil, s.topicProblem("delete records of topic", r.Topic, r.Err, "")
+			return nil, s.TopicProblem("delete records of topic", r.Topic, r.Err, "")
 		}
-		start := starts[topicPartition{r.Topic, r.Partition}]
+		start := starts[ops.TopicPartition{Topic: r.Topic, Partition: r.Partition}]
 		view.Partitions = append(view.Partitions, deletedRow{r.Topic, r.Partition, start, r.LowWatermark, r.LowWatermark - start})
 	}
 	return view, nil

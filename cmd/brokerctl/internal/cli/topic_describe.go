@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -24,22 +25,22 @@ type partitionRow struct {
 }
 
 type topicDescription struct {
-	Name         string         `json:"name" head:"Topic" doc:"name of the topic"`
-	ID           string         `json:"id" head:"ID" doc:"its UUID in Kafka's notation; empty for old brokers"`
-	Partitions   int            `json:"partitionCount" head:"Partitions" doc:"number of partitions"`
-	Replicas     int            `json:"replicationFactor" head:"Replicas" doc:"replicas of its first partition"`
-	InSync       show.Share     `json:"inSync" head:"In sync" doc:"replicas in sync, of all its replicas"`
-	Minimum      string         `json:"minInSyncReplicas" head:"Min in sync" doc:"min.insync.replicas"`
-	Compaction   bool           `json:"compaction" head:"Compaction" doc:"whether only the last record of a key is kept"`
-	Retention    retentionValue `json:"retentionMillis" head:"Retention" doc:"milliseconds after which records are deleted; -1 is never"`
-	RetentionCap capValue       `json:"retentionBytes" head:"Size limit" doc:"bytes of a partition above which old records are deleted; -1 is no limit"`
-	Messages     int64          `json:"messages" head:"Messages" doc:"sum of end minus start offsets"`
-	PerSecond    *int64         `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
-	Size         *show.Bytes    `json:"size" head:"Size" doc:"bytes of all its replicas; null when no broker tells"`
-	Producers    *int           `json:"producers" head:"Producers" doc:"idempotent producers that its leaders remember; null when they do not tell"`
-	Consumers    show.Names     `json:"groups" head:"Groups" doc:"groups that read it or have committed an offset"`
-	PartitionsOf []partitionRow `json:"partitions" doc:"its partitions"`
-	Config       []configRow    `json:"config" doc:"its properties: in text those that were set, all with --format wide"`
+	Name         string          `json:"name" head:"Topic" doc:"name of the topic"`
+	ID           string          `json:"id" head:"ID" doc:"its UUID in Kafka's notation; empty for old brokers"`
+	Partitions   int             `json:"partitionCount" head:"Partitions" doc:"number of partitions"`
+	Replicas     int             `json:"replicationFactor" head:"Replicas" doc:"replicas of its first partition"`
+	InSync       show.Share      `json:"inSync" head:"In sync" doc:"replicas in sync, of all its replicas"`
+	Minimum      string          `json:"minInSyncReplicas" head:"Min in sync" doc:"min.insync.replicas"`
+	Compaction   bool            `json:"compaction" head:"Compaction" doc:"whether only the last record of a key is kept"`
+	Retention    retentionValue  `json:"retentionMillis" head:"Retention" doc:"milliseconds after which records are deleted; -1 is never"`
+	RetentionCap capValue        `json:"retentionBytes" head:"Size limit" doc:"bytes of a partition above which old records are deleted; -1 is no limit"`
+	Messages     int64           `json:"messages" head:"Messages" doc:"sum of end minus start offsets"`
+	PerSecond    *int64          `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
+	Size         *show.Bytes     `json:"size" head:"Size" doc:"bytes of all its replicas; null when no broker tells"`
+	Producers    *int            `json:"producers" head:"Producers" doc:"idempotent producers that its leaders remember; null when they do not tell"`
+	Consumers    show.Names      `json:"groups" head:"Groups" doc:"groups that read it or have committed an offset"`
+	PartitionsOf []partitionRow  `json:"partitions" doc:"its partitions"`
+	Config       []ops.ConfigRow `json:"config" doc:"its properties: in text those that were set, all with --format wide"`
 }
 
 // retentionValue and capValue print -1 in words.
@@ -69,7 +70,7 @@ func (v topicDescriptions) Text(t *show.Text) {
 		t.Table(topic.PartitionsOf, "no partition")
 		rows := topic.Config
 		if !t.Wide() {
-			rows = setOnly(rows)
+			rows = ops.SetOnly(rows)
 		}
 		if len(rows) > 0 {
 			t.Gap()
@@ -84,7 +85,7 @@ func (a *App) topicDescribeCommand() *cobra.Command {
 		Use: "describe TOPIC...", Short: "Show partitions, retention, readers and configuration of topics",
 		Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
 		RunE: a.connected(func(s *session, args []string) error {
-			topics, err := s.lookupTopics(args)
+			topics, err := s.LookupTopics(args)
 			if err != nil {
 				return err
 			}
@@ -115,7 +116,7 @@ func (s *session) describeTopic(topic kadm.TopicDetail, row topicRow) (*topicDes
 		Messages: row.Messages, PerSecond: row.PerSecond, Size: row.Size, Producers: s.producers(topic),
 		PartitionsOf: []partitionRow{}, Retention: -1, RetentionCap: -1,
 	}
-	config, err := s.describeConfig(kmsg.ConfigResourceTypeTopic, topic.Topic)
+	config, err := s.DescribeConfig(kmsg.ConfigResourceTypeTopic, topic.Topic)
 	if err != nil {
 		return nil, err
 	}
@@ -125,11 +126,11 @@ func (s *session) describeTopic(topic kadm.TopicDetail, row topicRow) (*topicDes
 		switch entry.Name {
 		case "min.insync.replicas":
 			d.Minimum = entry.Value
-		case cleanupPolicy:
-			d.Compaction = policyOf(entry.Value).compact
-		case retentionMillis:
+		case ops.CleanupPolicy:
+			d.Compaction = ops.PolicyOf(entry.Value).Compact
+		case ops.RetentionMillis:
 			d.Retention = retentionValue(number)
-		case retentionBytes:
+		case ops.RetentionBytes:
 			d.RetentionCap = capValue(number)
 		}
 	}
@@ -204,7 +205,7 @@ func (s *session) readers() map[string]show.Names {
 	if partly(err) != nil {
 		return out
 	}
-	lags, err := s.lags(listed.Groups())
+	lags, err := s.Lags(listed.Groups())
 	if err != nil {
 		return out
 	}

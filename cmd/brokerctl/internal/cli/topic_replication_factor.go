@@ -23,7 +23,7 @@ racks that have none yet; leaders stay where they are.`,
 			}
 			return nil
 		}, func(s *session, args []string) error {
-			if _, err := s.lookupTopics(args[:1]); err != nil {
+			if _, err := s.LookupTopics(args[:1]); err != nil {
 				return err
 			}
 			metadata, err := s.admin.Metadata(s.ctx)

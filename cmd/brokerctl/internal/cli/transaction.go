@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -108,7 +109,7 @@ func (a *App) transactionDescribeCommand() *cobra.Command {
 // the nearest one.
 func (s *session) transaction(id string) (kadm.DescribedTransaction, error) {
 	var d kadm.DescribedTransaction
-	err := s.withCoordinator(func() error {
+	err := s.WithCoordinator(func() error {
 		described, err := s.admin.DescribeTransactions(s.ctx, id)
 		d = described[id]
 		return cmp.Or(err, d.Err)
@@ -120,7 +121,7 @@ func (s *session) transaction(id string) (kadm.DescribedTransaction, error) {
 				problem.Nearest(id, all.TransactionalIDs(), "brokerctl transaction list shows those that do"))
 		}
 	}
-	return d, refusal(fmt.Sprintf("describe transaction %q", id), err, "")
+	return d, ops.Refusal(fmt.Sprintf("describe transaction %q", id), err, "")
 }
 
 func describeTransaction(d *kadm.DescribedTransaction) transactionDescription {
@@ -194,7 +195,7 @@ const fenceTimeoutMillis = 60_000
 
 // fence does what another producer with the same id does when it starts.
 func (s *session) fence(id string) error {
-	err := s.withCoordinator(func() error {
+	err := s.WithCoordinator(func() error {
 		req := kmsg.NewPtrInitProducerIDRequest()
 		req.TransactionalID, req.TransactionTimeoutMillis = &id, fenceTimeoutMillis
 		resp, err := req.RequestWith(s.ctx, s.client)
@@ -203,7 +204,7 @@ func (s *session) fence(id string) error {
 		}
 		return kerr.ErrorForCode(resp.ErrorCode)
 	})
-	return refusal(fmt.Sprintf("abort transaction %q", id), err, "")
+	return ops.Refusal(fmt.Sprintf("abort transaction %q", id), err, "")
 }
 
 func (a *App) completeTransactions(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {

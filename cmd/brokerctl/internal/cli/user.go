@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
@@ -48,12 +49,12 @@ func (a *App) userListCommand() *cobra.Command {
 		RunE: a.connected(func(s *session, _ []string) error {
 			users, err := s.admin.DescribeUserSCRAMs(s.ctx)
 			if err != nil {
-				return refusal("list users", err, "")
+				return ops.Refusal("list users", err, "")
 			}
 			list := userList{Users: []userRow{}}
 			for _, user := range users.Sorted() {
 				if user.Err != nil {
-					return refusal("list user "+user.User, user.Err, user.ErrMessage)
+					return ops.Refusal("list user "+user.User, user.Err, user.ErrMessage)
 				}
 				for _, credential := range user.CredInfos {
 					list.Users = append(list.Users, userRow{user.User, credential.Mechanism.String(), credential.Iterations})
@@ -139,7 +140,7 @@ func (a *App) userCreateCommand() *cobra.Command {
 func (s *session) alterUser(attempted, name string, remove []kadm.DeleteSCRAM, upsert []kadm.UpsertSCRAM) error {
 	altered, err := s.admin.AlterUserSCRAMs(s.ctx, remove, upsert)
 	if err != nil {
-		return refusal(attempted+" "+name, err, "")
+		return ops.Refusal(attempted+" "+name, err, "")
 	}
 	result := altered[name]
 	if result.Err == nil {
@@ -148,7 +149,7 @@ func (s *session) alterUser(attempted, name string, remove []kadm.DeleteSCRAM, u
 	if errors.Is(result.Err, kerr.ResourceNotFound) {
 		return problem.Missing("user %q does not exist with this mechanism; brokerctl user list shows those that do", name)
 	}
-	return refusal(fmt.Sprintf("%s %q", attempted, name), result.Err, result.ErrMessage)
+	return ops.Refusal(fmt.Sprintf("%s %q", attempted, name), result.Err, result.ErrMessage)
 }
 
 type userDeleted struct {
@@ -172,7 +173,7 @@ func (a *App) userDeleteCommand() *cobra.Command {
 		if mechanism.value == "" {
 			users, err := s.admin.DescribeUserSCRAMs(s.ctx, args[0])
 			if err != nil {
-				return refusal("find user "+args[0], err, "")
+				return ops.Refusal("find user "+args[0], err, "")
 			}
 			mechanisms = nil
 			for _, credential := range users[args[0]].CredInfos {

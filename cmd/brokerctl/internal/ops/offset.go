@@ -1,4 +1,4 @@
-package cli
+package ops
 
 import (
 	"cmp"
@@ -11,22 +11,22 @@ import (
 	"github.com/windtunnel/windtunnel/units"
 )
 
-// topicPartition names a partition.
-type topicPartition struct {
-	topic     string
-	partition int32
+// TopicPartition names a partition.
+type TopicPartition struct {
+	Topic     string
+	Partition int32
 }
 
-// partitionBounds are the offsets that a partition has.
-type partitionBounds struct {
-	topicPartition
-	start, end int64
+// Bounds are the offsets that a partition has.
+type Bounds struct {
+	TopicPartition
+	Start, End int64
 }
 
-// bounds reads the first and the next offset of partitions, all of the topics
+// Bounds reads the first and the next offset of partitions, all of the topics
 // or the wanted ones.
-func (s *session) bounds(topics []string, wanted []int32) ([]partitionBounds, error) {
-	details, err := s.lookupTopics(topics)
+func (s *Session) Bounds(topics []string, wanted []int32) ([]Bounds, error) {
+	details, err := s.LookupTopics(topics)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (s *session) bounds(topics []string, wanted []int32) ([]partitionBounds, er
 	if err != nil {
 		return nil, err
 	}
-	var out []partitionBounds
+	var out []Bounds
 	for _, topic := range details {
 		for _, p := range wanted {
 			if _, ok := topic.Partitions[p]; !ok {
@@ -52,9 +52,9 @@ func (s *session) bounds(topics []string, wanted []int32) ([]partitionBounds, er
 			start, _ := starts.Lookup(topic.Topic, p)
 			end, _ := ends.Lookup(topic.Topic, p)
 			if err := cmp.Or(start.Err, end.Err); err != nil {
-				return nil, s.topicProblem("read the offsets of topic", topic.Topic, err, "")
+				return nil, s.TopicProblem("read the offsets of topic", topic.Topic, err, "")
 			}
-			out = append(out, partitionBounds{topicPartition{topic.Topic, p}, start.Offset, end.Offset})
+			out = append(out, Bounds{TopicPartition{topic.Topic, p}, start.Offset, end.Offset})
 		}
 	}
 	return out, nil
@@ -62,90 +62,92 @@ func (s *session) bounds(topics []string, wanted []int32) ([]partitionBounds, er
 
 const offsetForms = "start, end, N, +N (after the start), -N (before the end) or @time, where time is milliseconds or seconds since 1970, 2026-01-31, 2026-01-31T15:04:05Z or -36h for so long ago"
 
-// position is a place in every partition: a number counted from somewhere, or a time.
-type position struct {
-	from   origin
-	number int64
-	at     time.Time // fromTime
+// Position is a place in every partition: a number counted from somewhere, or a time.
+type Position struct {
+	From   Origin
+	Number int64
+	At     time.Time // FromTime
 }
 
-type origin uint8
+// Origin is what a Position counts from.
+type Origin uint8
 
+// The origins.
 const (
-	fromZero origin = iota
-	fromStart
-	fromEnd
-	fromTime
+	FromZero Origin = iota
+	FromStart
+	FromEnd
+	FromTime
 )
 
-// parsePosition reads a text such as -10 or @2026-01-31.
-func parsePosition(text string, now time.Time) (position, error) {
+// ParsePosition reads a text such as -10 or @2026-01-31.
+func ParsePosition(text string, now time.Time) (Position, error) {
 	if moment, ok := strings.CutPrefix(text, "@"); ok {
-		at, err := parseMoment(moment, now)
-		return position{from: fromTime, at: at}, err
+		at, err := ParseMoment(moment, now)
+		return Position{From: FromTime, At: at}, err
 	}
 	switch text {
 	case "start":
-		return position{from: fromStart}, nil
+		return Position{From: FromStart}, nil
 	case "end":
-		return position{from: fromEnd}, nil
+		return Position{From: FromEnd}, nil
 	}
 	number, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return position{}, problem.Input("offset %q: write %s", text, offsetForms)
+		return Position{}, problem.Input("offset %q: write %s", text, offsetForms)
 	}
-	p := position{number: number}
+	p := Position{Number: number}
 	switch text[0] {
 	case '+':
-		p.from = fromStart
+		p.From = FromStart
 	case '-':
-		p.from = fromEnd
+		p.From = FromEnd
 	}
 	return p, nil
 }
 
-// resolve finds for each partition the offset that a position means, within what the
+// Resolve finds for each partition the offset that a position means, within what the
 // partition has.
-func (s *session) resolve(bounds []partitionBounds, p position) (map[topicPartition]int64, error) {
-	if p.from == fromTime {
-		return s.resolveMoment(bounds, p.at)
+func (s *Session) Resolve(bounds []Bounds, p Position) (map[TopicPartition]int64, error) {
+	if p.From == FromTime {
+		return s.resolveMoment(bounds, p.At)
 	}
-	out := map[topicPartition]int64{}
+	out := map[TopicPartition]int64{}
 	for _, b := range bounds {
-		offset := p.number
-		switch p.from {
-		case fromStart:
-			offset += b.start
-		case fromEnd:
-			offset += b.end
+		offset := p.Number
+		switch p.From {
+		case FromStart:
+			offset += b.Start
+		case FromEnd:
+			offset += b.End
 		}
-		out[b.topicPartition] = min(max(offset, b.start), b.end)
+		out[b.TopicPartition] = min(max(offset, b.Start), b.End)
 	}
 	return out, nil
 }
 
 // resolveMoment finds the first record of each partition at or after a moment;
 // the end where there is none.
-func (s *session) resolveMoment(bounds []partitionBounds, at time.Time) (map[topicPartition]int64, error) {
+func (s *Session) resolveMoment(bounds []Bounds, at time.Time) (map[TopicPartition]int64, error) {
 	var topics []string
 	for _, b := range bounds {
-		if !slices.Contains(topics, b.topic) {
-			topics = append(topics, b.topic)
+		if !slices.Contains(topics, b.Topic) {
+			topics = append(topics, b.Topic)
 		}
 	}
 	listed, err := s.admin.ListOffsetsAfterMilli(s.ctx, at.UnixMilli(), topics...)
 	if err != nil {
 		return nil, err
 	}
-	out := map[topicPartition]int64{}
+	out := map[TopicPartition]int64{}
 	for _, b := range bounds {
-		found, _ := listed.Lookup(b.topic, b.partition)
+		found, _ := listed.Lookup(b.Topic, b.Partition)
 		if found.Err != nil {
-			return nil, s.topicProblem("look up a time in topic", b.topic, found.Err, "")
+			return nil, s.TopicProblem("look up a time in topic", b.Topic, found.Err, "")
 		}
-		out[b.topicPartition] = found.Offset
+		out[b.TopicPartition] = found.Offset
 		if found.Offset < 0 {
-			out[b.topicPartition] = b.end
+			out[b.TopicPartition] = b.End
 		}
 	}
 	return out, nil
@@ -158,7 +160,8 @@ var momentLayouts = []string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-0
 // secondsDigits are the digits of a moment in seconds: 2001 to 2286.
 const secondsDigits = 10
 
-func parseMoment(text string, now time.Time) (time.Time, error) {
+// ParseMoment reads a date, a time, a Unix time or a duration before now such as -36h.
+func ParseMoment(text string, now time.Time) (time.Time, error) {
 	if ago, ok := strings.CutPrefix(text, "-"); ok {
 		duration, err := units.ParseDuration(ago)
 		if err != nil {

@@ -1,26 +1,29 @@
-package cli
+package survey
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// lagOfStreamsGroup describes a streams group (KIP-1071) as others are described: its members have what
-// their active tasks read. Neither kadm nor the client knows the request.
-func (s *session) lagOfStreamsGroup(name string) (describedGroup, error) {
-	coordinator := s.admin.FindGroupCoordinators(s.ctx, name)[name]
+// describeStreamsGroup puts a streams group (KIP-1071) into the shape of a consumer group: a member is assigned
+// the partitions that its active tasks read. Neither kadm nor the client knows the request.
+func describeStreamsGroup(ctx context.Context, client *kgo.Client, name string) (kadm.DescribedConsumerGroup, error) {
+	admin := kadm.NewClient(client)
+	coordinator := admin.FindGroupCoordinators(ctx, name)[name]
 	if coordinator.Err != nil {
-		return describedGroup{}, coordinator.Err
+		return kadm.DescribedConsumerGroup{}, coordinator.Err
 	}
 	req := kmsg.NewPtrStreamsGroupDescribeRequest()
 	req.Groups = []string{name}
-	resp, err := req.RequestWith(s.ctx, s.client.Broker(int(coordinator.NodeID)))
+	resp, err := req.RequestWith(ctx, client.Broker(int(coordinator.NodeID)))
 	if err != nil || len(resp.Groups) != 1 {
-		return describedGroup{}, cmp.Or(err, error(kerr.GroupIDNotFound))
+		return kadm.DescribedConsumerGroup{}, cmp.Or(err, error(kerr.GroupIDNotFound))
 	}
 	group := &resp.Groups[0]
 	described := kadm.DescribedConsumerGroup{
@@ -43,8 +46,8 @@ func (s *session) lagOfStreamsGroup(name string) (describedGroup, error) {
 	}
 	existing := kadm.TopicDetails{}
 	if len(topics) > 0 {
-		if existing, err = s.admin.ListTopicsWithInternal(s.ctx, topics...); err != nil {
-			return describedGroup{}, err
+		if existing, err = admin.ListTopicsWithInternal(ctx, topics...); err != nil {
+			return kadm.DescribedConsumerGroup{}, err
 		}
 	}
 	for _, m := range group.Members {
@@ -53,8 +56,7 @@ func (s *session) lagOfStreamsGroup(name string) (describedGroup, error) {
 			Assignment: readBy(m.Assignment.ActiveTasks, sources, existing), TargetAssignment: readBy(m.TargetAssignment.ActiveTasks, sources, existing),
 		})
 	}
-	out := coordinated(described, typeStreams)
-	return out, s.addCommits(&out)
+	return described, nil
 }
 
 // readBy returns what tasks read: a topic need not have a partition for each of them.

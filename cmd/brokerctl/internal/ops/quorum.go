@@ -1,4 +1,4 @@
-package cli
+package ops
 
 import (
 	"context"
@@ -16,16 +16,16 @@ import (
 // times a second.
 const silentTime = 10 * time.Second
 
-// assessQuorum asks the active controller for all of them. Brokers name any of themselves as the
+// AssessQuorum asks the active controller for all of them. Brokers name any of themselves as the
 // controller, also when there is none: metadata tells the truth afterwards. controllers is nil if
 // the cluster does not tell, being no KRaft or, which is limited, not for this user to look at.
-func (s *session) assessQuorum(metadata *kadm.Metadata) (controllers *show.Share, findings []findingEntry, limited bool) {
+func (s *Session) AssessQuorum(metadata *kadm.Metadata) (controllers *show.Share, findings []Finding, limited bool) {
 	partition := kmsg.NewDescribeQuorumRequestTopicPartition()
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic, topic.Partitions = "__cluster_metadata", append(topic.Partitions, partition)
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	req.Topics = append(req.Topics, topic)
-	ctx, cancel := s.limited()
+	ctx, cancel := s.Limited()
 	defer cancel()
 	resp, err := req.RequestWith(ctx, s.client)
 	if err == nil {
@@ -44,7 +44,7 @@ func (s *session) assessQuorum(metadata *kadm.Metadata) (controllers *show.Share
 }
 
 // assessVoters finds controllers that the active one has not heard of. It goes by its own clock.
-func assessVoters(quorum *kmsg.DescribeQuorumResponseTopicPartition) (live *show.Share, findings []findingEntry) {
+func assessVoters(quorum *kmsg.DescribeQuorumResponseTopicPartition) (live *show.Share, findings []Finding) {
 	now := int64(-1)
 	for _, v := range quorum.CurrentVoters {
 		if v.ReplicaID == quorum.LeaderID {
@@ -65,7 +65,7 @@ func assessVoters(quorum *kmsg.DescribeQuorumResponseTopicPartition) (live *show
 		if v.LastFetchTimestamp >= 0 {
 			since = "for " + silent.Round(time.Second).String()
 		}
-		findings = append(findings, findingEntry{"controller silent", fmt.Sprintf("controller %d", v.ReplicaID),
+		findings = append(findings, Finding{"controller silent", fmt.Sprintf("controller %d", v.ReplicaID),
 			fmt.Sprintf("%s; %d of %d must live", since, live.Of/2+1, live.Of)})
 	}
 	return live, findings

@@ -1,0 +1,48 @@
+// Package ops holds the operations on a cluster that brokerctl's commands and its web console
+// share. It returns values and errors of package problem, and never prints.
+package ops
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// Session is a connection to a cluster for the length of one command or one web request.
+type Session struct {
+	ctx    context.Context
+	client *connect.Client
+	admin  *kadm.Client
+}
+
+// NewSession returns a session whose requests end when ctx does.
+func NewSession(ctx context.Context, client *connect.Client) *Session {
+	s := &Session{ctx: ctx, client: client, admin: kadm.NewClient(client.Client)}
+	s.admin.SetTimeoutMillis(int32(client.Timeout().Milliseconds()))
+	return s
+}
+
+// Limited bounds one request with all its retries.
+func (s *Session) Limited() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(s.ctx, s.client.Timeout())
+}
+
+// Refusal says what a broker has refused, with its own words if it had any. Another error, or none, stays
+// what it is.
+func Refusal(attempted string, err error, brokerWords string) error {
+	if sorted, ok := problem.FromKafka(err, attempted, brokerWords); ok {
+		return sorted
+	}
+	return err
+}
+
+// Count writes a number of things.
+func Count(n int32, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return fmt.Sprintf("%d %ss", n, thing)
+}
