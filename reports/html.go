@@ -10,6 +10,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/uplot"
 )
 
 //go:embed assets/page.html
@@ -21,19 +23,10 @@ var pageCSS string
 //go:embed assets/page.js
 var pageJS string
 
-//go:embed assets/uPlot.iife.min.js
-var uplotJS string
+// Every page is a copy of uPlot, so every page carries its licence.
+var uplotJS, uplotCSS, uplotLicence = uplot.JS, uplot.CSS, uplot.License
 
-// Every page is a copy of uPlot, so that every page carries its licence.
-//
-//go:embed assets/uPlot.LICENSE
-var uplotLicence string
-
-//go:embed assets/uPlot.min.css
-var uplotCSS string
-
-// uplotVersion is the version of the embedded uPlot, which is MIT licensed.
-const uplotVersion = "1.6.32"
+const uplotVersion = uplot.Version
 
 // The page shows the worst and the first of long lists; result.json has the rest.
 const (

@@ -113,7 +113,7 @@ func TestHTMLEscapesHostileNames(t *testing.T) {
 }
 
 func TestVersionsOfAssets(t *testing.T) {
-	b, err := os.ReadFile("assets/VERSIONS.md")
+	b, err := os.ReadFile("../internal/uplot/VERSIONS.md")
 	if err != nil {
 		t.Fatal(err)
 	}
