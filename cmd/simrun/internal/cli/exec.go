@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"github.com/windtunnel/windtunnel/cmd/internal/sameorigin"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/spf13/cobra"
 )
@@ -187,5 +188,5 @@ func eventsOf(v Visit) http.Handler {
 	}
 	mux.HandleFunc("DELETE /{$}", end)
 	mux.HandleFunc("DELETE /{event}", end)
-	return mux
+	return sameorigin.Protect(mux, sameorigin.IsLoopback)
 }

@@ -75,3 +75,14 @@ func TestEvents(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a web page that the user has open cannot inject faults.
+func TestEventsRefuseForeignOrigin(t *testing.T) {
+	request := httptest.NewRequest("POST", "http://127.0.0.1:4000/", strings.NewReader("a fault"))
+	request.Header.Set("Origin", "https://other.example")
+	response := httptest.NewRecorder()
+	eventsOf(toyVisit{}).ServeHTTP(response, request)
+	if response.Code != http.StatusForbidden {
+		t.Errorf("status %d: %s", response.Code, response.Body)
+	}
+}
