@@ -35,7 +35,8 @@ func (n *Network) buildPaths(t *Topology) {
 			p.pipes = joinPipes(nil, link.pipe)
 		default:
 			p.pipes = joinPipes(nil, link.pipe, egress[from], ingress[to])
-			p.buffers = window(a.SendBufferBytes, b.ReceiveBufferBytes)
+			p.buffers[0] = window(a.SendBufferBytes, b.acceptedBuffers().ReceiveBytes)
+			p.buffers[1] = window(a.acceptedBuffers().SendBytes, b.ReceiveBufferBytes)
 		}
 		p.narrow()
 		p.linkPipes = int32(len(p.pipes))

@@ -31,11 +31,13 @@ type direction struct {
 	retries uint8
 	fast    bool // the timer stands for a fast retransmission
 	stalled bool // the sender has seen a time-out: what it sends now waits
-	held    bool // the head was taken out by a hold
+	held    bool // the head waits for a hold, or for room in the receive buffer
 	black   bool // a black hole in both directions
 	// dropped says that the receiving end, dead, threw frames away: the sender
 	// must be told, again and again if need be.
 	dropped bool
+
+	flow flow
 
 	attempt dial // dialing: the attempt; the acceptor's: what it will be told
 }
@@ -203,8 +205,16 @@ func (n *Network) arrive(d int32, at clock.Instant, v *Delivery) bool {
 		n.stats.FramesHeld++
 		n.schedule(d)
 		return false
+	case r.flow.paced && n.receiveBufferFull(d, f):
+		r.held = true
+		n.schedule(d)
+		return false
 	}
 	buffer := f.buffer
+	r.flow.delivered(int64(buffer.Len()))
+	if r.flow.notify {
+		n.notifyIfWritten(d)
+	}
 	n.inFlight(frameData, buffer, -1)
 	n.pop(d)
 	r.floor = at

@@ -28,6 +28,9 @@
 //     both ends' socket buffers, where a process sets them, and than what random loss
 //     leaves of TCP's own window: over a long way that is what bounds it, a window in
 //     each round trip.
+//   - Full sockets, for a sender that sets Send.Notify: the receiver's kernel takes a receive
+//     buffer of requests that its process has not read (Read), the sender's kernel takes a
+//     send buffer more, and EventWritten waits until there is room.
 //   - Connection set-up: the dialer knows after one round trip, the acceptor half
 //     of one later. Refused after one round trip if nobody listens. SYNs into
 //     silence are repeated after 1, 3, 7, 15, 31, 63 s; the attempt fails after 127 s.
@@ -53,8 +56,8 @@
 //   - Packets: no headers, and no bandwidth for acknowledgements, whose random loss is
 //     harmless in TCP. Of a frame's packets one is lost at most.
 //   - Congestion control otherwise: a connection uses what the pipes and its window
-//     give, after a retransmission too. A sender is never pushed back; one that
-//     sends FramesPerDirectionMax frames which do not arrive is reset.
+//     give, after a retransmission too. A sender without Send.Notify is never pushed
+//     back; one that sends FramesPerDirectionMax frames which do not arrive is reset.
 //   - Half-closed connections (shutdown(2)), keep-alive probes, TIME_WAIT, backlog
 //     overflow, TLS. Without keep-alive an idle half-open end stays as it is.
 //   - Corruption: TCP's checksum turns it into loss. Corrupt what is stored instead.

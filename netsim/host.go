@@ -46,6 +46,7 @@ func (n *Network) closeByKernel(e int32, now clock.Instant) {
 	n.truncate(e, n.onTheWire(e, now))
 	n.stopTimer(e)
 	n.pushAt(e, now, now+n.latency(&n.paths[r.path]), frameReset)
+	n.reopenWindow(e^1, now)
 }
 
 // vanish ends a host's end without a packet. What has left the host arrives.
@@ -55,6 +56,7 @@ func (n *Network) vanish(e int32, now clock.Instant) {
 	n.truncate(e, n.onTheWire(e, now))
 	n.stopTimer(e)
 	n.rearm(e^1, now)
+	n.reopenWindow(e^1, now)
 	n.schedule(e)
 	n.freeIfDone(e)
 }

@@ -71,6 +71,8 @@ type Network struct {
 	dirs   []direction // 2k and 2k+1 are the directions of connection k
 	free   []int32     // connections, last in first out
 	agenda agenda
+	// written are the ends whose EventWritten is due now.
+	written []socket
 
 	cuts     []cut // in force, by id
 	holds    []hold
@@ -82,6 +84,8 @@ type host struct {
 	name      string
 	server    int32 // its place among those that have ports; -1 for the others
 	ports     []Port
+	dialed    SocketBuffers
+	accepted  SocketBuffers
 	alive     bool // the kernel answers
 	listening bool
 	mute      bool   // lookups of names get no answer
@@ -122,7 +126,8 @@ func New(t Topology, seed uint64) *Network {
 		if len(h.Ports) > 0 {
 			server, n.servers = n.servers, n.servers+1
 		}
-		n.hosts = append(n.hosts, host{name: h.Name, server: server, ports: h.Ports, alive: true})
+		n.hosts = append(n.hosts, host{name: h.Name, server: server, ports: h.Ports, alive: true,
+			dialed: h.dialedBuffers(), accepted: h.acceptedBuffers()})
 		n.names[h.Name] = HostID(i)
 	}
 	n.buildPaths(&t)
@@ -166,7 +171,12 @@ func (n *Network) Send(now clock.Instant, from HostID, s *edge.Send) {
 	if !p.unmetered {
 		n.stats.BytesByZonePair[p.zones] += int64(buffer.Len() + prefixBytes)
 	}
+	n.dirs[d].flow.unsent += int64(buffer.Len())
 	n.push(d, now, frameData, buffer)
+	if s.Notify {
+		n.dirs[d].flow.paced, n.dirs[d].flow.notify = true, true
+		n.notifyIfWritten(d)
+	}
 }
 
 // frame returns what the receiver gets: all without the prefix, the Body slices in
@@ -221,6 +231,7 @@ func (n *Network) Close(now clock.Instant, from HostID, c edge.ConnID) {
 	if d := n.end(from, c); d >= 0 && n.dirs[d].end == endOpen {
 		n.dirs[d].end = endClosed
 		n.push(d, now, frameFin, nil)
+		n.reopenWindow(d^1, now)
 	}
 }
 
@@ -229,12 +240,20 @@ func (n *Network) SetListening(h HostID, listening bool) { n.hosts[h].listening 
 
 // Next returns when Pop has something to do; clock.Never if never. It may turn
 // out to be something that delivers nothing, such as a retransmission.
-func (n *Network) Next() clock.Instant { return n.agenda.next().due }
+func (n *Network) Next() clock.Instant {
+	if len(n.written) > 0 {
+		return n.now
+	}
+	return n.agenda.next().due
+}
 
 // Pop fills in the next delivery due at now or before, in the exact order of
 // (time, sequence); false if there is none. Call it until it returns false.
 func (n *Network) Pop(now clock.Instant, v *Delivery) bool {
 	n.observe(now)
+	if len(n.written) > 0 && n.popWritten(v) {
+		return true
+	}
 	for {
 		next := n.agenda.next()
 		if next.due > now || next.due == clock.Never {

@@ -28,8 +28,9 @@ type path struct {
 	unmetered    bool  // as one of the hosts is: pipes stays empty
 	met          traces
 	pipes        []int32
-	buffers      int64 // the smaller one of the sockets' buffers; 0 is no limit
-	window       int64 // bytes that a connection has on its way at most; 0 is no limit
+	// These two are indexed by the direction's lowest bit: the sender has dialed, or accepted.
+	buffers [2]int64 // the smaller one of the sockets' buffers; 0 is no limit
+	window  [2]int64 // bytes that a connection has on its way at most; 0 is no limit
 }
 
 // pipe is a rate that everything passing through it shares: a frame leaves when
@@ -60,7 +61,7 @@ func (n *Network) depart(d int32, f *frame, now clock.Instant, again bool) {
 // fits waits for nothing; in the long run it is a window in each round trip.
 func (n *Network) admit(d int32, now clock.Instant, bytes int64) clock.Instant {
 	r := &n.dirs[d]
-	window := n.paths[r.path].window
+	window := n.paths[r.path].window[d&1]
 	if window == 0 {
 		return now
 	}
@@ -86,7 +87,8 @@ func share(a, b, c int64) int64 {
 func (p *path) narrow() {
 	p.window = p.buffers
 	if p.loss > 0 && !p.unmetered {
-		p.window = window(p.buffers, root(segmentBytes*segmentBytes*3*million/2/int64(p.loss)))
+		congestion := root(segmentBytes * segmentBytes * 3 * million / 2 / int64(p.loss))
+		p.window = [2]int64{window(p.buffers[0], congestion), window(p.buffers[1], congestion)}
 	}
 }
 

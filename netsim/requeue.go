@@ -38,12 +38,12 @@ func (n *Network) waiting(now clock.Instant, pairs []Pair) (out []waiting) {
 			}
 			w := waiting{dir: d, index: i, left: f.left, seq: f.seq}
 			w.piped = min(wireBytes(f.buffer), int64(max(f.passed-now, 0))<<10/slowest)
-			if w.bytes = w.piped; p.window > 0 {
+			if w.bytes = w.piped; p.window[d&1] > 0 {
 				trip := int64(n.roundTrip(d))
 				if f.left > f.passed {
-					w.bytes = max(w.bytes, min(wireBytes(f.buffer), share(int64(f.left-now), p.window, trip)))
+					w.bytes = max(w.bytes, min(wireBytes(f.buffer), share(int64(f.left-now), p.window[d&1], trip)))
 				}
-				w.trips = clock.Instant(share(w.bytes, trip, p.window))
+				w.trips = clock.Instant(share(w.bytes, trip, p.window[d&1]))
 			}
 			out = append(out, w)
 		}

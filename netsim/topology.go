@@ -40,10 +40,27 @@ type Host struct {
 	// grow as far as it takes.
 	SendBufferBytes    int64
 	ReceiveBufferBytes int64
+	// Accepted, if set, replaces these two for the connections that the host accepts. A Kafka
+	// broker has one pair of buffers for its listeners and another for its replica fetchers.
+	Accepted *SocketBuffers
 	// Unmetered is for a host that watches the others and is no part of what is measured:
 	// between it and them no frame takes bandwidth, of whatever kind, or counts in
 	// Stats.BytesByZonePair. All else about its paths is as for any host.
 	Unmetered bool
+}
+
+// SocketBuffers are the SO_SNDBUF and SO_RCVBUF of a socket; 0 leaves one to the operating system.
+type SocketBuffers struct{ SendBytes, ReceiveBytes int64 }
+
+func (h *Host) dialedBuffers() SocketBuffers {
+	return SocketBuffers{SendBytes: h.SendBufferBytes, ReceiveBytes: h.ReceiveBufferBytes}
+}
+
+func (h *Host) acceptedBuffers() SocketBuffers {
+	if h.Accepted != nil {
+		return *h.Accepted
+	}
+	return h.dialedBuffers()
 }
 
 // Port is a port on which the host's process listens whenever it listens at all.
@@ -94,7 +111,7 @@ func (t *Topology) Validate() error {
 		if h.EgressBytesPerSecond < 0 || h.IngressBytesPerSecond < 0 {
 			return fmt.Errorf("host %s has a negative interface rate", h.Name)
 		}
-		if h.SendBufferBytes < 0 || h.ReceiveBufferBytes < 0 {
+		if a := h.acceptedBuffers(); min(h.SendBufferBytes, h.ReceiveBufferBytes, a.SendBytes, a.ReceiveBytes) < 0 {
 			return fmt.Errorf("host %s has a socket buffer of negative size", h.Name)
 		}
 	}

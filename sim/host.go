@@ -45,9 +45,15 @@ type HostConfig struct {
 	// started again (systemd's RestartSec); zero leaves it down. Kill and
 	// PowerLoss have their own Start.
 	RestartAfterExit time.Duration
+	// StartTime is how long a process takes from its launch until it runs; meanwhile the host is
+	// Exited and its kernel refuses connections. The boot at time zero takes none.
+	StartTime StartTime
 	// StayDown keeps the host off until Start; otherwise it boots at time zero.
 	StayDown bool
 }
+
+// StartTime is a range from which each launch of a process draws its duration, uniformly.
+type StartTime struct{ Min, Max time.Duration }
 
 // Cost is the processing time of a machine. It makes a machine a server with a
 // queue: an event is consumed at its arrival when the server is idle, and the
@@ -208,6 +214,9 @@ type host struct {
 	wake      clock.Instant // the same in true time
 	last      clock.Instant // the node's time at its last event
 	startAt   clock.Instant // of the next boot
+	launching bool          // the process has been launched, and runs at startAt
+	launches  int
+	launched  clock.Instant // when the last launch was
 	shutdown  time.Duration // after Stopped: when to start again; negative: as configured
 }
 

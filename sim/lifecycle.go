@@ -12,10 +12,10 @@ import (
 
 // Start starts a host's process after a delay, with power if it was off. The
 // new process knows nothing but its disk. It has no effect on a host whose
-// process runs or is paused.
+// process has been launched, runs or is paused.
 func (w *World) Start(h netsim.HostID, after time.Duration) {
 	x := &w.hosts[h]
-	if x.state == Running || x.state == Paused || x.cfg.Boot == nil {
+	if x.state == Running || x.state == Paused || x.launching || x.cfg.Boot == nil {
 		return
 	}
 	x.startAt = w.Now().Add(after)
@@ -28,7 +28,15 @@ func (w *World) Start(h netsim.HostID, after time.Duration) {
 func (w *World) Shutdown(h netsim.HostID, restart time.Duration) {
 	x := &w.hosts[h]
 	if x.state != Running && x.state != Paused {
-		if restart == 0 {
+		if x.launching { // it has nothing to hand over yet, and ends at once
+			w.keepDown(x)
+			if restart < 0 {
+				restart = x.cfg.RestartAfterExit
+			}
+			if restart > 0 {
+				w.Start(h, restart)
+			}
+		} else if restart == 0 {
 			w.keepDown(x)
 		}
 		return
@@ -54,7 +62,7 @@ func (w *World) Kill(h netsim.HostID) {
 
 // keepDown cancels the start of a process that does not run.
 func (w *World) keepDown(x *host) {
-	x.startAt = clock.Never
+	x.startAt, x.launching = clock.Never, false
 	w.machineMoved(x)
 }
 
@@ -184,6 +192,25 @@ func (w *World) Note(what string) { w.trace.happened(w.Now(), -1, what) }
 // and corruption move none.
 func (w *World) diskMoved(x *host) { w.queue.set(sourceDisk(x.id), x.disk.Next()) }
 
+// launch begins the start time of a process, or boots it once that has passed.
+func (w *World) launch(now clock.Instant, x *host) {
+	if !x.launching {
+		x.launched = now
+		x.launches++
+	}
+	t := x.cfg.StartTime
+	if x.launching || t.Max == 0 || now == 0 {
+		x.launching = false
+		w.boot(now, x)
+		return
+	}
+	w.PowerOn(x.id)
+	w.happened(x, "launched")
+	draw := w.streams.Seed(x.name+" start time", x.launches) % uint64(t.Max-t.Min+1)
+	x.launching, x.startAt = true, now.Add(t.Min+time.Duration(draw))
+	w.machineMoved(x)
+}
+
 // boot starts a new process.
 func (w *World) boot(now clock.Instant, x *host) {
 	if x.state == Off {
@@ -222,7 +249,7 @@ func (w *World) exit(now clock.Instant, x *host, why string, restart time.Durati
 
 func (w *World) forgetProcess(x *host) {
 	x.inbox.clear()
-	x.machine, x.inspector, x.worked = nil, nil, 0
+	x.machine, x.inspector, x.worked, x.launching = nil, nil, 0, false
 	x.wish, x.wake, x.startAt = clock.Never, clock.Never, clock.Never
 	w.queue.set(sourceMachine(x.id), clock.Never)
 }

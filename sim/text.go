@@ -72,6 +72,8 @@ func (t *textTrace) event(now clock.Instant, h netsim.HostID, ev *edge.Event) {
 	case edge.EventConnClosed:
 		delete(t.inbound, key)
 		t.line = fmt.Appendf(t.line, "closed conn %d", ev.Conn)
+	case edge.EventWritten:
+		t.line = fmt.Appendf(t.line, "written conn %d", ev.Conn)
 	case edge.EventFrame:
 		b := ev.Frame.Bytes()
 		t.line = fmt.Appendf(t.line, "frame conn %d, %d bytes, hash %016x", ev.Conn, len(b), hashWhole(b))

@@ -85,7 +85,7 @@ func (t *Trace) arrived(now clock.Instant, h netsim.HostID, ev *edge.Event) {
 		for i := range r.Entries {
 			x = hashString(x, r.Entries[i].Name)
 		}
-	case edge.EventConnOpened, edge.EventConnFailed, edge.EventConnClosed:
+	case edge.EventConnOpened, edge.EventConnFailed, edge.EventConnClosed, edge.EventWritten:
 		x = mix(x, uint64(ev.Conn))
 		x = mix(x, uint64(ev.Dial)<<8|uint64(ev.Listener))
 	}

@@ -131,6 +131,12 @@ func (w *World) State(h netsim.HostID) State { return w.hosts[h].state }
 // Starts tells whether a host's process does not run and is going to be started.
 func (w *World) Starts(h netsim.HostID) bool { return w.hosts[h].startAt != clock.Never }
 
+// Launching tells whether a host's process has been launched and is within its StartTime.
+func (w *World) Launching(h netsim.HostID) bool { return w.hosts[h].launching }
+
+// StartedAt returns when a host's process was last launched, which is its StartTime before it ran.
+func (w *World) StartedAt(h netsim.HostID) clock.Instant { return w.hosts[h].launched }
+
 // Boots returns how often a host's process has been started.
 func (w *World) Boots(h netsim.HostID) int { return w.hosts[h].boots }
 
@@ -227,7 +233,7 @@ func (w *World) arrive(now clock.Instant, h *host) {
 func (w *World) turn(now clock.Instant, h *host) {
 	switch {
 	case h.state != Running:
-		w.boot(now, h)
+		w.launch(now, h)
 	case h.inbox.first() <= h.wake:
 		h.inbox.pop(&w.delivery.Event)
 		w.consume(now, h)
@@ -297,7 +303,10 @@ func (w *World) perform(now clock.Instant, h *host, e *edge.Effects) {
 		}
 		w.queue.set(sourceDisk(h.id), h.disk.Next())
 	}
-	if len(e.Sends)+len(e.Dials)+len(e.Close) > 0 {
+	if len(e.Sends)+len(e.Dials)+len(e.Close)+len(e.Settled) > 0 {
+		for _, s := range e.Settled {
+			w.net.Read(now, h.id, s)
+		}
 		for i := range e.Sends {
 			w.net.Send(now, h.id, &e.Sends[i])
 			e.GiveBackSend(&e.Sends[i])

@@ -51,6 +51,7 @@ const (
 	EventFrame                // one whole length-prefixed frame, without the prefix, in Frame
 	EventDisk                 // a disk operation has ended: Disk
 	EventShutdown             // operator asks for a controlled shutdown (SIGTERM)
+	EventWritten              // the socket of Conn has taken all that was sent on it; see Send.Notify
 )
 
 // Event is what the world tells a machine. It is valid during Step only,
@@ -230,6 +231,10 @@ type Send struct {
 	// Pieces says where Body goes: Pieces[i] is the position in Head before
 	// which Body[i] is inserted. Positions do not decrease.
 	Pieces []int32
+	// Notify requests one EventWritten, as soon as the socket has taken this frame and all
+	// others sent on the connection. A client that waits for it feels a full socket. None comes
+	// if the connection closes first. Only simulated clients use it.
+	Notify bool
 }
 
 // Slice is a part of an immutable buffer.

@@ -1,0 +1,95 @@
+package netsim
+
+import (
+	"cmp"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/clock"
+)
+
+// The sizes to which Linux grows a buffer that the process leaves to it: the maxima of
+// net.ipv4.tcp_wmem and tcp_rmem.
+const (
+	autoSendBytes    = 4 << 20
+	autoReceiveBytes = 6 << 20
+)
+
+// flow is TCP's flow control in one direction: how full the two sockets are.
+type flow struct {
+	unsent int64 // bytes that the sender has sent and that have not arrived
+	unread int64 // bytes that have arrived and that the receiving process has not read
+	paced  bool  // the sender uses Send.Notify, so a full receive buffer stops the frames
+	notify bool  // the sender waits for an EventWritten
+}
+
+func (f *flow) delivered(bytes int64) {
+	f.unsent -= bytes
+	f.unread += bytes
+}
+
+// socket is one end of a connection as its process knows it.
+type socket struct {
+	host HostID
+	conn edge.ConnID
+}
+
+// Read reports that a process has finished with a request, which makes room in the receive buffer
+// of its connection. Kafka reads the next request of a connection only then.
+func (n *Network) Read(now clock.Instant, h HostID, s edge.Settled) {
+	n.observe(now)
+	e := n.end(h, s.Conn)
+	if e < 0 {
+		return
+	}
+	r := &n.dirs[e^1]
+	r.flow.unread -= int64(s.Bytes)
+	if r.held {
+		n.reopenWindow(e^1, now)
+	}
+}
+
+// reopenWindow lets the head of a direction try to arrive again, after the receiver has read or gone.
+func (n *Network) reopenWindow(d int32, now clock.Instant) {
+	if r := &n.dirs[d]; r.held && r.flow.paced {
+		r.held, r.floor = false, max(r.floor, now)
+		n.schedule(d)
+	}
+}
+
+// receiveBufferFull tells whether a frame must wait for the receiver to read. A frame that is
+// larger than the buffer arrives alone.
+func (n *Network) receiveBufferFull(d int32, f *frame) bool {
+	unread := n.dirs[d].flow.unread
+	return unread > 0 && unread+int64(f.buffer.Len()) > cmp.Or(n.buffers(d^1).ReceiveBytes, autoReceiveBytes)
+}
+
+// notifyIfWritten queues the EventWritten once all that has not arrived fits the send buffer.
+func (n *Network) notifyIfWritten(d int32) {
+	r := &n.dirs[d]
+	if r.flow.unsent <= cmp.Or(n.buffers(d).SendBytes, autoSendBytes) {
+		r.flow.notify = false
+		n.written = append(n.written, socket{host: r.from, conn: n.connID(d)})
+	}
+}
+
+// popWritten delivers the next EventWritten whose end is still open.
+func (n *Network) popWritten(v *Delivery) bool {
+	for len(n.written) > 0 {
+		s := n.written[0]
+		n.written = n.written[:copy(n.written, n.written[1:])]
+		if e := n.end(s.host, s.conn); e >= 0 && n.dirs[e].end == endOpen {
+			v.To, v.Event = s.host, edge.Event{Kind: edge.EventWritten, Conn: s.conn}
+			return true
+		}
+	}
+	return false
+}
+
+// buffers returns those of the end that sends direction e.
+func (n *Network) buffers(e int32) SocketBuffers {
+	h := &n.hosts[n.dirs[e].from]
+	if dialed(e) {
+		return h.dialed
+	}
+	return h.accepted
+}

@@ -1,0 +1,128 @@
+package netsim
+
+import (
+	"encoding/binary"
+	"testing"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/clock"
+)
+
+// socketPair is one open connection from host 0 to host 1, and what its processes have received.
+type socketPair struct {
+	*Network
+	ends    [2]edge.ConnID
+	frames  [2]int
+	last    clock.Instant // of the last frame
+	written int
+	closed  bool // the dialer's end
+}
+
+const pairTrip = 100 * time.Millisecond
+
+func newSocketPair(client, server Host) *socketPair {
+	client.Name, server.Name, server.Ports = "client", "server", []Port{{Number: 1}}
+	p := &socketPair{Network: New(Topology{SameZone: Link{Latency: Constant(pairTrip / 2)}, Hosts: []Host{client, server}}, 1)}
+	p.SetListening(1, true)
+	p.Dial(0, 0, edge.Dial{ID: 1, Host: "server", Port: 1})
+	p.run(time.Second)
+	return p
+}
+
+func (p *socketPair) run(d time.Duration) {
+	until := p.now.Add(d)
+	for v := new(Delivery); p.Next() <= until; {
+		if !p.Pop(p.Next(), v) {
+			continue
+		}
+		switch v.Event.Kind {
+		case edge.EventConnOpened:
+			p.ends[v.To] = v.Event.Conn
+		case edge.EventFrame:
+			p.frames[v.To]++
+			p.last = p.now
+			v.Event.Frame.Release()
+		case edge.EventWritten:
+			p.written++
+		case edge.EventConnClosed:
+			p.closed = p.closed || v.To == 0
+		}
+	}
+	p.observe(until)
+}
+
+func (p *socketPair) send(from HostID, bytes int, notify bool) {
+	head := make([]byte, prefixBytes+bytes)
+	binary.BigEndian.PutUint32(head, uint32(bytes))
+	p.Send(p.now, from, &edge.Send{Conn: p.ends[from], Head: head, Notify: notify})
+}
+
+// fill sends frames of 10 kB, each after the one before is written, until one is not.
+func (p *socketPair) fill() {
+	for before := -1; p.written > before && p.written < 1000; {
+		before = p.written
+		p.send(0, 10_000, true)
+		p.run(time.Second)
+	}
+}
+
+// Goal: a reader that stalls fills its receive buffer and then the sender's send buffer, and
+// each request that it reads makes room for one more.
+func TestStalledReaderFillsTheSocket(t *testing.T) {
+	p := newSocketPair(Host{SendBufferBytes: 50_000}, Host{Accepted: &SocketBuffers{ReceiveBytes: 30_000}})
+	p.fill()
+	if p.written != 8 || p.frames[1] != 3 {
+		t.Fatalf("%d frames written and %d received, want 8 and 3", p.written, p.frames[1])
+	}
+	p.Read(p.now, 1, edge.Settled{Conn: p.ends[1], Bytes: 10_000})
+	p.run(time.Second)
+	if p.written != 9 || p.frames[1] != 4 {
+		t.Fatalf("after a read, %d frames written and %d received, want 9 and 4", p.written, p.frames[1])
+	}
+}
+
+// Goal: behind a cut only the send buffer takes frames, and the heal empties it.
+func TestCutFillsTheSendBuffer(t *testing.T) {
+	p := newSocketPair(Host{SendBufferBytes: 50_000}, Host{})
+	p.Cut(1, []HostID{0}, []HostID{1})
+	if p.fill(); p.written != 5 {
+		t.Fatalf("%d frames written behind the cut, want 5", p.written)
+	}
+	p.Heal(1)
+	if p.run(time.Minute); p.written != 6 || p.frames[1] != 6 {
+		t.Fatalf("after the heal, %d frames written and %d received, want 6 and 6", p.written, p.frames[1])
+	}
+}
+
+// Goal: however the stalled reader goes away, the blocked sender learns of it and nothing leaks.
+func TestFullSocketEndsWithItsReader(t *testing.T) {
+	for name, end := range map[string]func(*socketPair){
+		"close":      func(p *socketPair) { p.Close(p.now, 1, p.ends[1]) },
+		"kill":       func(p *socketPair) { p.HostDown(p.now, 1, Killed) },
+		"power loss": func(p *socketPair) { p.HostDown(p.now, 1, PowerLoss) },
+	} {
+		p := newSocketPair(Host{SendBufferBytes: 50_000}, Host{ReceiveBufferBytes: 30_000})
+		p.fill()
+		end(p)
+		p.run(time.Hour)
+		if s := p.Stats(); !p.closed || p.written != 8 || s.Connections != 0 || s.FramesInFlight != 0 {
+			t.Errorf("%s: closed %v, %d frames written, %+v", name, p.closed, p.written, s)
+		}
+	}
+}
+
+// Goal: a response is bounded by the send buffer of the accepted socket and the receive buffer
+// of the dialed one, as a replica fetcher's is, and not by the other two.
+func TestAcceptedSocketsHaveTheirOwnBuffers(t *testing.T) {
+	const bytes = 1<<20 - prefixBytes
+	p := newSocketPair(
+		Host{ReceiveBufferBytes: 1 << 18, Accepted: &SocketBuffers{ReceiveBytes: 1 << 12}},
+		Host{SendBufferBytes: 1 << 12, Accepted: &SocketBuffers{SendBytes: 1 << 19}})
+	start := p.now
+	p.send(1, bytes, false)
+	p.run(time.Minute)
+	if got, want := p.last.Sub(start), 3*pairTrip+pairTrip/2; got != want {
+		t.Errorf("four windows arrived after %v, want %v", got, want)
+	}
+}
