@@ -304,7 +304,7 @@ func TestBadInput(t *testing.T) {
 		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: is none of all, 1, 0"},
 		{Driver{ConsumerConfig: "fetch.min.bytes=0"}, "consumerConfig: fetch.min.bytes=0: is no whole number in 1..1073741824"},
 		{Driver{CommonConfig: "security.protocol=TLS"}, "security.protocol=TLS is none of PLAINTEXT"},
-		{Driver{TopicConfig: "min.insync.replicas"}, `topicConfig: "min.insync.replicas" is not key=value`},
+		{Driver{TopicConfig: `a=\user`}, `topicConfig: line 1: \u needs four hexadecimal digits; write a backslash as \\`},
 	} {
 		if _, err := NewKafka("x", nil, &c.driver); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v; want %q", c.driver, err, c.want)
