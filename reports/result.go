@@ -36,7 +36,8 @@ type Result struct {
 	VirtualSeconds float64  `json:"virtual_seconds"`
 	CPUSeconds     float64  `json:"cpu_seconds"`
 	PeakRSSBytes   int64    `json:"peak_rss_bytes"`
-	Replay         string   `json:"replay"` // the command that repeats this run
+	Replay         string   `json:"replay"`          // the command that repeats this run
+	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 
 	Records      Records       `json:"records"`
 	Transactions *Transactions `json:"transactions,omitempty"`

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/cmd/internal/sameorigin"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/spf13/cobra"
@@ -100,7 +101,7 @@ func (a *App) exec(one loaded, command []string, f *execFlags) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", one.name, err)
 	}
-	res.File, res.Seed = one.name, o.Seed
+	res.File, res.Seed, res.Build = one.name, o.Seed, build.ID()
 	res.Replay = "simrun exec " + shellQuote(one.name) + " --"
 	for _, word := range command {
 		res.Replay += " " + shellQuote(word)

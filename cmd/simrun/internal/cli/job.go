@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -111,7 +112,7 @@ func (a *App) execute(j *job, w watcher) (out *Outcome, err error) {
 		return nil, fmt.Errorf("%s: %w", j.File, err)
 	}
 	r := out.Result
-	r.File, r.Replay = j.File, j.Replay
+	r.File, r.Replay, r.Build = j.File, j.Replay, build.ID()
 	r.Partial = r.Partial || interrupted
 	r.CPUSeconds, r.PeakRSSBytes = cpuSeconds(), peakRSSBytes()
 	return out, nil
@@ -132,5 +133,6 @@ func (a *App) engage(s *scenarios.Scenario, o Options) (out *Outcome, err error)
 func failedResult(j *job, verdict reports.Verdict, why string) *reports.Result {
 	return &reports.Result{
 		Scenario: j.name, File: j.File, Seed: j.Seed, Replay: j.Replay, Verdict: verdict, Reasons: []string{why},
+		Build: build.ID(),
 	}
 }

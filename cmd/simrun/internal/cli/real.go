@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -66,6 +67,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 		return err
 	}
 	real.File, real.Seed = one.name, seed
+	real.Build, simulated.Result.Build = build.ID(), build.ID()
 	real.Replay = fmt.Sprintf("simrun --real %s --seed %s", shellQuote(one.name), reports.SeedText(seed))
 	a.printWorlds(simulated.Result, real, note, f)
 	both.Add(simulated.Result)

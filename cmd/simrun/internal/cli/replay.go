@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
@@ -19,7 +21,8 @@ func (a *App) replayCommand() *cobra.Command {
 		Use:   "replay DIR",
 		Short: "Repeat the run of a report and compare everything that happens",
 		Long: "replay repeats the run whose report is in DIR, from the copy of the scenario there, and fails unless the\n" +
-			"same happens. Another version of the program may well do something else.",
+			"trace and the verdict are the same. If another build made the report, replay says so: only the same build\n" +
+			"is certain to repeat a run.",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return fmt.Errorf("replay takes the directory of one report, not %d; a run writes it with --out DIR", len(args))
@@ -56,6 +59,10 @@ func (a *App) replay(dir string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
+	if want.Build == "" { // builds that do not record themselves have only this behaviour
+		s.Cluster.Behavior = config.BehaviorWindtunnel.String()
+		text = scenarios.Marshal(s)
+	}
 	j := job{File: path, Source: text, Seed: want.Seed, Replay: "simrun replay " + shellQuote(dir), name: s.Name}
 	if want.Partial {
 		j.StopAtEvent = want.Events
@@ -74,29 +81,38 @@ func compareReplay(want, got *reports.Result) (note string) {
 	if want.Partial {
 		got.Partial = true
 	}
-	why := ""
+	sameBuild := want.Build == got.Build
+	origin := "the report was made by this build, so it or its copy of the scenario was changed"
+	if !sameBuild {
+		origin = fmt.Sprintf("the report was made by another build (%s); this is %s", cmp.Or(want.Build, "an older one"), got.Build)
+	}
+	// An interrupt falls between events and adds its own reason, so only a partial run's trace is compared.
+	reported, now, differ := firstDifferentLine(ofTheRun(want), ofTheRun(got))
+	differ = differ && !want.Partial
+	replayed := "Replayed: the same happened as in the report: trace " + got.TraceHash
+	var why string
 	switch {
 	case got.TraceHash != want.TraceHash:
-		why = fmt.Sprintf("not the reported run: trace hash %s after %d events, the report has %s after %d; was it made by another version?",
+		why = fmt.Sprintf("not the reported run: trace hash %s after %d events, the report has %s after %d",
 			got.TraceHash, got.Events, want.TraceHash, want.Events)
-	case got.Verdict != want.Verdict && !want.Partial: // an interrupt is itself a reason
-		why = fmt.Sprintf("the same happened as in the report, but its verdict is %s", want.Verdict)
+	case got.Verdict != want.Verdict && !want.Partial:
+		why = fmt.Sprintf("the trace is the same, but the report's verdict is %s", want.Verdict)
+	case sameBuild && differ:
+		why = fmt.Sprintf("the trace is the same, but the report says %q and this run %q", strings.TrimSpace(reported), strings.TrimSpace(now))
+	case sameBuild:
+		return replayed
+	case differ: // builds may count the same events differently
+		return replayed + "\nOther fields of result.json differ: " + origin
 	default:
-		reported, now, differ := firstDifferentLine(ofTheRun(want), ofTheRun(got))
-		if differ && !want.Partial { // an interrupt comes between events, and looks at a run in its own way
-			why = fmt.Sprintf("the same happened as in the report, but it says %q and this run %q; was it, or the copy of the scenario, changed?",
-				strings.TrimSpace(reported), strings.TrimSpace(now))
-			break
-		}
-		return "Replayed: the same happened as in the report: trace " + got.TraceHash
+		return replayed + "\nNote: " + origin
 	}
-	got.Verdict, got.Reasons = reports.Fail, slices.Insert(got.Reasons, 0, why)
+	got.Verdict, got.Reasons = reports.Fail, slices.Insert(got.Reasons, 0, why+"; "+origin)
 	return ""
 }
 
-// ofTheRun is what a result says but for how the run was asked for.
+// ofTheRun encodes a result without how it was requested and which build made it.
 func ofTheRun(r *reports.Result) []byte {
 	same := *r
-	same.File, same.Replay = "", ""
+	same.File, same.Replay, same.Build = "", "", ""
 	return measured(&same)
 }
