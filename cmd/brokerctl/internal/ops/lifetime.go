@@ -73,6 +73,14 @@ func (s *Session) LifetimeOf(topic string) (Lifetime, error) {
 	if err != nil {
 		return Lifetime{}, err
 	}
+	return LifetimeFrom(topic, rows)
+}
+
+// Policy is the topic's cleanup.policy.
+func (l Lifetime) Policy() Policy { return l.policy }
+
+// LifetimeFrom finds in a topic's properties how long it keeps its records.
+func LifetimeFrom(topic string, rows []ConfigRow) (Lifetime, error) {
 	out := Lifetime{millis: -1, bytes: -1}
 	for _, row := range rows {
 		var err error

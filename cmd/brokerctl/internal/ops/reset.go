@@ -16,6 +16,8 @@ type Reset struct {
 	Target Position
 	// Shift, if set, moves each committed offset by this many records instead.
 	Shift *int64
+	// Offsets, if set, gives each partition its own target instead, such as the result of a dry run.
+	Offsets map[TopicPartition]int64
 	// Topics limits the reset. Without any, it covers every partition that the group has committed.
 	Topics []ChosenTopic
 	// Dry computes the new offsets and commits nothing.
@@ -127,13 +129,17 @@ func (s *Session) resetBounds(lag survey.Group, f Reset) ([]Bounds, error) {
 }
 
 func (s *Session) resetTargets(bounds []Bounds, lag survey.Group, f Reset) (map[TopicPartition]int64, error) {
-	if f.Shift == nil {
+	if f.Shift == nil && f.Offsets == nil {
 		return s.Resolve(bounds, f.Target)
 	}
 	out := map[TopicPartition]int64{}
 	for _, b := range bounds {
+		if offset, ok := f.Offsets[b.TopicPartition]; ok {
+			out[b.TopicPartition] = min(max(offset, b.Start), b.End)
+			continue
+		}
 		from, ok := lag.Committed(b.Topic, b.Partition)
-		if !ok {
+		if !ok || f.Shift == nil {
 			return nil, problem.Input("--shift-by: group %q has committed nothing for %s/%d; use --to-offset", lag.Group, b.Topic, b.Partition)
 		}
 		out[b.TopicPartition] = min(max(from+*f.Shift, b.Start), b.End)
