@@ -3,6 +3,7 @@ package survey
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,18 +16,27 @@ var (
 
 // TotalLag adds up the lag of all partitions. It is not known if that of one partition is not.
 func (g Group) TotalLag() (lag int64, known bool) {
-	known = g.Error() == nil
-	for _, partitions := range g.Lag {
+	sum := g.LagSum()
+	return sum.Value, sum.Missing == 0
+}
+
+// LagSum adds up the lag of the listed topics, or of all if none is listed.
+func (g Group) LagSum(topics ...string) Sum {
+	var sum Sum
+	if g.Error() != nil {
+		sum.Missing++
+	}
+	for topic, partitions := range g.Lag {
+		if len(topics) > 0 && !slices.Contains(topics, topic) {
+			continue
+		}
 		for _, p := range partitions {
-			switch {
-			case p.Err == nil:
-				lag += p.Lag
-			case !errors.Is(p.Err, errUnread):
-				known = false
+			if !errors.Is(p.Err, errUnread) {
+				sum.Add(p.Lag, p.Err == nil)
 			}
 		}
 	}
-	return lag, known
+	return sum
 }
 
 // addLag fills in the lag of every group that could be described.
