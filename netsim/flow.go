@@ -93,3 +93,22 @@ func (n *Network) buffers(e int32) SocketBuffers {
 	}
 	return h.accepted
 }
+
+// Metered tells whether a host has an open connection with this id whose peer is not Unmetered.
+func (n *Network) Metered(h HostID, c edge.ConnID) bool {
+	e := n.end(h, c)
+	return e >= 0 && n.dirs[e].end == endOpen && !n.paths[n.dirs[e].path].unmetered
+}
+
+// Stall lets nothing arrive on a connection, in either direction, before an instant: the thread
+// that serves it is blocked.
+func (n *Network) Stall(h HostID, c edge.ConnID, until clock.Instant) {
+	e := n.end(h, c)
+	if e < 0 || n.dirs[e].end != endOpen {
+		return
+	}
+	for _, d := range [...]int32{e, e ^ 1} {
+		n.dirs[d].floor = max(n.dirs[d].floor, until)
+		n.schedule(d)
+	}
+}

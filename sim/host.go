@@ -48,6 +48,9 @@ type HostConfig struct {
 	// StartTime is how long a process takes from its launch until it runs; meanwhile the host is
 	// Exited and its kernel refuses connections. The boot at time zero takes none.
 	StartTime StartTime
+	// NetworkThreads, if not 0, is how many threads serve the connections that the process
+	// accepts. A request that reads past the page cache blocks its thread; see threads.go.
+	NetworkThreads int
 	// StayDown keeps the host off until Start; otherwise it boots at time zero.
 	StayDown bool
 }
@@ -205,6 +208,7 @@ type host struct {
 	disk      *disk.Disk
 	clock     *clock.NodeClock
 
+	threads   networkThreads
 	inbox     inbox
 	busyUntil clock.Instant
 	worked    time.Duration // on the last event, if the machine wants to know

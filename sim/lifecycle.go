@@ -115,6 +115,13 @@ func (w *World) RestoreDisk(h netsim.HostID, b *disk.Backup) {
 	w.happened(x, "disk restored")
 }
 
+// ThrottleDisk limits the bandwidth or IOPS of a host's disk; the zero Throttle ends that.
+func (w *World) ThrottleDisk(h netsim.HostID, t disk.Throttle) {
+	x := &w.hosts[h]
+	x.disk.SetThrottle(w.Now(), t)
+	w.diskMoved(x)
+}
+
 // Pause stops a process without its noticing (SIGSTOP, a long pause of a
 // garbage collector or a hypervisor). Its kernel goes on: what arrives waits.
 func (w *World) Pause(h netsim.HostID) {
@@ -249,6 +256,7 @@ func (w *World) exit(now clock.Instant, x *host, why string, restart time.Durati
 
 func (w *World) forgetProcess(x *host) {
 	x.inbox.clear()
+	x.threads = networkThreads{}
 	x.machine, x.inspector, x.worked, x.launching = nil, nil, 0, false
 	x.wish, x.wake, x.startAt = clock.Never, clock.Never, clock.Never
 	w.queue.set(sourceMachine(x.id), clock.Never)

@@ -284,6 +284,11 @@ func (w *World) consume(now clock.Instant, h *host) {
 	if h.worked = 0; e.Timed {
 		h.worked = worked
 	}
+	if h.threads.serving = 0; ev.Inbound {
+		h.threads.serving = ev.Conn
+	} else if ev.Kind == edge.EventConnOpened && ev.Dial == 0 {
+		w.accepted(h, ev.Conn)
+	}
 	*ev = edge.Event{}
 	w.inStep = false
 	w.perform(now, h, e)
@@ -298,8 +303,12 @@ func (w *World) perform(now clock.Instant, h *host, e *edge.Effects) {
 		if h.disk == nil {
 			panic(fmt.Sprintf("sim: %s has no disk and asks for %v", h.name, e.Disk[0].Kind))
 		}
+		cold := h.disk.ColdUntil()
 		for i := range e.Disk {
 			h.disk.Submit(now, &e.Disk[i])
+		}
+		if h.disk.ColdUntil() != cold {
+			w.blockThread(h, h.disk.ColdUntil())
 		}
 		w.queue.set(sourceDisk(h.id), h.disk.Next())
 	}

@@ -46,6 +46,9 @@ func (a *Archive) keep(plain []byte) *archived {
 }
 
 func (a *Archive) release(b *archived) {
+	if b == nil {
+		return // a generated block
+	}
 	if b.refs--; b.refs == 0 {
 		delete(a.blocks, b.hash)
 	}

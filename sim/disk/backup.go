@@ -14,9 +14,10 @@ import (
 type Backup struct{ files []savedFile }
 
 type savedFile struct {
-	path   string
-	packed []byte // up to where it has been written
-	size   int64
+	path      string
+	generated int64  // bytes at its beginning that its generator has
+	packed    []byte // the rest, up to where it has been written
+	size      int64
 }
 
 // Backup copies the files as they are now. Empty directories are left out.
@@ -24,9 +25,10 @@ func (d *Disk) Backup() *Backup {
 	b := &Backup{}
 	d.Walk(func(f FileInfo) {
 		n := d.lookup(f.Path)
-		plain := make([]byte, min(n.size, n.filled))
-		d.copyOut(n, 0, plain)
-		b.files = append(b.files, savedFile{path: strings.Clone(f.Path), packed: s2.Encode(nil, plain), size: n.size})
+		generated := d.generatedPrefix(n)
+		plain := make([]byte, max(0, min(n.size, n.filled)-generated))
+		d.copyOut(n, generated, plain)
+		b.files = append(b.files, savedFile{path: strings.Clone(f.Path), generated: generated, packed: s2.Encode(nil, plain), size: n.size})
 	})
 	return b
 }
@@ -41,14 +43,15 @@ func (d *Disk) Restore(b *Backup) {
 		if err != nil {
 			panic(fmt.Sprintf("disk: the backup of %s: %v", f.path, err))
 		}
-		d.plant(f.path, plain, f.size)
+		d.plant(f, plain)
 	}
 	d.commitJournal()
 	d.cache.forgetAll()
 }
 
 // plant makes a file that has always been there.
-func (d *Disk) plant(file string, plain []byte, size int64) {
+func (d *Disk) plant(f *savedFile, plain []byte) *node {
+	file, size := f.path, f.size
 	for i, r := range file {
 		if r == '/' {
 			d.mkdir(0, file[:i])
@@ -58,12 +61,18 @@ func (d *Disk) plant(file string, plain []byte, size int64) {
 	n.refs++
 	dir, _ := d.parent(file)
 	d.link(0, entryChange{dir: dir, name: path.Base(file), target: n})
+	n.generator = d.generatorOf(file)
+	if f.generated > 0 {
+		n.extents, n.filled = append(n.extents, d.generatedExtent(0, f.generated)), f.generated
+		d.resize(n, f.generated)
+	}
 	if len(plain) > 0 {
-		d.write(0, n, 0, int64(len(plain)), []edge.Slice{edge.NewBuffer(plain).All()})
+		d.write(0, n, n.size, int64(len(plain)), []edge.Slice{edge.NewBuffer(plain).All()})
 	}
 	if size > n.size {
 		d.allocate(0, n, size-n.size)
 	}
 	d.settle(n, n.lastSeq)
 	d.drop(n)
+	return n
 }

@@ -172,6 +172,9 @@ func keeps(off int64, s *edge.Slice) bool {
 // appendSlice adds a slice at the end of the extents. It takes over the
 // caller's reference, or copies what is small.
 func (d *Disk) appendSlice(n *node, off int64, s edge.Slice) {
+	if n.generator != nil && d.appendGenerated(n, off, s) {
+		return
+	}
 	if keeps(off, &s) {
 		n.extents = append(n.extents, extent{off: off, slice: s})
 		return
@@ -382,7 +385,12 @@ func (d *Disk) copyOut(n *node, off int64, to []byte) int {
 	}
 	for i := n.position(off); len(to) > 0; i++ {
 		e := n.extents[i].clip(off, off+int64(len(to)))
-		k := copy(to, e.slice.Bytes())
+		k := e.slice.Len()
+		if d.isGenerated(&e) {
+			n.generator.Fill(to[:k], off)
+		} else {
+			copy(to, e.slice.Bytes())
+		}
 		to = to[k:]
 		off += int64(k)
 	}

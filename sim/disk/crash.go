@@ -126,6 +126,7 @@ func (d *Disk) abandonWriteBack() {
 		d.release(r.op)
 	}
 	d.running.rebuild(d.running.list[:0])
+	d.backgroundBytes, d.coldUntil = 0, 0
 }
 
 func (d *Disk) closeAll() {

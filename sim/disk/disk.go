@@ -30,6 +30,8 @@ type Config struct {
 	WriteLatency       time.Duration // of the device: a sync
 	ReadLatency        time.Duration // of the device: a read that misses the page cache
 	BytesPerMilli      int64         // bandwidth of the device, bytes per millisecond
+	// OperationsPerSecond is the device's limit of IOPS, each of at most OperationBytesMax; 0 is none.
+	OperationsPerSecond int64
 
 	// Spread is the table of quantiles from which each latency's factor is
 	// drawn, in thousandths. Empty means constant latencies.
@@ -74,6 +76,7 @@ type Stats struct {
 	// Slowed, Failed and Refused are operations that SetLatency, SetError and SetFull
 	// have met.
 	Slowed, Failed, Refused uint64
+	Throttled               uint64 // transfers that SetThrottle has made slower
 }
 
 // Disk is one machine's disk. It outlives the machine's boots.
@@ -101,6 +104,9 @@ type Disk struct {
 
 	deviceUntil     clock.Instant // the device is busy with syncs and reads until then
 	backgroundUntil clock.Instant // and with write-back until then
+	backgroundFrom  clock.Instant // when the oldest write-back in progress began
+	backgroundBytes int64         // of all write-backs in progress
+	coldUntil       clock.Instant // when the last read that missed the page cache ends
 	flushPhase      time.Duration
 
 	faults      faults
@@ -111,11 +117,13 @@ type Disk struct {
 	needed      []bool        // of syncDir: which changes of the journal
 	need        []entryChange // and what they change
 	zero        *edge.Buffer
+	generated   *edge.Buffer // marks the extents of generated contents; it has no bytes
+	generators  func(path string) Generator
 }
 
 // New returns an empty disk. Everything it ever chooses follows from the seed.
 func New(cfg Config, seed uint64) *Disk {
-	d := &Disk{cfg: cfg, zero: edge.NewBuffer(make([]byte, zeroBlock))}
+	d := &Disk{cfg: cfg, zero: edge.NewBuffer(make([]byte, zeroBlock)), generated: edge.NewBuffer(nil)}
 	d.Share(NewArchive(), new(edge.Pool))
 	d.rng.Seed(seed, 0x6469736b) // "disk"
 	d.root = d.newNode(true)
@@ -144,6 +152,9 @@ func (d *Disk) UsedBytes() int64 { return d.used }
 // DirtyBytes is what a power loss would put at risk now.
 func (d *Disk) DirtyBytes() int64 { return d.dirty.bytes }
 
+// ColdUntil is when the last read ends that has missed the page cache.
+func (d *Disk) ColdUntil() clock.Instant { return d.coldUntil }
+
 // below returns a number in [0, n) from the disk's stream; n > 0.
 func (d *Disk) below(n uint64) uint64 {
 	hi, _ := bits.Mul64(d.rng.Uint64(), n)
@@ -161,6 +172,9 @@ type pendingOp struct {
 	next  *pendingOp  // of its queue, or of those that have ended
 	node  *node       // sync and write-back: what is being made stable; retained
 	upTo  uint64      // and up to which change of it
+
+	onDevice bool  // it ends when the device has done something
+	moved    int64 // bytes that the device transfers for it
 }
 
 // Submit hands over one operation. The disk copies what it needs; the buffers
@@ -207,7 +221,7 @@ func (d *Disk) Pop(now clock.Instant) (r edge.DiskResult, ended bool) {
 		}
 		p := d.running.pop().op
 		if p.queue == nil {
-			d.endWriteBack(p)
+			d.endWriteBack(at, p)
 			continue
 		}
 		d.end(p, at, &r)

@@ -31,6 +31,7 @@ type faults struct {
 	err       edge.DiskError
 	errPPM    uint32
 	full      bool
+	throttle  Throttle
 }
 
 // extra is what the faults add to the time of an operation.
@@ -101,11 +102,10 @@ func (d *Disk) FlipBit(pattern string) (Corruption, bool) {
 	c.Offset = int64(d.below(uint64(n.size)))
 	c.Bit = uint8(d.below(8))
 	d.unpack(n, c.Offset)
-	e := &n.extents[n.position(c.Offset)]
-	b := edge.NewBuffer(append([]byte(nil), e.slice.Bytes()...))
-	b.Bytes()[c.Offset-e.off] ^= 1 << c.Bit
-	e.slice.Buffer.Release()
-	e.slice = b.All()
+	b := edge.NewBuffer(make([]byte, 1))
+	d.copyOut(n, c.Offset, b.Bytes())
+	b.Bytes()[0] ^= 1 << c.Bit
+	d.putSector(n, extent{off: c.Offset, slice: b.All()})
 	d.stats.BitsFlipped++
 	return c, true
 }

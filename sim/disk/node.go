@@ -23,6 +23,7 @@ type node struct {
 	filled     int64       // where the last write ended: what was allocated behind is not packed
 	packed     []*archived // blocks at the beginning of the file; see pack.go
 	extents    []extent
+	generator  Generator // of its generated extents and blocks; nil for most files
 	tail       tailBlock
 	pending    []change
 	lastSeq    uint64 // of the newest change

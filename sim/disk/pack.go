@@ -27,7 +27,8 @@ const (
 // Equal blocks of all disks of a simulation are kept once; see Archive.
 //
 // Packed blocks cover the beginning of a file; the extents begin behind them.
-// Whatever changes a file below that point unpacks it first.
+// Whatever changes a file below that point unpacks it first. A nil block is one of
+// generated contents; see Generator.
 
 // packedEnd is where the packed blocks end and the extents begin.
 func (n *node) packedEnd() int64 { return int64(len(n.packed)) * packedBlock }
@@ -58,6 +59,9 @@ func (d *Disk) packIdle(n *node) {
 
 // packUpTo packs the blocks that end at or below an offset.
 func (d *Disk) packUpTo(n *node, end int64) {
+	if len(n.extents) == 1 && d.isGenerated(&n.extents[0]) {
+		return // it takes no memory as it is
+	}
 	for i := range n.pending {
 		if n.pending[i].truncate || len(n.pending[i].displaced) > 0 {
 			return
@@ -65,9 +69,12 @@ func (d *Disk) packUpTo(n *node, end int64) {
 	}
 	for n.packedEnd()+packedBlock <= end {
 		from := n.packedEnd()
-		plain := d.read(n, from, packedBlock)
-		block := d.archive.keep(plain.Bytes())
-		plain.Release()
+		var block *archived
+		if e := &n.extents[0]; !d.isGenerated(e) || e.end() < from+packedBlock {
+			plain := d.read(n, from, packedBlock)
+			block = d.archive.keep(plain.Bytes())
+			plain.Release()
+		}
 		d.discard(n, from, from+packedBlock)
 		n.packed = append(n.packed, block)
 		d.packedBytes += packedBlock
@@ -86,6 +93,10 @@ func (d *Disk) unpack(n *node, off int64) {
 	d.packedBytes -= int64(len(blocks)) * packedBlock
 	restored := make([]extent, 0, len(blocks)+len(n.extents))
 	for i, b := range blocks {
+		if from := int64(first+i) * packedBlock; b == nil {
+			restored = append(restored, d.generatedExtent(from, from+packedBlock))
+			continue
+		}
 		plain := d.pool.Get(packedBlock)
 		unpackInto(plain.Bytes(), b.packed)
 		d.archive.release(b)
@@ -118,7 +129,11 @@ func (d *Disk) plainBlock(n *node, index int) []byte {
 		u.node = 0
 	}
 	if u.node != n.id || u.index != index {
-		unpackInto(u.data.Bytes(), n.packed[index].packed)
+		if b := n.packed[index]; b != nil {
+			unpackInto(u.data.Bytes(), b.packed)
+		} else {
+			n.generator.Fill(u.data.Bytes(), int64(index)*packedBlock)
+		}
 		u.node, u.index = n.id, index
 	}
 	return u.data.Bytes()

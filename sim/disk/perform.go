@@ -135,6 +135,7 @@ func (d *Disk) openFile(at clock.Instant, id edge.FileID, path string) (int64, e
 		}
 	} else {
 		n = d.newNode(false)
+		n.generator = d.generatorOf(path)
 		d.link(at, entryChange{dir: dir, name: name, target: n})
 	}
 	n.refs++

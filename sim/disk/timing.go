@@ -19,7 +19,7 @@ func (d *Disk) start(now clock.Instant, p *pendingOp) {
 			n.refs++
 			n.sealed = n.lastSeq
 			p.node, p.upTo = n, n.lastSeq
-			end = d.device(now, d.cfg.WriteLatency, n.dirtyBytes-n.writing)
+			end = d.device(now, p, d.cfg.WriteLatency, n.dirtyBytes-n.writing)
 			if n.writing > 0 {
 				end = max(end, n.writtenAt)
 			}
@@ -29,18 +29,18 @@ func (d *Disk) start(now clock.Instant, p *pendingOp) {
 			n.refs++
 			p.node, p.upTo = n, d.journalSeq
 			if slices.ContainsFunc(d.journal, func(op metaOp) bool { return op.touches(n) }) {
-				end = d.device(now, d.cfg.WriteLatency, page)
+				end = d.device(now, p, d.cfg.WriteLatency, page)
 			}
 		}
 	case edge.OpReplaceFile:
-		end = d.device(now, d.cfg.WriteLatency, p.bytes)
-		end = d.device(end, d.cfg.WriteLatency, page) // the directory
+		end = d.device(now, p, d.cfg.WriteLatency, p.bytes)
+		end = d.device(end, p, d.cfg.WriteLatency, page) // the directory
 	case edge.OpRead:
-		end = d.startRead(now, end, d.open.get(p.op.File), p.op.Offset, p.op.Length)
+		end = d.startRead(now, end, p, d.open.get(p.op.File))
 	case edge.OpReadFile:
-		end = d.startRead(now, end, d.lookup(p.op.Path), 0, p.op.Length)
+		end = d.startRead(now, end, p, d.lookup(p.op.Path))
 	case edge.OpWrite:
-		end = d.startWrite(now, end, p.bytes)
+		end = d.startWrite(now, end, p)
 	}
 	d.run(end.Add(extra), p)
 }
@@ -50,7 +50,11 @@ func (d *Disk) run(end clock.Instant, p *pendingOp) {
 	d.running.push(run{at: end, seq: d.seq, op: p})
 }
 
-func (d *Disk) startRead(now, end clock.Instant, n *node, off, length int64) clock.Instant {
+func (d *Disk) startRead(now, end clock.Instant, p *pendingOp, n *node) clock.Instant {
+	off, length := p.op.Offset, p.op.Length
+	if p.op.Kind == edge.OpReadFile {
+		off = 0
+	}
 	if n == nil || n.isDir || off >= n.size || length <= 0 {
 		return end
 	}
@@ -59,23 +63,30 @@ func (d *Disk) startRead(now, end clock.Instant, n *node, off, length int64) clo
 	if cold == 0 {
 		return end.Add(d.copyTime(to - off))
 	}
-	return d.device(now, d.cfg.ReadLatency, cold)
+	start := max(now, d.deviceUntil)
+	d.coldUntil = d.device(now, p, d.cfg.ReadLatency, cold)
+	if d.backgroundUntil > start { // the flusher makes up later for the bandwidth that the read takes
+		d.backgroundUntil += (min(d.coldUntil, d.backgroundUntil) - start) / 2
+	}
+	return d.coldUntil
 }
 
-// startWrite is a copy into the page cache, unless so much is dirty that the
-// kernel makes writers wait for write-back. The flusher begins with half of that.
-func (d *Disk) startWrite(now, end clock.Instant, length int64) clock.Instant {
-	limit := d.cfg.DirtyBytesMax
-	if limit > 0 && d.dirty.bytes+length > limit/2 && d.dirty.head != nil && now >= d.backgroundUntil {
+// startWrite is a copy into the page cache. The flusher begins at half of the dirty limit. Above
+// the limit a writer waits until write-back has made room for its bytes, so that writers go at
+// the pace of the device, as with Linux's balance_dirty_pages.
+func (d *Disk) startWrite(now, end clock.Instant, p *pendingOp) clock.Instant {
+	limit, dirty := d.cfg.DirtyBytesMax, d.dirty.bytes+p.bytes
+	if limit == 0 || dirty <= limit/2 {
+		return end.Add(d.copyTime(p.bytes))
+	}
+	if d.dirty.head != nil && (d.backgroundBytes == 0 || dirty-limit > d.backgroundBytes) {
 		d.writeBack(now, d.dirty.head)
 	}
-	if limit > 0 && d.dirty.bytes+length > limit {
-		if d.dirty.head != nil {
-			d.writeBack(now, d.dirty.head)
-		}
-		end = max(end, d.backgroundUntil)
+	if excess := min(dirty-limit, d.backgroundBytes); excess > 0 {
+		room := d.backgroundFrom + clock.Instant(share(int64(d.backgroundUntil-d.backgroundFrom), excess, d.backgroundBytes))
+		p.onDevice, end = room > end, max(end, room)
 	}
-	return end.Add(d.copyTime(length))
+	return end.Add(d.copyTime(p.bytes))
 }
 
 func (d *Disk) copyTime(length int64) time.Duration {
@@ -92,12 +103,12 @@ func transfer(length, bytesPerMilli int64) time.Duration {
 
 // device queues one operation behind those before it. While the flusher
 // writes, both get half of the bandwidth.
-func (d *Disk) device(now clock.Instant, latency time.Duration, bytes int64) clock.Instant {
+func (d *Disk) device(now clock.Instant, p *pendingOp, latency time.Duration, bytes int64) clock.Instant {
+	p.onDevice, p.moved = true, p.moved+bytes
 	start := max(now, d.deviceUntil)
-	move := transfer(bytes, d.cfg.BytesPerMilli)
-	took := d.spread(latency) + move
+	took, busy := d.occupy(latency, bytes)
 	if d.backgroundUntil > start {
-		took += min(move, d.backgroundUntil.Sub(start))
+		took += min(busy, d.backgroundUntil.Sub(start))
 	}
 	d.deviceUntil = start.Add(took)
 	return d.deviceUntil
@@ -159,16 +170,21 @@ func (d *Disk) writeBack(now clock.Instant, n *node) {
 	n.refs++
 	n.sealed = n.lastSeq
 	start := max(now, d.backgroundUntil)
-	d.backgroundUntil = start.Add(d.spread(d.cfg.WriteLatency) + transfer(n.dirtyBytes, d.cfg.BytesPerMilli))
+	if d.backgroundBytes == 0 {
+		d.backgroundFrom = start
+	}
+	took, _ := d.occupy(d.cfg.WriteLatency, n.dirtyBytes)
+	d.backgroundUntil, d.backgroundBytes = start.Add(took), d.backgroundBytes+n.dirtyBytes
 	n.writing, n.writtenAt = n.dirtyBytes, d.backgroundUntil
 	p := d.newOp()
-	p.node, p.upTo = n, n.lastSeq
+	p.node, p.upTo, p.onDevice, p.moved = n, n.lastSeq, true, n.dirtyBytes
 	d.run(d.backgroundUntil, p)
 }
 
 // endWriteBack makes a file's bytes stable, or fails as a sync does: then the next
 // sync is told, once (errseq of Linux 4.13).
-func (d *Disk) endWriteBack(p *pendingOp) {
+func (d *Disk) endWriteBack(at clock.Instant, p *pendingOp) {
+	d.backgroundFrom, d.backgroundBytes = at, d.backgroundBytes-p.moved
 	p.node.writing = 0
 	if d.failure(edge.OpSync) == edge.DiskOK {
 		d.settle(p.node, p.upTo)
