@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/caller"
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
@@ -24,7 +25,15 @@ const (
 	metadataTimeout    = 2 * time.Second
 	metadataTimeoutMax = 15 * time.Minute
 	metadataBackoff    = 20 * time.Millisecond
+	// A Kafka broker writes metadata to its own log, learns with its next fetch that it is
+	// committed, and applies it on another thread. That takes a different time on each
+	// broker, drawn here between these bounds.
+	publishDelayMin = 2 * time.Millisecond
+	publishDelayMax = 50 * time.Millisecond
 )
+
+// timerPublish is the timer.ID.Kind that publishes the staged image. Kind 0 fetches again.
+const timerPublish uint8 = 1
 
 // metadataFetcher follows the metadata log of the active controller: one long
 // poll at a time. It is also how a broker learns who the active controller is.
@@ -38,17 +47,49 @@ type metadataFetcher struct {
 	timeout     time.Duration
 	asked       clock.Instant // of the fetch under way
 	late        caller.NodeID // the controller whose last answer did not come in time, or -1
+
+	behavior  config.Behavior
+	published *meta.Image // what the broker may act upon
+	staged    *meta.Image // what timerPublish publishes; nil while it is not set
 }
 
-func newMetadataFetcher(nodeID int32, incarnation [16]byte, k *caller.Caller) *metadataFetcher {
-	return &metadataFetcher{nodeID: nodeID, incarnation: incarnation, caller: k, follower: meta.NewFollower(), timeout: metadataTimeout, late: -1}
+func newMetadataFetcher(nodeID int32, incarnation [16]byte, k *caller.Caller, behavior config.Behavior) *metadataFetcher {
+	follower := meta.NewFollower()
+	return &metadataFetcher{
+		nodeID: nodeID, incarnation: incarnation, caller: k, follower: follower, timeout: metadataTimeout, late: -1,
+		behavior: behavior, published: follower.Image(),
+	}
 }
 
-func (m *metadataFetcher) image() *meta.Image { return m.follower.Image() }
+func (m *metadataFetcher) image() *meta.Image {
+	if m.behavior.IsKafka() {
+		return m.published
+	}
+	return m.follower.Image()
+}
 
 func (m *metadataFetcher) start(c *step.Context) { m.fetch(c) }
 
-func (m *metadataFetcher) timer(c *step.Context) { m.fetch(c) }
+// timer reports whether there is a newer image.
+func (m *metadataFetcher) timer(c *step.Context, id timer.ID) bool {
+	if id.Kind != timerPublish {
+		m.fetch(c)
+		return false
+	}
+	m.published, m.staged = m.staged, nil
+	m.stage(c)
+	return true
+}
+
+// stage schedules the publication of what has been fetched, unless one is under way.
+func (m *metadataFetcher) stage(c *step.Context) {
+	if m.staged != nil || m.follower.Image() == m.published {
+		return
+	}
+	m.staged = m.follower.Image()
+	delay := publishDelayMin + time.Duration(c.Random.Int64N(int64(publishDelayMax-publishDelayMin)))
+	c.Timers.Set(timer.ID{Owner: step.OwnerMetadata, Kind: timerPublish}, c.Now.Add(delay))
+}
 
 func (m *metadataFetcher) fetch(c *step.Context) {
 	req := m.follower.Request(m.nodeID, m.incarnation, metadataWaitMillis)
@@ -112,5 +153,9 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 		return false
 	}
 	m.fetch(c)
+	if m.behavior.IsKafka() {
+		m.stage(c)
+		return false
+	}
 	return changed
 }

@@ -53,6 +53,10 @@ type Config struct {
 	// Seed feeds every random choice of the node: election time-outs, placement,
 	// ids, jitter. A real host draws it from the system.
 	Seed uint64
+	// LongRunning makes the process count as one that has run for weeks, as the nodes at the
+	// start of a scenario do: with Kafka's behavior, Seed then decides the phase of every
+	// periodic task.
+	LongRunning bool
 }
 
 // Node is one Kafka server.
@@ -86,7 +90,7 @@ type Node struct {
 	server     *api.Server
 
 	image    *meta.Image // what the broker acts upon
-	started  bool        // recovery is over and registration has begun
+	started  bool        // recovery is over
 	epoch    int64       // broker epoch that the parts have been told
 	swept    bool        // logs that are not ours any more have been removed
 	stopping bool
@@ -154,7 +158,7 @@ func (n *Node) newBroker() {
 		id.Incarnation[i] = byte(n.random.Uint32())
 	}
 	n.lifecycle = lifecycle.New(id, cfg, n.caller, n.caller)
-	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller)
+	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller, cfg.Behavior)
 	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, LogDir: n.cfg.LogDir, Listeners: n.cfg.Listeners.All}
 	n.server = api.NewServer(self, cfg, n.cfg.Overrides, n.conns, n.caller, n.caller,
 		api.NewData(n.partitions, n.conns, n.cfg.Listeners.All), n.groups, n.shares, n.txns, n.shareState)
@@ -275,16 +279,6 @@ func (n *Node) tooMany(c *step.Context, ev *edge.Event) bool {
 	return wait > 0
 }
 
-func (n *Node) boot(c *step.Context) {
-	if n.controller != nil {
-		n.controller.Boot(c)
-	}
-	if n.logs != nil {
-		n.logs.Boot(c)
-		n.metadata.start(c)
-	}
-}
-
 func (n *Node) disk(c *step.Context, r *edge.DiskResult) {
 	switch r.Token.Owner {
 	case step.OwnerLog:
@@ -313,7 +307,9 @@ func (n *Node) timer(c *step.Context, id timer.ID) {
 	case step.OwnerLifecycle:
 		n.lifecycle.Timer(c, id)
 	case step.OwnerMetadata:
-		n.metadata.timer(c)
+		if n.metadata.timer(c, id) {
+			n.metadataChanged(c)
+		}
 	case step.OwnerGroup:
 		n.groups.Timer(c, id)
 	case step.OwnerShare:
@@ -373,11 +369,9 @@ func (n *Node) settleOnce(c *step.Context) (progress bool) {
 
 func (n *Node) settleBroker(c *step.Context) (progress bool) {
 	if !n.started {
-		if !n.logs.Ready() {
-			return false
+		if progress = n.advanceStartup(c); !n.started {
+			return progress
 		}
-		n.start(c)
-		progress = true
 	}
 	if n.logs.HasChanges() {
 		progress = true
@@ -396,19 +390,6 @@ func (n *Node) settleBroker(c *step.Context) (progress bool) {
 	return progress
 }
 
-// start is what a broker does once its logs are recovered: it registers and
-// takes up the replicas that the metadata gives it.
-func (n *Node) start(c *step.Context) {
-	n.started = true
-	n.partitions.Start(c)
-	previous := int64(-1)
-	if n.logs.CleanShutdown() {
-		previous = n.logs.PreviousBrokerEpoch()
-	}
-	n.lifecycle.Start(c, previous)
-	n.applyImage(c, n.metadata.image())
-}
-
 func (n *Node) reply(c *step.Context, r *caller.Reply) {
 	switch r.Token.Owner {
 	case step.OwnerLifecycle:
@@ -418,11 +399,11 @@ func (n *Node) reply(c *step.Context, r *caller.Reply) {
 			n.partitions.SetBrokerEpoch(epoch)
 			n.logs.SetBrokerEpoch(c, epoch)
 			n.lifecycle.SetMetadataOffset(c, n.image.Offset)
-			n.applyImage(c, n.metadata.image())
+			n.metadataChanged(c)
 		}
 	case step.OwnerMetadata:
 		if n.metadata.reply(c, r) {
-			n.applyImage(c, n.metadata.image())
+			n.metadataChanged(c)
 		}
 	case step.OwnerPartition, step.OwnerFetcher:
 		n.partitions.Reply(c, r)

@@ -45,6 +45,18 @@ const (
 	ChannelDeadLetters                 // what share groups have given up, which does so, too
 )
 
+// extraFetchChannels lies just below the channels of a follower's second and later fetchers.
+const extraFetchChannels Channel = 127
+
+// FetchChannel returns the channel of one of a follower's fetchers for a leader
+// (num.replica.fetchers). The index is in 0 .. 127.
+func FetchChannel(index int) Channel {
+	if index == 0 {
+		return ChannelFetch
+	}
+	return extraFetchChannels + Channel(index)
+}
+
 // toBrokers tells a channel to brokers from one to controllers.
 func (c Channel) toBrokers() bool { return c >= ChannelFetch }
 

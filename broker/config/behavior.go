@@ -23,13 +23,25 @@ func (b Behavior) String() string { return behaviorNames[b] }
 // IsKafka reports whether the node follows Apache Kafka's rules.
 func (b Behavior) IsKafka() bool { return b == BehaviorApacheKafka }
 
-// behaviorRows are the switch and the Kafka properties that only Kafka's rules read.
+// ReplicaFetchersMax bounds num.replica.fetchers.
+const ReplicaFetchersMax = 128
+
+// behaviorRows are the switch and the Kafka properties that its rules read.
 func behaviorRows() []Row[Broker] {
 	const simulated = " -1 leaves it to the operating system. Only a simulation with the apache-kafka behavior applies it."
 	return []Row[Broker]{
 		{Property{Name: BehaviorProperty, Type: TypeString, Default: BehaviorWindtunnel.String(), Valid: behaviorNames[:],
 			Doc: "Whose rule the node follows where Apache Kafka and Windtunnel differ; see fidelity.md. A scenario sets it with cluster.behavior. Not one of Kafka's."},
 			func(b *Broker) any { return OneOf(&b.Behavior, behaviorNames[:]) }},
+		{Property{Name: "initial.broker.registration.timeout.ms", Type: TypeInt, Default: "60000", Min: 1,
+			Doc: "How long a starting broker tries to register before it exits. Only the apache-kafka behavior applies it; ours keeps trying."},
+			func(b *Broker) any { return &b.InitialRegistrationTimeoutMillis }},
+		{Property{Name: "num.recovery.threads.per.data.dir", Type: TypeInt, Default: "2", Min: 1,
+			Doc: "How many logs a starting broker recovers at a time. Only the apache-kafka behavior applies it; ours recovers eight."},
+			func(b *Broker) any { return &b.RecoveryThreads }},
+		{Property{Name: "num.replica.fetchers", Type: TypeInt, Default: "1", Min: 1, Max: ReplicaFetchersMax,
+			Doc: "How many connections a follower opens to each leader, with one fetch in flight on each."},
+			func(b *Broker) any { return &b.ReplicaFetchers }},
 		{Property{Name: "replica.socket.receive.buffer.bytes", Type: TypeInt, Default: "65536", Min: -1,
 			Doc: "The receive buffer of a follower's connection to a leader." + simulated},
 			func(b *Broker) any { return &b.ReplicaSocketReceiveBufferBytes }},

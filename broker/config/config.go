@@ -141,6 +141,11 @@ type Broker struct {
 	// Behavior selects Apache Kafka's rule or ours where they differ.
 	Behavior Behavior
 
+	// Only BehaviorApacheKafka reads these.
+	InitialRegistrationTimeoutMillis int64
+	RecoveryThreads                  int64 // num.recovery.threads.per.data.dir
+	LogFlushSchedulerIntervalMillis  int64
+
 	// Socket buffers; -1 leaves one to the operating system.
 	SocketSendBufferBytes           int64
 	SocketReceiveBufferBytes        int64
@@ -163,6 +168,7 @@ type Broker struct {
 	ControllerSocketTimeoutMillis         int64 // AlterPartition and the like
 
 	// Replication.
+	ReplicaFetchers                              int64 // for each leader
 	ReplicaLagTimeMaxMillis                      int64
 	ReplicaFetchWaitMaxMillis                    int64
 	ReplicaFetchMinBytes                         int64

@@ -47,7 +47,6 @@ func inertBrokerRows() []Row[Broker] {
 			create.topic.policy.class.name
 			delete.records.purgatory.purge.interval.requests
 			fetch.purgatory.purge.interval.requests
-			initial.broker.registration.timeout.ms
 			offsets.load.buffer.size
 			offsets.topic.compression.codec
 			producer.purgatory.purge.interval.requests
@@ -76,9 +75,7 @@ func inertBrokerRows() []Row[Broker] {
 			background.threads
 			num.io.threads
 			num.network.threads
-			num.recovery.threads.per.data.dir
-			num.replica.alter.log.dirs.threads
-			num.replica.fetchers`},
+			num.replica.alter.log.dirs.threads`},
 		{"quotas are those of the metadata", `
 			client.quota.callback.class`},
 		{"it belongs to mechanisms, logins or token requests that do not exist here", `

@@ -114,8 +114,8 @@ func (k *Controller) activate(c *step.Context) {
 	}
 	c.Logf(edge.Info, "controller: active at term %d, offset %d", k.quorum.term, k.applied)
 	k.activateSessions(c)
-	k.setTimer(c, timerBalance, clock.Span(k.cfg.Broker.LeaderImbalanceCheckIntervalSeconds, time.Second))
-	k.setTimer(c, timerUnclean, millis(k.cfg.Broker.UncleanElectionIntervalMillis))
+	k.startTask(c, timerBalance, clock.Span(k.cfg.Broker.LeaderImbalanceCheckIntervalSeconds, time.Second))
+	k.startTask(c, timerUnclean, millis(k.cfg.Broker.UncleanElectionIntervalMillis))
 	if k.cfg.Tokens.Secret != "" {
 		k.setTimer(c, timerTokens, 0) // or none would be removed where controllers change often
 	}
@@ -128,6 +128,17 @@ func (k *Controller) activate(c *step.Context) {
 	}
 	t.oneMinimum()
 	k.propose(t)
+}
+
+func (k *Controller) followsKafka() bool { return k.cfg.Broker.Behavior.IsKafka() }
+
+// startTask schedules the first run of a periodic task, one period after the activation. The
+// first controller of a long-running cluster counts as having been active all along.
+func (k *Controller) startTask(c *step.Context, kind uint8, period time.Duration) {
+	if c.LongRunning() && k.image.ClusterID == "" {
+		period = c.NextRun(step.Every(period)).Sub(c.Now)
+	}
+	k.setTimer(c, kind, period)
 }
 
 // resign ends the active state. What was proposed may or may not be committed

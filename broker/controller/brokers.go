@@ -43,7 +43,7 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 		}
 	}
 	old := t.image.Broker(req.BrokerID)
-	if old != nil && old.Incarnation != req.IncarnationID && !old.InControlledShutdown && t.k.alive(old, t.c.Now) {
+	if old != nil && old.Incarnation != req.IncarnationID && t.k.holdsID(old, t.c.Now) {
 		resp.ErrorCode = errcode.DuplicateBrokerRegistration
 		return resp
 	}
@@ -123,7 +123,7 @@ func (t *change) heartbeat(req *kmsg.BrokerHeartbeatRequest) kmsg.Response {
 		return resp
 	}
 	s := t.k.active.sessions.touch(b.ID, b.Epoch, t.c.Now)
-	s.offset = req.CurrentMetadataOffset
+	s.offset, s.tracked = req.CurrentMetadataOffset, true
 	s.heard.hear(t.c.Wall, s.offset, t.k.applied)
 	// Caught up: it has replayed its own registration, so it knows at least
 	// what it is told to lead.

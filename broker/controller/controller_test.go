@@ -37,6 +37,11 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		s.w = newWorld(t, 7, number(d, "controllers", 3))
 		s.previous = make(map[int32]int64)
 		s.passFor(text(d, "release"))
+		for _, n := range s.w.nodes {
+			if d.HasArg("apache-kafka") {
+				n.k.cfg.Broker.Behavior = config.BehaviorApacheKafka
+			}
+		}
 		s.w.run(3 * time.Second)
 		return s.status()
 	case "release": // of Kafka that the controllers pass for from now on
@@ -50,6 +55,10 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		return s.beats(d)
 	case "advance":
 		s.w.run(time.Duration(number(d, "ms", 0)) * time.Millisecond)
+		return s.status()
+	case "pause": // the controllers do nothing for a while, then run what is due
+		s.w.now = s.w.now.Add(time.Duration(number(d, "ms", 0)) * time.Millisecond)
+		s.w.run(time.Millisecond)
 		return s.status()
 	case "kill-active":
 		s.w.crash(s.w.active().index)

@@ -3,6 +3,7 @@ package controller
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
@@ -19,6 +20,9 @@ type session struct {
 	contact clock.Instant // last heartbeat or registration
 	offset  int64         // the metadata offset that it has reported, -1 for none
 	heard   lag           // by its heartbeats
+	// tracked: Apache Kafka has a contact time for it, which only a heartbeat sets, and a new
+	// controller for the brokers that are not fenced.
+	tracked bool
 	// shutdownOffset is the offset at which its last leadership was given away;
 	// the others must have seen it before the broker may go. -1: not yet.
 	shutdownOffset int64
@@ -50,15 +54,22 @@ func (s sessions) get(id int32) *session {
 
 func (k *Controller) activateSessions(c *step.Context) {
 	for _, b := range k.active.head.Brokers {
-		k.active.sessions.touch(b.ID, b.Epoch, c.Now)
+		k.active.sessions.touch(b.ID, b.Epoch, c.Now).tracked = !b.Fenced
+	}
+	if k.followsKafka() {
+		k.startTask(c, timerSession, k.sessionCheckInterval())
 	}
 	k.sessionsChanged(c)
 }
 
 // stoodStill gives the brokers back the time in which this node did nothing: suspended,
 // or without a processor. Their heartbeats are waiting to be read, and all of them would
-// be fenced before. What is shorter than their interval does no harm.
+// be fenced before. What is shorter than their interval does no harm. Apache Kafka does
+// not give the time back.
 func (k *Controller) stoodStill(c *step.Context) {
+	if k.followsKafka() {
+		return
+	}
 	a := k.active
 	lost := c.Now.Sub(a.ticked) - k.tickInterval()
 	a.ticked = c.Now
@@ -78,6 +89,17 @@ func (k *Controller) alive(b *meta.Broker, now clock.Instant) bool {
 	return !b.Fenced && s != nil && s.epoch == b.Epoch && now.Before(k.sessionEnd(s))
 }
 
+// holdsID reports whether a registered process still keeps a new one with its id out. Ours
+// lets a successor in once the old process leads nothing. Apache Kafka waits for the end of
+// the session, even after a clean shutdown.
+func (k *Controller) holdsID(b *meta.Broker, now clock.Instant) bool {
+	if !k.followsKafka() {
+		return !b.InControlledShutdown && k.alive(b, now)
+	}
+	s := k.active.sessions.get(b.ID)
+	return s != nil && s.epoch == b.Epoch && s.tracked && now.Before(k.sessionEnd(s))
+}
+
 func (k *Controller) sessionEnd(s *session) clock.Instant {
 	return s.contact.Add(millis(k.cfg.Broker.SessionTimeoutMillis))
 }
@@ -87,6 +109,9 @@ func (k *Controller) sessionEnd(s *session) clock.Instant {
 func (k *Controller) sessionsChanged(c *step.Context) {
 	a := k.active
 	a.sessions = slices.DeleteFunc(a.sessions, func(s session) bool { return a.head.Broker(s.id) == nil })
+	if k.followsKafka() {
+		return // checkSessions runs periodically
+	}
 	earliest := clock.Never
 	for i := range a.sessions {
 		if b := a.head.Broker(a.sessions[i].id); !b.Fenced {
@@ -107,16 +132,51 @@ func (k *Controller) sessionTimer(c *step.Context) {
 	if k.active == nil {
 		return
 	}
+	if k.followsKafka() {
+		k.checkSessions(c)
+		return
+	}
 	k.stoodStill(c)
 	for _, b := range k.active.head.Brokers {
-		if b.Fenced || k.alive(b, c.Now) {
-			continue
+		if k.expired(b, c.Now) {
+			k.fenceExpired(c, b)
 		}
-		c.Logf(edge.Info, "controller: fencing broker %d, its session has timed out", b.ID)
-		t := k.begin(c)
-		t.fence(b)
-		k.propose(t)
 	}
 	k.sessionsChanged(c)
+	k.drive(c)
+}
+
+func (k *Controller) expired(b *meta.Broker, now clock.Instant) bool {
+	return !b.Fenced && !k.alive(b, now)
+}
+
+func (k *Controller) fenceExpired(c *step.Context, b *meta.Broker) {
+	c.Logf(edge.Info, "controller: fencing broker %d, its session has timed out", b.ID)
+	t := k.begin(c)
+	t.fence(b)
+	k.propose(t)
+}
+
+const (
+	// sessionChecks is how often Apache Kafka looks for expired sessions during one session.
+	sessionChecks = 8
+	// sessionRecheck is when it looks again after it has fenced a broker.
+	sessionRecheck = 10 * time.Millisecond
+)
+
+func (k *Controller) sessionCheckInterval() time.Duration {
+	return max(millis(k.cfg.Broker.SessionTimeoutMillis)/sessionChecks, time.Millisecond)
+}
+
+// checkSessions is Apache Kafka's periodic task, which fences one broker in each run.
+func (k *Controller) checkSessions(c *step.Context) {
+	brokers := k.active.head.Brokers
+	i := slices.IndexFunc(brokers, func(b *meta.Broker) bool { return k.expired(b, c.Now) })
+	if i < 0 {
+		k.setTimer(c, timerSession, k.sessionCheckInterval())
+		return
+	}
+	k.setTimer(c, timerSession, sessionRecheck)
+	k.fenceExpired(c, brokers[i])
 	k.drive(c)
 }

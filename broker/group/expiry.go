@@ -15,7 +15,7 @@ import (
 const expireRecordsMax = 1000
 
 func (m *Manager) setExpiryTimer(c *step.Context, index int32) {
-	c.Timers.Set(expiryTimer(index), c.Now.Add(clock.Span(m.cfg.OffsetsRetentionCheckIntervalMillis, time.Millisecond)))
+	c.Timers.Set(expiryTimer(index), c.NextRun(step.Every(clock.Span(m.cfg.OffsetsRetentionCheckIntervalMillis, time.Millisecond))))
 }
 
 // expire removes offsets that nobody has needed for offsets.retention.minutes

@@ -26,6 +26,8 @@ import (
 //	Running -> Recovery             the controller has fenced it
 //	any -> PendingControlledShutdown -> ShuttingDown
 //	any -> Starting                 the controller no longer knows the registration
+//
+// The apache-kafka behavior starts in another order; see kafka.go.
 type State uint8
 
 // The states, with Kafka's numbers, by which dashboards know them.
@@ -89,6 +91,7 @@ type Manager struct {
 	refusal       int16         // error code of the last registration, so that it is logged once
 	heard         clock.Instant // when the active controller answered last, or the first request
 	alone         bool          // the log has told that none answers
+	kafka         kafkaState
 }
 
 // New returns a manager that does nothing before Start.
@@ -101,6 +104,9 @@ func New(id Identity, cfg config.Broker, sender caller.Sender, controllers Contr
 // have lost the tail of its logs (KIP-966).
 func (m *Manager) Start(c *step.Context, previousEpoch int64) {
 	m.previousEpoch, m.heard = previousEpoch, c.Now
+	if m.followsKafka() {
+		c.Timers.Set(timerID(timerRegistration), c.Now.Add(clock.Span(m.cfg.InitialRegistrationTimeoutMillis, time.Millisecond)))
+	}
 	m.register(c)
 }
 
@@ -119,7 +125,7 @@ func (m *Manager) Fenced() bool { return m.fenced }
 func (m *Manager) SetMetadataOffset(c *step.Context, offset int64) {
 	caughtUp := m.metadata < m.epoch && offset >= m.epoch
 	m.metadata = offset
-	if m.epoch >= 0 && caughtUp && m.fenced && m.state != ShuttingDown {
+	if m.epoch >= 0 && caughtUp && m.fenced && m.state != ShuttingDown && !m.followsKafka() {
 		m.heartbeat(c) // do not wait an interval to be unfenced
 	}
 }
@@ -128,6 +134,10 @@ func (m *Manager) SetMetadataOffset(c *step.Context, offset int64) {
 // controller has moved the leaders away, or none has answered for as long as a
 // session lasts.
 func (m *Manager) Shutdown(c *step.Context) {
+	if m.followsKafka() {
+		m.kafkaShutdown(c)
+		return
+	}
 	if !m.known {
 		m.state = ShuttingDown
 		return
@@ -201,7 +211,7 @@ func (m *Manager) heartbeat(c *step.Context) {
 	req := kmsg.NewPtrBrokerHeartbeatRequest()
 	req.SetVersion(heartbeatVersion)
 	req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset = m.id.NodeID, m.epoch, m.metadata
-	req.WantFence = false
+	req.WantFence = m.followsKafka() && !m.kafka.logsRecovered
 	req.WantShutdown = m.state == PendingControlledShutdown
 	m.send(c, req, kindHeartbeat)
 }
@@ -211,21 +221,31 @@ func (m *Manager) send(c *step.Context, req kmsg.Request, kind uint8) {
 	call := caller.EncodeCall(caller.ActiveController, caller.ChannelControl, req,
 		edge.Token{Owner: step.OwnerLifecycle, Kind: kind, B: m.seq})
 	call.Timeout = time.Duration(m.cfg.HeartbeatIntervalMillis) * time.Millisecond
-	c.Timers.Cancel(timer.ID{Owner: step.OwnerLifecycle})
+	c.Timers.Cancel(timerID(0))
+	c.Timers.Cancel(timerID(timerResend))
+	m.kafka.resendUntil = c.Now.Add(m.interval())
 	m.sender.Send(c, call)
 }
 
 func (m *Manager) again(c *step.Context, after time.Duration) {
-	c.Timers.Set(timer.ID{Owner: step.OwnerLifecycle}, c.Now.Add(after))
+	c.Timers.Set(timerID(0), c.Now.Add(after))
 }
 
 // Timer sends the next heartbeat, or the registration again.
-func (m *Manager) Timer(c *step.Context, _ timer.ID) {
+func (m *Manager) Timer(c *step.Context, id timer.ID) {
 	switch {
 	case m.state == ShuttingDown:
-	case m.epoch < 0:
-		m.register(c)
+	case id.Kind != 0:
+		m.kafkaTimer(c, id.Kind)
 	default:
+		m.communicate(c)
+	}
+}
+
+func (m *Manager) communicate(c *step.Context) {
+	if m.epoch < 0 {
+		m.register(c)
+	} else {
 		m.heartbeat(c)
 	}
 }
@@ -238,8 +258,7 @@ func (m *Manager) Reply(c *step.Context, r *caller.Reply) {
 		return
 	}
 	if r.Status != caller.OK {
-		m.missed(c, r.From, r.Status.String())
-		m.again(c, retryBackoff)
+		m.retryUndelivered(c, r, r.Status.String())
 		return
 	}
 	if r.Token.Kind == kindRegister {
@@ -261,7 +280,7 @@ func (m *Manager) missed(c *step.Context, id caller.NodeID, why string) {
 	if silence < clock.Span(m.cfg.SessionTimeoutMillis, time.Millisecond) {
 		return
 	}
-	if m.state == PendingControlledShutdown {
+	if m.state == PendingControlledShutdown && !m.followsKafka() {
 		m.state = ShuttingDown
 		c.Logf(edge.Warn, "stopping without the controllers' consent: no active one has answered for %v", silence.Round(time.Second))
 		return
@@ -289,13 +308,12 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 	resp.SetVersion(r.Version)
 	if err := resp.ReadFrom(r.Body); err != nil {
 		c.Logf(edge.Error, "broker registration: %v", err)
-		m.again(c, retryBackoff)
+		m.retryRefused(c)
 		return
 	}
 	if resp.ErrorCode != 0 {
 		if resp.ErrorCode == errcode.NotController {
-			m.missed(c, r.From, notActive)
-			m.again(c, retryBackoff)
+			m.retryUndelivered(c, r, notActive)
 			return
 		}
 		m.heard = c.Now
@@ -307,12 +325,13 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 			m.refusal = resp.ErrorCode
 			c.Logf(edge.Warn, "broker registration refused: %v%s; trying again", kerr.ErrorForCode(resp.ErrorCode), cure(resp.ErrorCode))
 		}
-		m.again(c, retryBackoff)
+		m.retryRefused(c)
 		return
 	}
 	m.found(c, r.From)
 	m.epoch, m.fenced, m.known = resp.BrokerEpoch, true, true
-	if m.state == Starting {
+	c.Timers.Cancel(timerID(timerRegistration))
+	if m.state == Starting && !m.followsKafka() {
 		m.state = Recovery
 	}
 	c.Logf(edge.Info, "registered as broker %d with epoch %d", m.id.NodeID, m.epoch)
@@ -335,14 +354,13 @@ func (m *Manager) heartbeatAnswered(c *step.Context, r *caller.Reply) {
 	resp.SetVersion(r.Version)
 	if err := resp.ReadFrom(r.Body); err != nil {
 		c.Logf(edge.Error, "broker heartbeat: %v", err)
-		m.again(c, retryBackoff)
+		m.retryRefused(c)
 		return
 	}
 	switch resp.ErrorCode {
 	case 0:
 	case errcode.NotController:
-		m.missed(c, r.From, notActive)
-		m.again(c, retryBackoff)
+		m.retryUndelivered(c, r, notActive)
 		return
 	case errcode.StaleBrokerEpoch, errcode.BrokerIDNotRegistered:
 		// The controller has another registration of this broker, or none. The
@@ -353,11 +371,15 @@ func (m *Manager) heartbeatAnswered(c *step.Context, r *caller.Reply) {
 		return
 	default:
 		c.Logf(edge.Warn, "heartbeat refused: %v", kerr.ErrorForCode(resp.ErrorCode))
-		m.again(c, retryBackoff)
+		m.retryRefused(c)
 		return
 	}
 	m.found(c, r.From)
 	m.fenced = resp.IsFenced
+	if m.followsKafka() {
+		m.kafkaHeartbeatAccepted(c, resp)
+		return
+	}
 	switch {
 	case m.state == PendingControlledShutdown:
 		if resp.ShouldShutdown {

@@ -57,7 +57,11 @@ func (b *bench) Send(_ *step.Context, call caller.Call) {
 	case *kmsg.BrokerRegistrationRequest:
 		fmt.Fprintf(&b.said, "-> register previousEpoch=%d\n", req.PreviousBrokerEpoch)
 	case *kmsg.BrokerHeartbeatRequest:
-		fmt.Fprintf(&b.said, "-> heartbeat epoch=%d offset=%d wantShutdown=%t\n", req.BrokerEpoch, req.CurrentMetadataOffset, req.WantShutdown)
+		fmt.Fprintf(&b.said, "-> heartbeat epoch=%d offset=%d wantShutdown=%t", req.BrokerEpoch, req.CurrentMetadataOffset, req.WantShutdown)
+		if req.WantFence {
+			b.said.WriteString(" wantFence")
+		}
+		b.said.WriteString("\n")
 	}
 }
 
@@ -82,6 +86,10 @@ func (b *bench) run(t *testing.T, d *datadriven.TestData) string {
 		previous := int64(-1)
 		d.MaybeScanArgs(t, "previous", &previous)
 		b.manager.Start(b.context, previous)
+	case "apache-kafka":
+		b.manager.cfg.Behavior = config.BehaviorApacheKafka
+	case "logs-recovered":
+		b.manager.LogsRecovered(b.context)
 	case "shutdown":
 		b.manager.Shutdown(b.context)
 	case "metadata": // up to an offset is applied
@@ -89,6 +97,9 @@ func (b *bench) run(t *testing.T, d *datadriven.TestData) string {
 		d.ScanArgs(t, "offset", &offset)
 		b.manager.SetMetadataOffset(b.context, offset)
 	case "timer": // the next one, whenever it is
+		if b.manager.followsKafka() {
+			fmt.Fprintf(&b.said, "after %v\n", b.timers.Next().Sub(b.context.Now))
+		}
 		b.context.Now = b.timers.Next()
 		id, due := b.timers.Pop(b.context.Now)
 		if !due {
@@ -110,6 +121,9 @@ func (b *bench) run(t *testing.T, d *datadriven.TestData) string {
 		fmt.Fprintf(&b.said, "log: %s\n", line.Text)
 	}
 	b.out.Logs = b.out.Logs[:0]
+	if b.out.Halt != "" {
+		fmt.Fprintf(&b.said, "halt: %s\n", b.out.Halt)
+	}
 	fmt.Fprintf(&b.said, "%v, epoch %d\n", b.manager.State(), b.manager.Epoch())
 	return b.said.String()
 }
@@ -126,6 +140,7 @@ func (b *bench) answer(t *testing.T, d *datadriven.TestData) {
 	case *kmsg.BrokerHeartbeatResponse:
 		resp.ErrorCode = errorCode(t, code)
 		resp.IsFenced, resp.ShouldShutdown = d.HasArg("fenced"), d.HasArg("shutdown")
+		resp.IsCaughtUp = !d.HasArg("behind")
 	}
 	b.manager.Reply(b.context, &caller.Reply{
 		Token: b.asked.Token, From: 100, Status: caller.OK, Version: b.asked.Version, Body: resp.AppendTo(nil),

@@ -14,6 +14,7 @@ type bootPhase uint8
 const (
 	bootNone        bootPhase = iota
 	bootReading               // the directory's list and the files beside the logs
+	bootOpened                // they are read, and Recover has yet to be called
 	bootMarker                // the clean shutdown file is being removed, durably
 	bootLogs                  // logs are being recovered
 	bootCheckpoints           // what the checkpoints say too much is being put right
@@ -33,6 +34,7 @@ const (
 type boot struct {
 	phase         bootPhase
 	waiting       int
+	hold          bool // stop at bootOpened
 	clean         bool
 	previousEpoch int64
 	checkpoints   [checkpointKinds]map[Partition]int64 // looked up by partition only
@@ -54,6 +56,30 @@ func (m *Manager) Boot(c *step.Context) {
 	m.bootRead(c, bootMetadataLog, metadataLogFile)
 }
 
+// Open is the first half of Boot: it only reads. AwaitsRecovery tells when it is over.
+func (m *Manager) Open(c *step.Context) {
+	m.boot.hold = true
+	m.Boot(c)
+}
+
+// AwaitsRecovery reports that Open is over and Recover has not been called.
+func (m *Manager) AwaitsRecovery() bool { return m.boot.phase == bootOpened }
+
+// Recover is the second half of Boot: it recovers the logs that Open has found.
+func (m *Manager) Recover(c *step.Context) {
+	b := &m.boot
+	if !b.clean {
+		b.phase = bootLogs
+		m.recoverNext(c)
+		return
+	}
+	// The marker must be gone before anything changes: a crash after this
+	// must not look like a clean shutdown (KAFKA-10471).
+	b.phase, b.waiting = bootMarker, 1
+	m.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: cleanShutdownFile}, tokenManagerPlain, 0)
+	m.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenBoot, bootMarkerGone)
+}
+
 func (m *Manager) bootRead(c *step.Context, id uint64, path string) {
 	m.op(c, edge.DiskOp{Kind: edge.OpReadFile, Path: path, Length: checkpointBytesMax}, tokenBoot, id)
 	m.boot.waiting++
@@ -73,19 +99,15 @@ func (m *Manager) booted(c *step.Context, r *edge.DiskResult) {
 	if b.waiting--; b.waiting > 0 {
 		return
 	}
-	if b.phase == bootReading {
-		b.phase = bootMarker
-		if b.clean {
-			// The marker must be gone before anything changes: a crash after this
-			// must not look like a clean shutdown (KAFKA-10471).
-			m.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: cleanShutdownFile}, tokenManagerPlain, 0)
-			m.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenBoot, bootMarkerGone)
-			b.waiting = 1
-			return
-		}
+	switch {
+	case b.phase != bootReading:
+		b.phase = bootLogs
+		m.recoverNext(c)
+	case b.hold:
+		b.phase = bootOpened
+	default:
+		m.Recover(c)
 	}
-	b.phase = bootLogs
-	m.recoverNext(c)
 }
 
 // bootFile notes what one file says. A checkpoint that cannot be read is no
@@ -131,7 +153,11 @@ func (m *Manager) foundDirs(c *step.Context, entries []edge.DirEntry) {
 // is ready.
 func (m *Manager) recoverNext(c *step.Context) {
 	b := &m.boot
-	for b.active < recoverParallelMax && len(b.queue) > 0 {
+	parallel := recoverParallelMax
+	if m.cfg.Behavior.IsKafka() {
+		parallel = int(m.cfg.RecoveryThreads)
+	}
+	for b.active < parallel && len(b.queue) > 0 {
 		l := b.queue[0]
 		b.queue = b.queue[1:]
 		b.active++
@@ -173,11 +199,16 @@ func (m *Manager) bootTrusts(kind checkpointKind) bool {
 func (m *Manager) bootOver(c *step.Context) {
 	b := &m.boot
 	*b = boot{phase: bootDone, clean: b.clean, previousEpoch: b.previousEpoch}
-	initial := m.cfg.LogInitialTaskDelayMillis
-	m.after(c, timerRetention, initial)
-	m.after(c, timerRecoveryPoints, initial)
-	m.after(c, timerStartOffsets, initial)
-	m.after(c, timerHighWatermarks, m.cfg.ReplicaHighWatermarkCheckpointIntervalMillis)
-	m.after(c, timerProducers, m.cfg.ProducerIDExpirationCheckIntervalMillis)
-	m.armCleaner(c)
+	delayed := func(periodMillis int64) step.Task {
+		return step.Task{InitialDelay: millis(m.cfg.LogInitialTaskDelayMillis), Period: millis(periodMillis)}
+	}
+	m.startTask(c, timerRetention, delayed(m.cfg.LogRetentionCheckIntervalMillis))
+	m.startTask(c, timerRecoveryPoints, delayed(m.cfg.LogFlushOffsetCheckpointIntervalMillis))
+	m.startTask(c, timerStartOffsets, delayed(m.cfg.LogFlushStartOffsetCheckpointIntervalMillis))
+	m.startTask(c, timerHighWatermarks, step.Every(millis(m.cfg.ReplicaHighWatermarkCheckpointIntervalMillis)))
+	m.startTask(c, timerProducers, step.Every(millis(m.cfg.ProducerIDExpirationCheckIntervalMillis)))
+	m.startTask(c, timerCleaner, step.Every(millis(m.cfg.LogCleanerBackoffMillis)))
+	if m.cfg.Behavior.IsKafka() {
+		m.startTask(c, timerFlushScheduler, delayed(m.cfg.LogFlushSchedulerIntervalMillis))
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/clock"
 )
 
 // logState says what a log can do. Transitions: recovering -> usable;
@@ -49,7 +50,8 @@ type Log struct {
 
 	start, end, appendEnd int64
 	flushed               int64
-	recoveryPoint         int64 // flushed, as far as the small files are stable, too
+	recoveryPoint         int64         // flushed, as far as the small files are stable, too
+	lastFlush             clock.Instant // when a sync last ended, or the log was opened
 	highWatermark         int64
 	cleaned               int64 // all below has been compacted; the cleaner's checkpoint
 	gaps                  gaps
@@ -228,7 +230,7 @@ func (l *Log) Append(c *step.Context, b *edge.Buffer, from, to int, leaderEpoch 
 	var h head
 	h.read(batch)
 	stamp := h.attributes.LogAppendTime()
-	if info, err := l.checkProducer(&h); err != nil {
+	if info, err := l.checkProducer(c, &h); err != nil {
 		if !stamp {
 			info.LogAppendTime = record.NoTimestamp
 		}
@@ -253,7 +255,7 @@ func (l *Log) Append(c *step.Context, b *edge.Buffer, from, to int, leaderEpoch 
 }
 
 // checkProducer holds a batch against what its producer has sent before.
-func (l *Log) checkProducer(h *head) (AppendInfo, error) {
+func (l *Log) checkProducer(c *step.Context, h *head) (AppendInfo, error) {
 	info, err := l.producers.check(h, l.whole)
 	switch {
 	case err == nil:
@@ -261,6 +263,8 @@ func (l *Log) checkProducer(h *head) (AppendInfo, error) {
 		return AppendInfo{}, nil
 	case l.m.cfg.Bugs.Has(bugs.RejectInsteadOfDeduplicate) && (errors.Is(err, ErrDuplicate) || errors.Is(err, ErrDuplicateSequence)):
 		return AppendInfo{}, fmt.Errorf("%w: producer %d sends %d again", ErrOutOfOrderSequence, h.producer, h.sequence)
+	case l.m.cfg.Behavior.IsKafka():
+		return l.applyKafkaRules(c, h, info, err)
 	}
 	return info, err
 }
@@ -361,7 +365,7 @@ func (l *Log) place(c *step.Context, batch edge.Slice, h *head) {
 	s.add(h, l.cfg.IndexIntervalBytes)
 	s.appended = c.Wall
 	l.appendEnd = h.next()
-	if l.cfg.FlushMillis < maxMillis {
+	if l.cfg.FlushMillis < maxMillis && !l.m.cfg.Behavior.IsKafka() {
 		l.m.armFlush(c, l)
 	}
 }

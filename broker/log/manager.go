@@ -59,7 +59,8 @@ type Manager struct {
 	loading        int // cold reads in flight
 	uses           uint64
 
-	clean cleaner
+	clean   cleaner
+	hazards *Hazards
 
 	limits  limits
 	reader  record.Reader
@@ -74,7 +75,7 @@ type Manager struct {
 
 // NewManager returns a manager without logs; Boot finds them.
 func NewManager(cfg config.Broker) *Manager {
-	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), all: make([]*Log, 1), brokerEpoch: -1}
+	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), all: make([]*Log, 1), brokerEpoch: -1, hazards: new(Hazards)}
 	m.queue = m.takeQueues(1)
 	m.limits = limits{tailBytesPerLogMax, tailBytesMax, coldBytes, scanBytes}
 	m.boot.previousEpoch = -1
@@ -101,11 +102,11 @@ func (m *Manager) nextFile() edge.FileID {
 func (m *Manager) Ready() bool { return m.boot.phase == bootDone }
 
 // CleanShutdown says that the shutdown before this boot was a clean one. Known
-// once Ready.
+// once Ready or AwaitsRecovery.
 func (m *Manager) CleanShutdown() bool { return m.boot.clean }
 
 // PreviousBrokerEpoch is the broker epoch of the incarnation that shut down
-// cleanly, -1 without one (KIP-966). Known once Ready.
+// cleanly, -1 without one (KIP-966). Known when CleanShutdown is.
 func (m *Manager) PreviousBrokerEpoch() int64 { return m.boot.previousEpoch }
 
 // SetBrokerEpoch notes the epoch of this incarnation; Shutdown writes it into
@@ -138,7 +139,7 @@ func (m *Manager) Create(c *step.Context, p Partition, id meta.TopicID, cfg conf
 	}
 	l := m.addLog(p, cfg)
 	l.topicID = id
-	l.state, l.configured = usable, true
+	l.state, l.configured, l.lastFlush = usable, true, c.Now
 	l.op(c, edge.DiskOp{Kind: edge.OpMkdir, Path: l.dir}, tokenPlain)
 	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenPlain)
 	l.replace(c, nil, l.dir+"/"+partitionFile, encodePartitionMetadata(id))

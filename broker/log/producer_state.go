@@ -55,17 +55,22 @@ func (e *producerEntry) last() *producerBatch {
 
 func (e *producerEntry) remember(b producerBatch) {
 	if e.count == batchesRemembered {
-		oldest := e.batch(0)
-		if records := oldest.offsetDelta + 1; record.InSequence(oldest.lastSequence, e.batch(1).firstSequence()) {
-			e.before = min(e.before, recordsBeforeMax-records) + records
-		} else {
-			e.before = 0
-		}
-		e.oldest++
-		e.count--
+		e.forgetOldest()
 	}
 	*e.batch(e.count) = b
 	e.count++
+}
+
+// forgetOldest drops the offsets of the oldest of at least two batches.
+func (e *producerEntry) forgetOldest() {
+	oldest := e.batch(0)
+	if records := oldest.offsetDelta + 1; record.InSequence(oldest.lastSequence, e.batch(1).firstSequence()) {
+		e.before = min(e.before, recordsBeforeMax-records) + records
+	} else {
+		e.before = 0
+	}
+	e.oldest++
+	e.count--
 }
 
 // holds tells whether a batch, given by its sequences, is one of those whose
@@ -164,14 +169,14 @@ func (s *producerState) check(h *head, whole bool) (AppendInfo, error) {
 // checkSequence holds a batch against those that the producer, of which e may be nil, has
 // written. If no producer has expired and the state is whole, one without a batch has never
 // written to the log and must start at 0: what it has sent before went to another
-// leader and will be sent again to this one, and must not be overtaken. Kafka asks for that
-// of a log without any record only (KAFKA-15591).
+// leader and will be sent again to this one, and must not be overtaken. Kafka 4.4 does not
+// require that; see applyKafkaRules.
 func (s *producerState) checkSequence(e *producerEntry, h *head, whole bool) (AppendInfo, error) {
 	id, epoch := h.producer, h.producerEpoch
 	first, last := h.sequence, h.lastSequence()
 	if e == nil {
 		if whole && s.expired == nil && first != 0 {
-			return AppendInfo{}, fmt.Errorf("%w: producer %d starts at %d in a log that it has never written to", ErrOutOfOrderSequence, id, first)
+			return AppendInfo{}, fmt.Errorf("%w: producer %d starts at %d in a log that it has never written to", errFirstSequence, id, first)
 		}
 		return AppendInfo{}, nil
 	}

@@ -147,7 +147,7 @@ func (l *Log) recoverStep(c *step.Context) {
 	}
 	l.expireProducers(c)
 	l.recovery = nil
-	l.state = usable
+	l.state, l.lastFlush = usable, c.Now
 	l.m.boot.active--
 	l.m.recoverNext(c)
 }

@@ -311,7 +311,7 @@ func (l *Log) recoverNextSnapshot(c *step.Context) {
 func (l *Log) recoverSnapshotRead(c *step.Context, data []byte, found bool) {
 	x := l.recovery
 	offset := x.candidates[len(x.candidates)-1]
-	err := l.producers.decodeSnapshot(data, offset)
+	err := l.loadSnapshot(data, offset)
 	if err != nil || !found {
 		if found {
 			c.Logf(edge.Warn, "log %s: snapshot %d: %v", l.partition, offset, err)

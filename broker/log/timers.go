@@ -20,6 +20,7 @@ const (
 	timerDead  // A: log
 	timerFlush // A: log
 	timerGone  // A: log
+	timerFlushScheduler
 )
 
 // armTimer sets a timer unless it is due earlier already.
@@ -32,6 +33,27 @@ func (m *Manager) armTimer(c *step.Context, kind uint8, a uint32, at clock.Insta
 
 func (m *Manager) after(c *step.Context, kind uint8, millis int64) {
 	m.armTimer(c, kind, 0, c.Now.Add(clock.Span(millis, time.Millisecond)))
+}
+
+func millis(n int64) time.Duration { return clock.Span(n, time.Millisecond) }
+
+// startTask schedules the first run of a periodic task. Its delay counts from the end of
+// recovery, which in a long-running process lies far back.
+func (m *Manager) startTask(c *step.Context, kind uint8, t step.Task) {
+	at := c.Now.Add(t.InitialDelay)
+	if c.LongRunning() {
+		at = c.NextRun(t)
+	}
+	m.armTimer(c, kind, 0, at)
+}
+
+// flushDirtyLogs is the only place where Apache Kafka looks at flush.ms.
+func (m *Manager) flushDirtyLogs(c *step.Context) {
+	for _, l := range m.logs {
+		if l.state == usable && c.Now.Sub(l.lastFlush) >= millis(l.cfg.FlushMillis) {
+			l.Flush(c)
+		}
+	}
 }
 
 // again repeats what a timer was for. An interval of 0 says, as in Kafka, that it is
@@ -73,6 +95,9 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 			}
 		}
 		m.again(c, id.Kind, m.cfg.ProducerIDExpirationCheckIntervalMillis)
+	case timerFlushScheduler:
+		m.flushDirtyLogs(c)
+		m.again(c, id.Kind, m.cfg.LogFlushSchedulerIntervalMillis)
 	case timerCleaner:
 		m.cleanNext(c)
 		m.armCleaner(c)

@@ -34,6 +34,10 @@ func TestTranscripts(t *testing.T) {
 					cfg.TopicDefaults.CleanupPolicy = config.CleanupCompact
 				}
 				cfg.TopicDefaults.Preallocate = d.HasArg("preallocate")
+				if d.HasArg("apache-kafka") {
+					cfg.Behavior, cfg.RecoveryThreads, cfg.LogFlushSchedulerIntervalMillis = config.BehaviorApacheKafka, 2, maxMillis
+					scan(d, "flush-scheduler-ms", &cfg.LogFlushSchedulerIntervalMillis)
+				}
 				r = newRig(cfg)
 				r.create()
 				if !d.HasArg("hold") {
@@ -79,6 +83,12 @@ func (r *rig) command(t *testing.T, d *datadriven.TestData) string {
 		} else {
 			out = fmt.Sprintf("%v at %d\n", m.Type, info.BaseOffset)
 		}
+	case "hazards":
+		for _, h := range r.m.Hazards().All() {
+			kind := [...]string{HazardFirstSequence: "first sequence", HazardSnapshot: "snapshot", HazardOldBatch: "old batch"}[h.Kind]
+			out += fmt.Sprintf("%s: %s, producer %d, sequence %d\n", kind, h.Partition, h.ProducerID, h.Sequence)
+		}
+		return out
 	case "transactions":
 		return r.transactions(d)
 	case "append", "follow":

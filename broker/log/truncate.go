@@ -235,7 +235,7 @@ func (l *Log) snapshotRead(c *step.Context, r *edge.DiskResult) {
 	newest := l.snapshots[len(l.snapshots)-1]
 	err := fmt.Errorf("producer snapshot is missing")
 	if r.Err == edge.DiskOK {
-		err = l.producers.decodeSnapshot(r.Data.Bytes(), newest)
+		err = l.loadSnapshot(r.Data.Bytes(), newest)
 		r.Data.Release()
 	}
 	if err != nil {

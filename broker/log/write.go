@@ -134,7 +134,7 @@ func (l *Log) written(c *step.Context, sync bool) {
 	s, next, moveEnd := f.segment, f.next, f.moveEnd
 	s.ops--
 	if sync {
-		s.synced = max(s.synced, next)
+		s.synced, l.lastFlush = max(s.synced, next), c.Now
 	} else {
 		s.written += f.bytes
 	}

@@ -22,13 +22,13 @@ import (
 // use to them, and those that pass for Kafka 3.6 know no newer one.
 const replicaFetchVersion int16 = 15
 
-// fetcher copies the partitions that one other broker leads: one fetch in
+// fetcher copies its share of the partitions that one other broker leads: one fetch in
 // flight, within an incremental session (KIP-227). As in Kafka's fetcher thread,
 // the next fetch goes out when the batches of the last have been written, since
 // its offsets tell the leader what is written here.
 type fetcher struct {
-	leader int32
-	parts  []*Partition // sorted
+	fetcherID
+	parts []*Partition // sorted
 
 	sessionID    int32
 	sessionEpoch int32 // 0: the next fetch is a full one
@@ -53,10 +53,10 @@ type forgottenPart struct {
 	index int32
 }
 
-func (m *Manager) fetcherOf(leader int32) *fetcher {
-	at, ok := slices.BinarySearchFunc(m.fetchers, leader, func(f *fetcher, id int32) int { return int(f.leader) - int(id) })
+func (m *Manager) fetcherOf(id fetcherID) *fetcher {
+	at, ok := slices.BinarySearchFunc(m.fetchers, id, (*fetcher).compare)
 	if !ok {
-		m.fetchers = slices.Insert(m.fetchers, at, &fetcher{leader: leader, anyDue: &m.fetchersDue})
+		m.fetchers = slices.Insert(m.fetchers, at, &fetcher{fetcherID: id, anyDue: &m.fetchersDue})
 	}
 	return m.fetchers[at]
 }
@@ -75,15 +75,15 @@ func (f *fetcher) change(p *Partition) {
 }
 
 func (f *fetcher) setTimer(c *step.Context, at clock.Instant) {
-	id := timer.ID{Owner: step.OwnerFetcher, Kind: timerFetcher, B: uint64(f.leader)}
+	id := timer.ID{Owner: step.OwnerFetcher, Kind: timerFetcher, B: f.pack()}
 	if pending, ok := c.Timers.Pending(id); !ok || at < pending {
 		c.Timers.Set(id, at)
 	}
 }
 
 // fetcherTimer ends delays that are over.
-func (m *Manager) fetcherTimer(c *step.Context, leader int32) {
-	f := m.fetcherOf(leader)
+func (m *Manager) fetcherTimer(c *step.Context, id fetcherID) {
+	f := m.fetcherOf(id)
 	next := clock.Never
 	if f.backoff > c.Now {
 		next = f.backoff
@@ -115,7 +115,7 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 		// more, and when it leads again its followers would wait for replica.socket.timeout.ms.
 		f.inFlight = false
 		f.resetSession()
-		m.sender.HangUp(c, f.leader, caller.ChannelFetch)
+		m.sender.HangUp(c, f.leader, f.channel())
 	}
 	if f.inFlight || f.writing > 0 || f.backoff != 0 {
 		f.due = false // until that is over
@@ -133,9 +133,9 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 	f.generation++
 	f.body = f.req.AppendTo(f.body[:0])
 	m.sender.Send(c, caller.Call{
-		To: f.leader, Channel: caller.ChannelFetch, Key: wire.KeyFetch, Version: replicaFetchVersion,
+		To: f.leader, Channel: f.channel(), Key: wire.KeyFetch, Version: replicaFetchVersion,
 		Body:    f.body,
-		Token:   edge.Token{Owner: step.OwnerFetcher, Kind: tokenFetch, A: f.generation, B: uint64(f.leader)},
+		Token:   edge.Token{Owner: step.OwnerFetcher, Kind: tokenFetch, A: f.generation, B: f.pack()},
 		Timeout: time.Duration(m.cfg.ReplicaSocketTimeoutMillis) * time.Millisecond,
 	})
 }
@@ -224,7 +224,7 @@ func (m *Manager) addFetch(r *wire.FetchRequest, p *Partition) {
 
 // fetchReply handles a leader's answer, or that there was none.
 func (m *Manager) fetchReply(c *step.Context, r *caller.Reply) {
-	f := m.fetcherOf(int32(r.Token.B))
+	f := m.fetcherOf(unpackFetcherID(r.Token.B))
 	if !f.inFlight || f.generation != r.Token.A {
 		return
 	}

@@ -83,7 +83,7 @@ func (m *Manager) assignFetcher(c *step.Context, p *Partition) {
 		return
 	}
 	m.stopFetching(p)
-	f := m.fetcherOf(p.leader)
+	f := m.fetcherOf(m.fetcherFor(p))
 	p.fetch.fetcher = f
 	p.fetch.askedEpoch = -1
 	at, _ := slices.BinarySearchFunc(f.parts, p, func(a, b *Partition) int { return compareKeys(a.key, b.key) })

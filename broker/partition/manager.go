@@ -110,7 +110,7 @@ func (m *Manager) SetBrokerEpoch(epoch int64) { m.brokerEpoch = epoch }
 
 // Start arms the periodic work: the check of the in-sync sets.
 func (m *Manager) Start(c *step.Context) {
-	c.Timers.Set(timer.ID{Owner: step.OwnerPartition, Kind: timerShrink}, c.Now.Add(m.shrinkInterval()))
+	c.Timers.Set(timer.ID{Owner: step.OwnerPartition, Kind: timerShrink}, c.NextRun(step.Every(m.shrinkInterval())))
 }
 
 // shrinkInterval is half of replica.lag.time.max.ms, so that a replica is out of
@@ -154,7 +154,7 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 	case timerDelete:
 		m.deleteTimeout(c, id.A)
 	case timerFetcher:
-		m.fetcherTimer(c, int32(id.B))
+		m.fetcherTimer(c, unpackFetcherID(id.B))
 	}
 	m.settle(c)
 }

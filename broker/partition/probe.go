@@ -54,7 +54,7 @@ func (m *Manager) sendProbe(c *step.Context, p *Partition, timestamp int64) {
 	rt.Partitions = append(rt.Partitions, rp)
 	req.Topics = append(req.Topics, rt)
 	token := edge.Token{Owner: step.OwnerFetcher, Kind: tokenEndOffset, A: q.next}
-	call := caller.EncodeCall(p.leader, caller.ChannelFetch, req, token)
+	call := caller.EncodeCall(p.leader, m.fetcherFor(p).channel(), req, token)
 	call.Timeout = time.Duration(m.cfg.ReplicaSocketTimeoutMillis) * time.Millisecond
 	m.sender.Send(c, call)
 }

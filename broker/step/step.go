@@ -44,6 +44,8 @@ type Context struct {
 	Random  *rand.Rand
 	Buffers *edge.Pool
 	Verdict edge.Verdict // of the event's frame
+
+	Schedule Schedule // of the node's periodic tasks
 }
 
 // Logf adds a line to the node's log.

@@ -34,7 +34,7 @@ func (m *Manager) watchTimeouts(c *step.Context, s *shard) {
 func (m *Manager) watchTimeoutsSoon(c *step.Context, index int32) {
 	id := shardTimer(timerTimeouts, index)
 	if _, set := c.Timers.Pending(id); !set {
-		c.Timers.Set(id, c.Now.Add(clock.Span(m.cfg.TransactionAbortTimedOutIntervalMillis, time.Millisecond)))
+		c.Timers.Set(id, c.NextRun(step.Every(clock.Span(m.cfg.TransactionAbortTimedOutIntervalMillis, time.Millisecond))))
 	}
 }
 
@@ -71,7 +71,7 @@ func (m *Manager) abortTimedOut(c *step.Context, index int32) {
 }
 
 func (m *Manager) setExpiryTimer(c *step.Context, index int32) {
-	c.Timers.Set(shardTimer(timerExpiry, index), c.Now.Add(clock.Span(m.cfg.TransactionRemoveExpiredIntervalMillis, time.Millisecond)))
+	c.Timers.Set(shardTimer(timerExpiry, index), c.NextRun(step.Every(clock.Span(m.cfg.TransactionRemoveExpiredIntervalMillis, time.Millisecond))))
 }
 
 // expire removes transactional ids that nobody has used for transactional.id.expiration.ms.

@@ -29,7 +29,7 @@ func shardTimer(kind uint8, index int32) timer.ID {
 }
 
 func (m *Manager) setTimer(c *step.Context, kind uint8, index int32, millis int64) {
-	c.Timers.Set(shardTimer(kind, index), c.Now.Add(clock.Span(millis, time.Millisecond)))
+	c.Timers.Set(shardTimer(kind, index), c.NextRun(step.Every(clock.Span(millis, time.Millisecond))))
 }
 
 // prune deletes what a successor need not read, and forgets the share-partitions of topics that
