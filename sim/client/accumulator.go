@@ -49,8 +49,8 @@ func (p *Producer) generate() {
 			if p.blockedBy >= 0 {
 				p.observer.Began(TopicPartition{p.cfg.Topic.Index, p.blockedBy}, due)
 			}
-			p.observer.Dropped(TopicPartition{p.cfg.Topic.Index, p.blockedBy}, p.dropped, "max.block.ms")
-			p.failTransaction()
+			p.observer.Dropped(TopicPartition{p.cfg.Topic.Index, p.blockedBy}, p.dropped, maxBlock)
+			p.failTransaction(maxBlock)
 			p.load.take(1)
 			p.load.refused(now)
 			continue

@@ -21,6 +21,7 @@ type commitState struct {
 	after      bool // commitSync waits for an asynchronous commit to end
 	sync       bool // the one in flight or pending is commitSync's
 	deadline   clock.Instant
+	throwsAt   clock.Instant // the deadline of the application's own call, which may wait for an earlier commit
 	attempts   int32
 	offsets    []Commit
 	told       Commit // what the observer is shown
@@ -262,6 +263,9 @@ func (c *Consumer) commitEnded(code int16) {
 
 func (c *Consumer) commitOutcome(ok bool, code int16) {
 	c.tellCommitted(ok, code)
+	if !ok {
+		c.commitFailed(code)
+	}
 	c.commit.pending = false
 	c.commit.offsets = c.commit.offsets[:0]
 	if c.commit.after {

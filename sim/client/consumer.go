@@ -39,6 +39,7 @@ const (
 	timerGroupRetry
 	timerCommitRetry
 	timerAutoCommit
+	timerCommitCall
 )
 
 // appState is what the application around the consumer is doing.
@@ -319,8 +320,7 @@ func (c *Consumer) run() {
 				c.app = appCommitting
 				c.output.commitWith(c)
 			} else if c.cfg.CommitAfterPoll && !c.settings.EnableAutoCommit && c.settings.GroupID != "" {
-				c.app = appCommitting
-				c.commitSync()
+				c.beginCommitCall()
 			}
 		case appCommitting:
 			if c.output != nil {
@@ -331,7 +331,7 @@ func (c *Consumer) run() {
 				if answer == wasLost {
 					c.rewind()
 				}
-			} else if !c.committing() {
+			} else if !c.commitCallReturned() {
 				return
 			}
 			c.app = appPolling

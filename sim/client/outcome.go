@@ -106,7 +106,7 @@ func (p *Producer) fail(q *partitionQueue, b *batch, code int16, reason string, 
 	if code == codeProducerFenced {
 		p.txn.fencing = code
 	}
-	p.failTransaction()
+	p.failTransaction(reason)
 	definite := !b.maybe && p.settings.Acks != clientconfig.AcksNone
 	b.view.Now = p.net.now
 	switch {
@@ -173,7 +173,7 @@ func (p *Producer) giveUp(b *batch) {
 	if p.settings.EnableIdempotence && b.retried {
 		p.markUnresolved(b)
 	}
-	p.fail(&p.partitions[b.view.Partition], b, codeRequestTimedOut, "delivery.timeout.ms", false)
+	p.fail(&p.partitions[b.view.Partition], b, codeRequestTimedOut, deliveryTimeout, false)
 }
 
 // splitBatch replaces a batch that the broker found too large by smaller ones

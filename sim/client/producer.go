@@ -30,6 +30,7 @@ const (
 	timerForgotten
 	timerTransaction
 	timerTransactionRetry
+	timerTransactionCall
 )
 
 // Limits that keep mistakes from filling memory; Java has none of the kind.
@@ -179,6 +180,9 @@ func (p *Producer) Step(ev *edge.Event, out *edge.Effects) {
 	}
 	if !p.txn.on || !p.transact() {
 		p.send()
+	}
+	if p.txn.on {
+		p.watchTransactionCall()
 	}
 	if p.closing && p.Drained() {
 		out.Stopped = true

@@ -155,7 +155,7 @@ func (p *Producer) maintainIdentity() {
 				continue
 			}
 			if !q.isNext(q.next) {
-				p.failTransaction()
+				p.failTransaction(deliveryTimeout)
 			}
 			q.unresolved = noSequence
 			i.unresolved--

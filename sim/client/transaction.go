@@ -62,6 +62,7 @@ type transactions struct {
 	bump    bool          // the epoch rises before the next one
 	late    bool          // records have waited for the application
 	fencing int16         // the error that ends this producer; 0 is none
+	blocked blockingCall
 
 	fresh, added partitionSet // of the open one: to be added, and those that are
 	adding       []int32      // asked for
@@ -141,10 +142,15 @@ func (p *Producer) tell(stage TransactionStage) {
 
 // failTransaction is an abortable error: the application is told with its next call, and
 // aborts. As another request of the epoch may still be on its way, the next one follows.
-func (p *Producer) failTransaction() {
-	if t := &p.txn; t.unfinished() {
-		t.failed, t.bump = true, !t.joins
+func (p *Producer) failTransaction(reason string) {
+	t := &p.txn
+	if !t.unfinished() {
+		return
 	}
+	if !t.failed && !t.abort && t.fencing == codeNone { // beginAnew reports a fatal error
+		p.transactionThrows(reason)
+	}
+	t.failed, t.bump = true, !t.joins
 }
 
 // transact does what the Java sender does before it sends batches. It returns whether
@@ -203,6 +209,7 @@ func (p *Producer) dropUnsent(reason string) {
 func (p *Producer) beginAnew() {
 	t := &p.txn
 	reason := ErrorName(t.fencing)
+	p.transactionThrows(reason)
 	for i := range p.requests {
 		for _, b := range p.requests[i].batches {
 			if b.flying && !b.done {
@@ -239,6 +246,9 @@ func (p *Producer) over(next transactionState) {
 	clear(t.added)
 	t.state, t.abort, t.failed, t.bump, t.fencing = next, false, false, false, codeNone
 	t.joins = t.next
+	if next == transactionReady {
+		t.blocked = blockingCall{} // the call returns, and the next one may begin in the same step
+	}
 	p.net.timers.Cancel(timer.ID{Owner: ownerClient, Kind: timerTransaction})
 }
 

@@ -127,7 +127,7 @@ func (p *Producer) coordinated(c *call, body []byte) bool {
 	case retriable(code):
 		p.pause(millis(p.settings.RetryBackoffMillis))
 	case c.kind != callInitProducerID && abortable(code) && !(c.kind == callEndTransaction && t.abort):
-		p.failTransaction()
+		p.failTransaction(ErrorName(code))
 	default:
 		t.fencing = code
 		p.pause(millis(p.settings.RetryBackoffMillis))
