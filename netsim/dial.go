@@ -29,6 +29,7 @@ const (
 	synAckSent
 	refusedSent
 	lookup
+	unresolved // the name has no address
 )
 
 // Dial starts an attempt to connect. The dialer is told ConnOpened after one
@@ -38,26 +39,27 @@ const (
 func (n *Network) Dial(now clock.Instant, from HostID, a edge.Dial) {
 	n.observe(now)
 	n.stats.Dials++
-	to, known := n.names[a.Host]
-	if !known {
+	to, named := n.names[a.Host]
+	literal, written := n.literals[a.Host]
+	if written {
+		to = literal.host
+	} else if !named {
 		to = from
 	}
 	d := n.allocate(from, to)
 	r := &n.dirs[d]
 	r.end = endDialing
 	r.attempt = dial{id: a.ID, port: a.Port}
-	if n.hosts[from].mute && from != to { // its own name stands in its hosts file
-		n.hosts[from].vain++
-		r.attempt.phase = lookup
-		n.waitDial(d, now.Add(LookupTimeout))
-		return
+	switch {
+	case n.stats.Connections > ConnectionsMax:
+		n.connectTo(d, 0, now)
+	case !named:
+		n.connectTo(d, literal.address, now)
+	case from == to: // its own name is in its hosts file
+		n.sendSyn(d, now)
+	default:
+		n.lookUp(d, now)
 	}
-	if !known || n.stats.Connections > ConnectionsMax {
-		r.attempt.phase = refusedSent
-		n.waitDial(d, now+clock.Instant(ResolveDelay))
-		return
-	}
-	n.sendSyn(d, now)
 }
 
 func (n *Network) sendSyn(d int32, at clock.Instant) {
@@ -90,7 +92,9 @@ func (n *Network) stepDial(d int32, at clock.Instant, v *Delivery) bool {
 	a := &r.attempt
 	switch a.phase {
 	case lookup:
-		return n.lookedUp(d, at, v)
+		return n.lookupTimedOut(d, at, v)
+	case unresolved:
+		return n.failDial(d, v)
 	case synSent:
 		n.receiveSyn(d, at)
 		return false
@@ -112,21 +116,6 @@ func (n *Network) stepDial(d int32, at clock.Instant, v *Delivery) bool {
 		return n.failDial(d, v)
 	}
 	return n.openDial(d, at, v)
-}
-
-// lookedUp ends one wait for the answer to a lookup.
-func (n *Network) lookedUp(d int32, at clock.Instant, v *Delivery) bool {
-	a := &n.dirs[d].attempt
-	if a.retries++; !n.hosts[n.dirs[d].from].mute {
-		a.retries = 0
-		n.sendSyn(d, at)
-		return false
-	}
-	if a.retries < LookupAttempts {
-		n.waitDial(d, at.Add(LookupTimeout))
-		return false
-	}
-	return n.failDial(d, v)
 }
 
 // receiveSyn is the SYN's arrival at the other host's kernel.

@@ -27,6 +27,7 @@ type direction struct {
 	floor   clock.Instant // no frame arrives before an earlier one
 	acked   clock.Instant // when the sender will know that all has arrived, by its window
 	tick    clock.Instant // the sender's retransmission timer, or the dial's; Never if off
+	idleAt  clock.Instant // of the dialer's: when a middlebox forgets the connection; 0 is never
 	tickSeq uint64
 	retries uint8
 	fast    bool // the timer stands for a fast retransmission
@@ -97,6 +98,7 @@ func (n *Network) push(d int32, now clock.Instant, kind frameKind, buffer *edge.
 		n.giveUp(d, now)
 		return
 	}
+	n.passMiddlebox(d, now)
 	f := r.append()
 	*f = frame{buffer: buffer, kind: kind, seq: n.next(), left: now, ready: clock.Never}
 	n.inFlight(kind, buffer, 1)

@@ -47,6 +47,8 @@
 //     leaves the other one half-open. HalfOpen makes black holes.
 //   - Process death: what was written is still sent, then FIN; RST if data was on
 //     its way to the dead process.
+//   - Names and addresses: a process may cache lookups and block in them (Resolver), and a
+//     host may get a new address. A NAT may drop idle connections (Host.IdleTimeout).
 //   - Resets by a middlebox; hold and release of one kind of request on one pair.
 //   - Degradations with latency, jitter, loss, bandwidth. Duplicates cost bandwidth
 //     and reordering costs latency, which is all that TCP lets through of them.
@@ -61,9 +63,8 @@
 //   - Half-closed connections (shutdown(2)), keep-alive probes, TIME_WAIT, backlog
 //     overflow, TLS. Without keep-alive an idle half-open end stays as it is.
 //   - Corruption: TCP's checksum turns it into loss. Corrupt what is stored instead.
-//   - Name resolution takes no time while it works, except that an unknown name
-//     fails after ResolveDelay; nothing is cached. Addresses do not change: HalfOpen
-//     between a host and all others is what a change looks like to its peers.
+//   - DNS servers and their caches: a lookup takes no time while it works, except that an
+//     unknown name fails after ResolveDelay. No ICMP error comes from an old address.
 //   - A paused process: its kernel acknowledges, so frames are popped as usual and
 //     the simulator keeps them until the process runs again.
 package netsim

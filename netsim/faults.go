@@ -262,7 +262,7 @@ func (n *Network) SetLookups(h HostID, answered bool) { n.hosts[h].mute = !answe
 // lookingUp tells whether a connection is not yet more than a question for a name.
 func (n *Network) lookingUp(d int32) bool {
 	r := &n.dirs[d&^1]
-	return r.end == endDialing && r.attempt.phase == lookup
+	return r.end == endDialing && (r.attempt.phase == lookup || r.attempt.phase == unresolved)
 }
 
 // joins tells whether a connection is between the hosts of one of the pairs.

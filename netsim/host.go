@@ -16,6 +16,7 @@ func (n *Network) HostDown(now clock.Instant, h HostID, how Down) {
 	n.observe(now)
 	n.hosts[h].listening = false
 	n.hosts[h].epoch++
+	n.hosts[h].resolver = resolver{Resolver: n.hosts[h].resolver.Resolver}
 	if how == PowerLoss {
 		n.hosts[h].alive = false
 	}

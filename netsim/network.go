@@ -62,6 +62,9 @@ type Network struct {
 	hosts []host
 	names map[string]HostID // looked up only, never iterated
 
+	literals  map[string]endpoint // the texts that Address has returned; never iterated
+	addresses address             // the last one assigned
+
 	paths   []path // of ordered pairs of hosts of which one listens: pathIndex
 	servers int32  // hosts that do
 	pipes   []pipe
@@ -81,16 +84,20 @@ type Network struct {
 }
 
 type host struct {
-	name      string
-	server    int32 // its place among those that have ports; -1 for the others
-	ports     []Port
-	dialed    SocketBuffers
-	accepted  SocketBuffers
-	alive     bool // the kernel answers
-	listening bool
-	mute      bool   // lookups of names get no answer
-	epoch     uint32 // counts how often the process went down
-	vain      int64  // lookups that have got no answer
+	name     string
+	server   int32 // its place among those that have ports; -1 for the others
+	ports    []Port
+	dialed   SocketBuffers
+	accepted SocketBuffers
+
+	address     address
+	resolver    resolver
+	idleTimeout time.Duration
+	alive       bool // the kernel answers
+	listening   bool
+	mute        bool   // lookups of names get no answer
+	epoch       uint32 // counts how often the process went down
+	vain        int64  // lookups that have got no answer
 }
 
 // Delivery is one event for the machine on a host. The world fills in Now and
@@ -117,7 +124,7 @@ func New(t Topology, seed uint64) *Network {
 	if err := t.Validate(); err != nil {
 		panic("netsim: " + err.Error())
 	}
-	n := &Network{names: make(map[string]HostID, len(t.Hosts))}
+	n := &Network{names: make(map[string]HostID, len(t.Hosts)), addresses: address(len(t.Hosts))}
 	n.rng = *rand.NewPCG(seed, pcgStream)
 	n.pool.Keep(poolBytes)
 	for i := range t.Hosts {
@@ -127,7 +134,8 @@ func New(t Topology, seed uint64) *Network {
 			server, n.servers = n.servers, n.servers+1
 		}
 		n.hosts = append(n.hosts, host{name: h.Name, server: server, ports: h.Ports, alive: true,
-			dialed: h.dialedBuffers(), accepted: h.acceptedBuffers()})
+			dialed: h.dialedBuffers(), accepted: h.acceptedBuffers(),
+			address: address(i + 1), resolver: resolver{Resolver: h.Resolver}, idleTimeout: h.IdleTimeout})
 		n.names[h.Name] = HostID(i)
 	}
 	n.buildPaths(&t)

@@ -47,6 +47,10 @@ type Host struct {
 	// between it and them no frame takes bandwidth, of whatever kind, or counts in
 	// Stats.BytesByZonePair. All else about its paths is as for any host.
 	Unmetered bool
+	Resolver  Resolver
+	// IdleTimeout puts a NAT or load balancer on the connections that the host opens. It silently drops those
+	// that carry nothing for this long. 0 is none.
+	IdleTimeout time.Duration
 }
 
 // SocketBuffers are the SO_SNDBUF and SO_RCVBUF of a socket; 0 leaves one to the operating system.

@@ -211,6 +211,7 @@ type host struct {
 	threads   networkThreads
 	inbox     inbox
 	busyUntil clock.Instant
+	dialed    bool          // a lookup may be blocking the process
 	worked    time.Duration // on the last event, if the machine wants to know
 	stress    int64         // parts per million of its processor that others take
 	stressed  int64         // steps that took longer for it

@@ -216,7 +216,7 @@ func (w *World) step(s source, at clock.Instant) {
 
 // arrive hands the event to a machine, or to its inbox if it is busy or paused.
 func (w *World) arrive(now clock.Instant, h *host) {
-	if h.state == Running && h.inbox.n == 0 && h.busyUntil <= now {
+	if h.state == Running && h.inbox.n == 0 && h.busyUntil <= now && !w.inLookup(h) {
 		w.consume(now, h)
 		return
 	}
@@ -234,6 +234,8 @@ func (w *World) turn(now clock.Instant, h *host) {
 	switch {
 	case h.state != Running:
 		w.launch(now, h)
+	case w.inLookup(h):
+		w.machineMoved(h)
 	case h.inbox.first() <= h.wake:
 		h.inbox.pop(&w.delivery.Event)
 		w.consume(now, h)
@@ -242,6 +244,18 @@ func (w *World) turn(now clock.Instant, h *host) {
 		w.delivery.Event = edge.Event{Kind: edge.EventWake}
 		w.consume(now, h)
 	}
+}
+
+// inLookup reports whether a DNS lookup blocks a host's process, and keeps the process busy until the lookup times out.
+func (w *World) inLookup(h *host) bool {
+	if !h.dialed {
+		return false
+	}
+	until := w.net.BlockedUntil(h.id)
+	if h.dialed = until != 0; h.dialed {
+		h.busyUntil = max(h.busyUntil, until+1) // the network goes first
+	}
+	return h.dialed
 }
 
 // consume lets the machine consume the event and performs what it asks for.
@@ -322,6 +336,7 @@ func (w *World) perform(now clock.Instant, h *host, e *edge.Effects) {
 		}
 		for i := range e.Dials {
 			w.net.Dial(now, h.id, e.Dials[i])
+			h.dialed = true
 		}
 		for _, c := range e.Close {
 			w.net.Close(now, h.id, c)

@@ -1,0 +1,18 @@
+package netsim
+
+import "github.com/windtunnel/windtunnel/clock"
+
+// passMiddlebox takes a packet through the NAT or load balancer of the host that dialed, if it has one. After
+// Host.IdleTimeout without a packet the middlebox has forgotten the connection. It drops both directions from then on
+// and sends no RST.
+func (n *Network) passMiddlebox(d int32, now clock.Instant) {
+	dialer := &n.dirs[d&^1]
+	timeout := n.hosts[dialer.from].idleTimeout
+	if timeout == 0 {
+		return
+	}
+	if dialer.idleAt != 0 && now >= dialer.idleAt {
+		dialer.black, n.dirs[d|1].black = true, true
+	}
+	dialer.idleAt = now.Add(timeout)
+}
