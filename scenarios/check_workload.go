@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
@@ -88,8 +89,40 @@ func (l *loader) checkProducers(s *Scenario) *Error {
 			return l.refuse(path+"/message_size", fmt.Sprintf("no record of %d bytes fits: max.message.bytes and max.request.size allow %d, of which its batch needs %d and more",
 				p.MessageSize, largest, framingBytesMin))
 		}
+		if err := l.checkProducerLimits(p, path); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// checkProducerLimits refuses settings with which Java's producer fails every send.
+func (l *loader) checkProducerLimits(p *Producer, path string) *Error {
+	s, size := &p.Settings, estimatedBatchBytes(p)
+	for _, limit := range []struct {
+		name  string
+		bytes int64
+	}{{"max.request.size", s.MaxRequestSizeBytes}, {"buffer.memory", s.BufferMemoryBytes}} {
+		if size > limit.bytes {
+			return l.refuse(path+"/message_size", fmt.Sprintf("every send would fail with RecordTooLargeException: the producer reserves %d bytes for a record "+
+				"of this size, and %s is %d; raise it or send smaller records", size, limit.name, limit.bytes))
+		}
+	}
+	if s.BatchSizeBytes > s.BufferMemoryBytes {
+		return l.refuse(path+"/config", fmt.Sprintf("every send would fail: the producer cannot allocate a batch.size of %d bytes from a buffer.memory of %d; "+
+			"raise buffer.memory or lower batch.size", s.BatchSizeBytes, s.BufferMemoryBytes))
+	}
+	return nil
+}
+
+// estimatedBatchBytes is the upper bound that Java's producer checks against its limits: the batch's header, the largest
+// overhead of a record, the lengths of key and headers, the value with its length, and the key.
+func estimatedBatchBytes(p *Producer) int64 {
+	size := 61 + 21 + 2 + int64(len(binary.AppendVarint(nil, int64(p.MessageSize)))) + int64(p.MessageSize)
+	if p.Keys.Distribution != "none" {
+		size += 8
+	}
+	return size
 }
 
 // framingBytesMin is what a batch of one record takes besides the value: its header, and a byte for

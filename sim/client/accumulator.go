@@ -66,7 +66,7 @@ func (p *Producer) generate() {
 // room returns the batch that takes the next record, if there is one, and else
 // says why not in blocked or paused.
 func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
-	if len(p.meta.topics[0].partitions) == 0 {
+	if len(p.meta.topics[0].partitions) == 0 || p.meta.bootstrapping() { // a rebootstrap makes Java forget its topics
 		p.blocked, p.blockedBy = true, -1
 		p.meta.request()
 		return nil

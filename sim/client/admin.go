@@ -97,7 +97,7 @@ func (a *Admin) anyBroker() *peer {
 	if a.meta.updates == 0 {
 		return nil
 	}
-	p, _ := a.net.leastLoaded(a.meta.brokers, anyNumber)
+	p, _ := a.net.leastLoaded(a.meta.brokers)
 	if p == nil || !a.net.ready(p) {
 		return nil
 	}

@@ -54,6 +54,9 @@ type Identity struct {
 	Bootstrap []Address // at least one
 	Seed      uint64    // for the client's own jitter; another one for each boot
 	Boot      int       // which life of the client this is, from 1
+	// LongRunning says that the client stands for one that started long before the run. Its periodic timers (metadata
+	// refresh, heartbeat, automatic commit) then begin at a seeded point of their period.
+	LongRunning bool
 }
 
 // ProducerConfig describes a producer.

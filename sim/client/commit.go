@@ -319,6 +319,9 @@ func (c *Consumer) autoCommit() {
 	}
 	c.autoCommitIn(c.settings.AutoCommitIntervalMillis)
 	if c.gatherCommit() {
+		if !c.phased.autoCommit {
+			c.autoCommitIn(c.period(&c.phased.autoCommit, c.settings.AutoCommitIntervalMillis).Milliseconds())
+		}
 		s.sync = false
 		if c.sendCommit(); !s.inFlight {
 			c.autoCommitIn(c.net.common.RetryBackoffMillis)

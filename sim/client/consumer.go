@@ -2,6 +2,7 @@ package client
 
 import (
 	"math"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -124,8 +125,9 @@ type Consumer struct {
 	turn         int            // rotates partitions in fetches
 	group        membership
 	commit       commitState
-	share        sharing   // instead of positions and commits, of a member of a share group
-	output       *Producer // of a copier, whose transactions commit the offsets
+	share        sharing                              // instead of positions and commits, of a member of a share group
+	output       *Producer                            // of a copier, whose transactions commit the offsets
+	phased       struct{ heartbeat, autoCommit bool } // the timers that have had their first period
 	shutdown     bool
 	stopped      bool // fatal
 	// crash is why the process ends once the consumer is closed; whoever looks after it
@@ -274,6 +276,15 @@ func (c *Consumer) waits(kind uint8) bool {
 
 func (c *Consumer) waitRetry(kind uint8, attempts int32) {
 	c.set(kind, c.net.now.Add(c.net.retryBackoff(attempts)))
+}
+
+// period returns the next period of a timer, and notes in phased that it has had its first.
+func (c *Consumer) period(phased *bool, periodMillis int64) time.Duration {
+	if *phased {
+		return millis(periodMillis)
+	}
+	*phased = true
+	return c.net.firstPeriod(periodMillis)
 }
 
 // stalledUntil is the end of the stall that now lies in; 0 if in none.

@@ -51,9 +51,13 @@ func (c *Consumer) beat() {
 		c.fatal(codeUnsupportedVersion, "the cluster does not know group.protocol=consumer; set it to classic until it is upgraded")
 		return
 	}
+	interval := millis(g.pulse.interval)
+	if g.state == stable && !g.reconciliation.acknowledge { // a periodic one, not a step of joining
+		interval = c.period(&c.phased.heartbeat, g.pulse.interval)
+	}
 	g.beating, g.attempt = true, g.attempt+1
 	c.net.send(to, c.ofGroup(c.consumerHeartbeat(to)), callConsumerHeartbeat, g.attempt, c.net.requestTimeout())
-	c.beatAt(now.Add(millis(g.pulse.interval)))
+	c.beatAt(now.Add(interval))
 }
 
 func (c *Consumer) beatAt(at clock.Instant) {

@@ -88,7 +88,7 @@ func (c *Copier) Step(ev *edge.Event, out *edge.Effects) {
 		if ev.Dial > copierDials {
 			first, second = second, first
 		}
-	case edge.EventFrame, edge.EventConnClosed:
+	case edge.EventFrame, edge.EventConnClosed, edge.EventWritten:
 		if c.producer.net.byConn(ev.Conn) != nil {
 			first, second = second, first
 		}

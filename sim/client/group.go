@@ -110,7 +110,7 @@ func (c *Consumer) findCoordinator() {
 	if g.finding || c.waits(timerGroupRetry) || c.meta.updates == 0 {
 		return
 	}
-	to, _ := c.net.leastLoaded(c.meta.brokers, anyNumber)
+	to, _ := c.net.leastLoaded(c.meta.brokers)
 	if to == nil || !c.net.ready(to) {
 		return
 	}

@@ -19,9 +19,10 @@ func (c *Consumer) heartbeat() {
 			req := kmsg.NewPtrHeartbeatRequest()
 			req.SetVersion(max(to.version(kmsg.Heartbeat), 0))
 			req.Group, req.Generation, req.MemberID, req.InstanceID = c.settings.GroupID, g.generation, g.memberID, c.instance()
-			g.beating, g.beatAt = true, now
+			g.beating = true
 			c.net.send(to, req, callHeartbeat, uint32(g.generation), c.net.requestTimeout())
-			next = now.Add(millis(c.settings.HeartbeatIntervalMillis))
+			next = now.Add(c.period(&c.phased.heartbeat, c.settings.HeartbeatIntervalMillis))
+			g.beatAt = next.Add(-millis(c.settings.HeartbeatIntervalMillis))
 		} else {
 			next = now.Add(millis(c.net.common.RetryBackoffMillis))
 		}

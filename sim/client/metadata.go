@@ -1,7 +1,9 @@
 package client
 
 import (
+	"math"
 	"slices"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
@@ -72,7 +74,7 @@ type metadata struct {
 	repetitions int32 // answers in a row that knew of no new leader epoch
 	attemptAt   clock.Instant
 	attempted   bool
-	successAt   clock.Instant
+	expiresAt   clock.Instant // by metadata.max.age.ms
 	askingSince clock.Instant // when it began to need an answer; Never if it does not
 	restUntil   clock.Instant // nothing is due before, unless wanted
 	updates     int64
@@ -147,17 +149,51 @@ func (m *metadata) topicByName(name string) int {
 
 // maintain sends a request if one is due, and sets the timer for the next look.
 func (m *metadata) maintain() {
+	if m.askingSince != clock.Never && m.rebootstraps() && m.net.now >= m.rebootstrapAt() {
+		m.rebootstrap()
+	}
 	if m.wanted || m.restUntil <= m.net.now {
 		m.look()
 	}
 }
+
+func (m *metadata) rebootstraps() bool {
+	return m.net.common.MetadataRecovery == clientconfig.RecoveryRebootstrap
+}
+
+// rebootstrapAt is when the client has waited too long for metadata, whether or not a request is in flight (KIP-1102).
+func (m *metadata) rebootstrapAt() clock.Instant {
+	return m.askingSince.Add(millis(min(m.net.common.MetadataRebootstrapTriggerMillis, math.MaxInt32)) + time.Millisecond)
+}
+
+// beginAsking starts the time that metadata.recovery.rebootstrap.trigger.ms bounds.
+func (m *metadata) beginAsking() {
+	if m.askingSince = m.net.now; m.rebootstraps() {
+		m.net.timers.Set(rebootstrapTimer, m.rebootstrapAt())
+	}
+}
+
+var rebootstrapTimer = timer.ID{Owner: ownerMetadata, Kind: 1}
+
+// rebootstrap closes the connections to all known brokers, which fails their requests, and starts from bootstrap.servers.
+func (m *metadata) rebootstrap() {
+	for _, b := range slices.Clone(m.brokers) {
+		m.net.hangUp(m.net.find(b.id), false)
+	}
+	m.toBootstrap()
+	m.beginAsking()
+	m.request()
+}
+
+// bootstrapping reports whether the client knows nothing but bootstrap.servers.
+func (m *metadata) bootstrapping() bool { return m.brokers[0].id < 0 }
 
 func (m *metadata) look() {
 	n := m.net
 	if m.inFlight {
 		return
 	}
-	due := m.successAt.Add(millis(n.common.MetadataMaxAgeMillis))
+	due := m.expiresAt
 	if due <= n.now {
 		m.repetitions = 0
 	}
@@ -173,14 +209,12 @@ func (m *metadata) look() {
 		return
 	}
 	if m.askingSince == clock.Never {
-		m.askingSince = n.now
+		m.beginAsking()
 	}
-	p, any := n.leastLoaded(m.brokers, anyNumber)
-	if n.common.MetadataRecovery == clientconfig.RecoveryRebootstrap && m.brokers[0].id >= 0 &&
-		(!any || n.now.Sub(m.askingSince) >= millis(n.common.MetadataRebootstrapTriggerMillis)) {
-		m.toBootstrap()
-		m.askingSince = n.now
-		p, _ = n.leastLoaded(m.brokers, anyNumber)
+	p, any := n.leastLoaded(m.brokers)
+	if !any && m.rebootstraps() && !m.bootstrapping() {
+		m.rebootstrap()
+		p, _ = n.leastLoaded(m.brokers)
 	}
 	if p == nil || !n.ready(p) {
 		return // an event of a connection, or its timer, brings us back
@@ -224,8 +258,8 @@ func (m *metadata) answered(c *call, body []byte) bool {
 		m.failed()
 		return false
 	}
-	if resp.ErrorCode == codeRebootstrapRequired {
-		m.toBootstrap()
+	if resp.ErrorCode == codeRebootstrapRequired && m.rebootstraps() {
+		m.rebootstrap()
 		m.failed()
 		return true
 	}
@@ -243,7 +277,12 @@ func (m *metadata) answered(c *call, body []byte) bool {
 		m.version++
 	}
 	m.updates++
-	m.successAt, m.askingSince = m.net.now, clock.Never
+	maxAge := millis(m.net.common.MetadataMaxAgeMillis)
+	if m.updates == 1 {
+		maxAge = m.net.firstPeriod(m.net.common.MetadataMaxAgeMillis)
+	}
+	m.expiresAt, m.askingSince = m.net.now.Add(maxAge), clock.Never
+	m.net.timers.Cancel(rebootstrapTimer)
 	m.wait()
 	return true
 }

@@ -65,6 +65,7 @@ type peer struct {
 	throttledUntil clock.Instant
 	versions       [apiKeysMax]int16 // what to speak; -1 is unsupported
 
+	writing  bool          // the socket has not yet taken the last call, which gets no response (acks=0)
 	calls    []call        // in the order of sending
 	callsDue clock.Instant // of the timer that looks after them; Never if it is not set
 }
@@ -105,12 +106,14 @@ func coordinatorPeer(broker int32) int32 { return 1<<31 - 1 - broker }
 // network owns a client's connections: dialing with back-off, the ApiVersions
 // handshake, correlation, time-outs. It knows of no API but ApiVersions.
 type network struct {
-	common   *clientconfig.Common
-	clientID string
-	owner    owner
-	rng      *rand.Rand
-	timers   timer.Queue
-	current  call // whose answer is being handled
+	common      *clientconfig.Common
+	clientID    string
+	owner       owner
+	rng         *rand.Rand
+	timers      timer.Queue
+	current     call // whose answer is being handled
+	inFlightMax int  // of one connection
+	longRunning bool // see Identity.LongRunning
 
 	now  clock.Instant
 	wall clock.Wall
@@ -131,7 +134,7 @@ func newNetwork(id *Identity, common *clientconfig.Common, o owner) network {
 	if name == "" {
 		name = id.Name
 	}
-	return network{common: common, clientID: name, owner: o, rng: rand.New(rand.NewPCG(id.Seed, pcgStream))}
+	return network{common: common, clientID: name, owner: o, inFlightMax: anyNumber, longRunning: id.LongRunning, rng: rand.New(rand.NewPCG(id.Seed, pcgStream))}
 }
 
 // begin is the first part of a client's step: it takes in what has come, and which timers are due.
@@ -171,12 +174,23 @@ func (n *network) handle(ev *edge.Event) {
 		if p := n.byConn(ev.Conn); p != nil {
 			n.drop(p, false)
 		}
+	case edge.EventWritten:
+		if p := n.byConn(ev.Conn); p != nil && p.writing {
+			n.written(p)
+		}
 	case edge.EventFrame:
 		if p := n.byConn(ev.Conn); p != nil {
 			n.receive(p, ev.Frame)
 		}
 		ev.Frame.Release()
 	}
+}
+
+// written ends the call that only waited for the socket.
+func (n *network) written(p *peer) {
+	last := len(p.calls) - 1
+	n.current, p.calls, p.writing, p.lastUsed = p.calls[last], p.calls[:last], false, n.now
+	n.owner.answered(p, &n.current, nil, nil)
 }
 
 func (n *network) byConn(c edge.ConnID) *peer {
@@ -202,7 +216,7 @@ func (n *network) find(id int32) *peer {
 func (n *network) address(id int32, host string, port int32) {
 	if p := n.find(id); p != nil {
 		if p.host != host {
-			p.throttledUntil = 0
+			p.throttledUntil, p.failures, p.setupFailures = 0, 0, 0
 		}
 		p.host, p.port = host, port
 		return
@@ -217,11 +231,14 @@ func (n *network) address(id int32, host string, port int32) {
 // connection, it starts to make one.
 func (n *network) ready(p *peer) bool {
 	if p.state == peerReady {
-		return !n.throttled(p)
+		return n.hasRoom(p) && !n.throttled(p)
 	}
 	n.connect(p)
 	return false
 }
+
+// hasRoom reports whether a connection can take another request, of whatever kind.
+func (n *network) hasRoom(p *peer) bool { return len(p.calls) < n.inFlightMax && !p.writing }
 
 // reach returns the peer with that id if a request can be sent to it now, and else nil.
 func (n *network) reach(id int32) *peer {
@@ -295,7 +312,7 @@ func (n *network) drop(p *peer, timedOut bool) {
 		p.setupFailures++
 	}
 	calls := p.calls
-	p.calls, p.conn, p.dial, p.state = nil, 0, 0, peerIdle
+	p.calls, p.writing, p.conn, p.dial, p.state = nil, false, 0, 0, peerIdle
 	p.attemptAt = n.now // as Java's lastConnectAttemptMs: the wait begins with the end
 	p.retryAt = n.now.Add(n.backoff(n.common.ReconnectBackoffMillis, n.common.ReconnectBackoffMaxMillis, p.failures))
 	p.failures++
@@ -373,6 +390,16 @@ func (n *network) setCallsTimer(p *peer, at clock.Instant) {
 	n.timers.Set(timer.ID{Owner: ownerNetwork, Kind: timerCalls, A: p.index}, at)
 }
 
+// firstPeriod is how long a periodic timer runs the first time. In a client that has been running for long, the
+// scenario begins at any point of the period.
+func (n *network) firstPeriod(periodMillis int64) time.Duration {
+	period := millis(periodMillis)
+	if !n.longRunning || period <= 0 {
+		return period
+	}
+	return 1 + time.Duration(n.rng.Int64N(int64(period)))
+}
+
 // requestTimeout is request.timeout.ms.
 func (n *network) requestTimeout() time.Duration { return millis(n.common.RequestTimeoutMillis) }
 
@@ -424,21 +451,21 @@ const anyNumber = math.MaxInt
 
 // leastLoaded returns the peer among brokers to ask something that any of them
 // can answer: an idle connection, else the one with the fewest requests in
-// flight, else one being made, else one that can be made. any tells whether
+// flight that has room for another, else one being made, else one that can be made. any tells whether
 // there is hope: a connection or the right to dial.
-func (n *network) leastLoaded(brokers []broker, inFlightMax int) (best *peer, any bool) {
+func (n *network) leastLoaded(brokers []broker) (best *peer, any bool) {
 	if len(brokers) == 0 {
 		return nil, false
 	}
 	offset := n.rng.IntN(len(brokers))
 	var connecting, possible *peer
-	inflight := inFlightMax
+	inflight := anyNumber
 	for i := range brokers {
 		p := n.find(brokers[(offset+i)%len(brokers)].id)
 		switch {
 		case p.state == peerReady:
 			any = true
-			if len(p.calls) < inflight && !n.throttled(p) {
+			if len(p.calls) < inflight && n.hasRoom(p) && !n.throttled(p) {
 				best, inflight = p, len(p.calls)
 			}
 		case p.state != peerIdle:

@@ -1,6 +1,8 @@
 package client
 
 import (
+	"time"
+
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
@@ -129,6 +131,11 @@ func (p *Producer) setExpiry(created clock.Instant) {
 	p.net.timers.Set(timer.ID{Owner: ownerClient, Kind: timerExpiry}, created.Add(millis(p.settings.DeliveryTimeoutMillis)))
 }
 
+// expiryResolution is how late Java's sender, whose clock and selector count milliseconds, notices that a batch in
+// flight has expired. A retriable error that arrives meanwhile is not retried: the application gets that error,
+// NotEnoughReplicasException for example, in place of a TimeoutException.
+const expiryResolution = time.Millisecond
+
 // expire gives up what has had delivery.timeout.ms.
 func (p *Producer) expire() {
 	p.expiring = false
@@ -140,8 +147,8 @@ func (p *Producer) expire() {
 			if b.done || !b.flying {
 				continue
 			}
-			if p.net.now.Sub(b.created) < limit {
-				oldest = min(oldest, b.created)
+			if since := b.created.Add(expiryResolution); p.net.now.Sub(since) < limit {
+				oldest = min(oldest, since)
 				continue
 			}
 			b.maybe = true

@@ -37,9 +37,10 @@ func partitionOfKey(key []byte, count int32) int32 {
 // a partition for a while, and RoundRobinPartitioner, which has only one record to place.
 type sticky struct {
 	rng       *rand.Rand
-	partition int32 // -1 before the first
-	produced  int64 // bytes since the last change
-	turn      int32 // RoundRobinPartitioner
+	partition int32   // -1 before the first
+	produced  int64   // bytes since the last change
+	turn      int32   // RoundRobinPartitioner
+	available []int32 // scratch
 }
 
 // movesOn tells whether the next record without a key goes to another partition than the one
@@ -71,16 +72,38 @@ func (p *Producer) drawPartition() int32 {
 	case !p.settings.PartitionerAdaptive:
 		return p.led[p.sticky.rng.Int32N(count)]
 	}
+	candidates := p.available()
+	count = int32(len(candidates))
 	partitions, longest, total := p.partitions, 0, 0
-	for _, i := range p.led {
+	for _, i := range candidates {
 		length := len(partitions[i].queue)
 		longest, total = max(longest, length), total+length
 	}
 	at := int(p.sticky.rng.Int32N(count*int32(longest+1) - int32(total)))
-	for _, i := range p.led {
+	for _, i := range candidates {
 		if at -= longest + 1 - len(partitions[i].queue); at < 0 {
 			return i
 		}
 	}
 	panic("client: partitioner weights")
+}
+
+// available returns the partitions with a leader, less those that have a batch for a broker which has taken no request for
+// partitioner.availability.timeout.ms (KIP-794). If that leaves none, it returns them all.
+func (p *Producer) available() []int32 {
+	timeout := p.settings.PartitionerAvailabilityTimeoutMillis
+	if timeout == 0 {
+		return p.led
+	}
+	left := p.sticky.available[:0]
+	for _, i := range p.led {
+		node := &p.nodes[p.nodeOf[i]]
+		if len(p.partitions[i].queue) == 0 || node.readyAt.Sub(node.drainedAt).Milliseconds() <= timeout {
+			left = append(left, i)
+		}
+	}
+	if p.sticky.available = left; len(left) == 0 {
+		return p.led
+	}
+	return left
 }

@@ -120,8 +120,11 @@ func (c *Consumer) of(leader int32, state positionState) (out []place) {
 }
 
 func (c *Consumer) resetTimestamp() int64 {
-	if c.settings.AutoOffsetReset == clientconfig.ResetEarliest {
+	switch c.settings.AutoOffsetReset {
+	case clientconfig.ResetEarliest:
 		return listEarliest
+	case clientconfig.ResetByDuration:
+		return max(int64(c.net.wall)-c.settings.AutoOffsetResetMillis, 0)
 	}
 	return listLatest
 }
@@ -201,7 +204,12 @@ func (c *Consumer) listed(r *call, body []byte) bool {
 			if r.kind == callListEnds || !p.assigned || p.state != positionResetting {
 				continue
 			}
-			if a.ErrorCode != codeNone || a.Offset < 0 {
+			if a.ErrorCode == codeNone && a.Offset < 0 {
+				// No record is that recent (by_duration). Java does not go to the end: it asks again when the request would have timed out.
+				p.retryAt = q.sent.Add(c.net.requestTimeout())
+				continue
+			}
+			if a.ErrorCode != codeNone {
 				c.positionFailed(p)
 				continue
 			}

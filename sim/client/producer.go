@@ -22,6 +22,7 @@ const (
 	callEndTransaction
 	callAddOffsets
 	callCommitOffsets
+	callWrite // a Produce with acks=0
 )
 
 const (
@@ -125,6 +126,7 @@ func NewProducer(cfg ProducerConfig) *Producer {
 	p := &Producer{cfg: cfg, observer: cfg.Observer, nextID: 1, first: cfg.Topic.Index}
 	p.settings = &p.cfg.Settings
 	p.net = newNetwork(&p.cfg.Identity, &p.settings.Common, p)
+	p.net.inFlightMax = int(p.settings.MaxInFlight)
 	p.meta = newMetadata(&p.net, cfg.Bootstrap, []string{cfg.Topic.Name})
 	p.meta.deleted = p.hasLeft
 	p.load = newArrivals(&p.cfg.Load)
@@ -238,6 +240,8 @@ func (p *Producer) answered(from *peer, c *call, body []byte, _ *edge.Buffer) {
 		}
 	case callProduce:
 		p.produced(from, c, body)
+	case callWrite:
+		p.written(c.slot)
 	default:
 		if !p.txn.on {
 			p.identified(c, body)
@@ -251,7 +255,7 @@ func (p *Producer) lost(from *peer, c *call, timedOut bool) {
 	switch c.kind {
 	case callMetadata:
 		p.meta.failed()
-	case callProduce:
+	case callProduce, callWrite:
 		code := codeNetworkException
 		if timedOut {
 			code = codeRequestTimedOut

@@ -20,6 +20,8 @@ type drainNode struct {
 	partitions []int32
 	turn       int // the partition that was looked at last, with which the next request begins
 	ready      bool
+	// readyAt is when it last had a batch to send, and drainedAt when its connection last could take one.
+	readyAt, drainedAt clock.Instant
 }
 
 // leaders sorts the partitions by leader when metadata has changed.
@@ -75,16 +77,15 @@ func (p *Producer) send() {
 				continue
 			}
 			node.ready = false
-			for p.ready(node.to) && p.drain(node) && p.awaits(node) {
+			node.readyAt = p.net.now
+			for p.net.ready(node.to) {
+				if node.drainedAt = p.net.now; !p.drain(node) || !p.awaits(node) {
+					break
+				}
 			}
 		}
 	}
 	p.meta.maintain()
-}
-
-// ready tells whether a broker can be sent a request beside those that it has not answered.
-func (p *Producer) ready(to *peer) bool {
-	return len(to.calls) < int(p.settings.MaxInFlight) && p.net.ready(to)
 }
 
 // awaits tells whether there is a batch left for a broker that is worth another request: what was
@@ -230,17 +231,23 @@ func (p *Producer) transmit(slot uint32, to *peer) {
 	s.Body, s.Pieces = n.out.Body()
 	produceFrame(&h, t, p.settings.TransactionalID, int16(p.settings.Acks), int32(p.settings.RequestTimeoutMillis), r.batches, s)
 	r.bytes = int(binary.BigEndian.Uint32(s.Head))
+	kind := callProduce
 	if p.settings.Acks == clientconfig.AcksNone {
-		p.observer.Produced(Exchange{Client: p.cfg.Index, Bytes: r.bytes, Now: n.now})
-		to.lastUsed = n.now
-		at := n.now.Add(forgottenAfter)
-		p.forgotten = append(p.forgotten, forgotten{slot, at})
-		if len(p.forgotten) == 1 {
-			n.timers.Set(timer.ID{Owner: ownerClient, Kind: timerForgotten}, at)
-		}
-		return
+		kind, s.Notify, to.writing = callWrite, true, true
 	}
-	n.flying(to, call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: callProduce, slot: slot}, n.requestTimeout())
+	n.flying(to, call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: kind, slot: slot}, n.requestTimeout())
+}
+
+// written takes in that the socket has all of a request with acks=0. Until then the request holds its buffer.memory
+// and the connection takes no other, so a stalled broker ends up blocking send().
+func (p *Producer) written(slot uint32) {
+	n := &p.net
+	p.observer.Produced(Exchange{Client: p.cfg.Index, Bytes: p.requests[slot].bytes, Now: n.now})
+	at := n.now.Add(forgottenAfter)
+	p.forgotten = append(p.forgotten, forgotten{slot, at})
+	if len(p.forgotten) == 1 {
+		n.timers.Set(timer.ID{Owner: ownerClient, Kind: timerForgotten}, at)
+	}
 }
 
 // forget ends requests with acks=0: the operating system has them.

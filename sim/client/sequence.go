@@ -199,8 +199,8 @@ func (p *Producer) askIdentity() {
 	if at, ok := n.timers.Pending(timer.ID{Owner: ownerClient, Kind: timerProducerID}); ok && at > n.now {
 		return
 	}
-	to, _ := n.leastLoaded(p.meta.brokers, int(p.settings.MaxInFlight))
-	if to == nil || !p.ready(to) {
+	to, _ := n.leastLoaded(p.meta.brokers)
+	if to == nil || !p.net.ready(to) {
 		return
 	}
 	req := kmsg.NewPtrInitProducerIDRequest()

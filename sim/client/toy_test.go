@@ -273,6 +273,9 @@ func (w *toy) sent(s *edge.Send) {
 		panic(fmt.Sprintf("toy: frame of %d bytes says %d", len(frame), got))
 	}
 	c := w.conns[s.Conn-1]
+	if s.Notify && !w.down[c.broker] {
+		w.push(toyEvent{at: w.now, machine: c.machine, ev: edge.Event{Kind: edge.EventWritten, Conn: s.Conn}})
+	}
 	c.last[0] = max(c.last[0], w.now.Add(w.delay()))
 	w.push(toyEvent{at: c.last[0], machine: -1, conn: s.Conn, request: frame})
 }

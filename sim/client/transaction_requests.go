@@ -57,10 +57,10 @@ func (p *Producer) askCoordinator() (busy bool) {
 	to := p.net.find(*at)
 	if *at == noBroker {
 		kind, req = callFindCoordinator, func(to *peer) kmsg.Request { return coordinatorRequest(to, coordinates, key) }
-		to, _ = p.net.leastLoaded(p.meta.brokers, int(p.settings.MaxInFlight))
+		to, _ = p.net.leastLoaded(p.meta.brokers)
 		t.looksFor = at
 	}
-	if to == nil || !p.ready(to) {
+	if to == nil || !p.net.ready(to) {
 		return true
 	}
 	t.asking = true

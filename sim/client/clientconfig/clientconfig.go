@@ -71,7 +71,7 @@ const (
 	RecoveryNone
 )
 
-// OffsetReset is auto.offset.reset. by_duration (KIP-1106) is not supported.
+// OffsetReset is auto.offset.reset.
 type OffsetReset uint8
 
 // The values of OffsetReset.
@@ -80,6 +80,8 @@ const (
 	ResetEarliest
 	// ResetNone stops the consumer with an error.
 	ResetNone
+	// ResetByDuration starts at the first record that is at most Consumer.AutoOffsetResetMillis old (KIP-1106).
+	ResetByDuration
 )
 
 // Isolation is isolation.level; its values are the wire form.
@@ -204,6 +206,8 @@ type Producer struct {
 	Partitioner           Partitioner
 	PartitionerIgnoreKeys bool
 	PartitionerAdaptive   bool // KIP-794: shorter queues get more batches
+	// PartitionerAvailabilityTimeoutMillis is 0 where slow brokers are not avoided.
+	PartitionerAvailabilityTimeoutMillis int64
 
 	TransactionalID          string // empty: no transactions
 	TransactionTimeoutMillis int64
@@ -219,6 +223,7 @@ type Consumer struct {
 	RemoteAssignor  string // of ProtocolConsumer; empty: the coordinator chooses
 
 	AutoOffsetReset          OffsetReset
+	AutoOffsetResetMillis    int64 // of ResetByDuration
 	EnableAutoCommit         bool
 	AutoCommitIntervalMillis int64
 	Isolation                Isolation

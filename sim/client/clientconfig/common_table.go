@@ -6,6 +6,9 @@ import "github.com/windtunnel/windtunnel/broker/config"
 // their fields.
 func commonRows[T any](common func(*T) *Common) []config.Row[T] {
 	rows := config.InertRows[T](commonInert)
+	rows = append(rows, config.Row[T]{Property: config.Property{Name: "client.dns.lookup", Type: config.TypeString, Default: "use_all_dns_ips",
+		Valid: []string{"use_all_dns_ips", "resolve_canonical_bootstrap_servers_only"},
+		Doc:   "How names become addresses. Both values behave alike here, because each simulated name is canonical and has one address."}})
 	for _, row := range commonTable {
 		rows = append(rows, config.Row[T]{Property: row.Property, Field: func(c *T) any { return row.Field(common(c)) }})
 	}
@@ -58,8 +61,6 @@ var commonInert = [][2]string{
 	{"the scenario decides it", `
 		bootstrap.resolve.timeout.ms
 		bootstrap.servers`},
-	{"a name has one address in the simulated network", `
-		client.dns.lookup`},
 	{"nothing reads it yet", `
 		config.providers
 		interceptor.classes

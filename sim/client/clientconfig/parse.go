@@ -1,6 +1,7 @@
 package clientconfig
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -26,7 +27,7 @@ func ConsumerProperties() []*config.Property { return consumerTable.All() }
 // contradict it, unless it was asked for: then it is an error.
 func ParseProducer(overrides []KV) (Producer, error) {
 	p := DefaultProducer()
-	if err := producerTable.Apply(overrides, &p); err != nil {
+	if err := producerTable.Apply(foldCase(overrides), &p); err != nil {
 		return Producer{}, config.Elsewhere(err, consumerTable.Lookup, "consumer")
 	}
 	if p.EnableIdempotence {
@@ -100,7 +101,7 @@ func ParseShareConsumer(overrides []KV) (Consumer, error) { return parseConsumer
 
 func parseConsumer(overrides []KV, share bool) (Consumer, error) {
 	c := DefaultConsumer()
-	if err := consumerTable.Apply(overrides, &c); err != nil {
+	if err := consumerTable.Apply(foldCase(overrides), &c); err != nil {
 		return Consumer{}, config.Elsewhere(err, producerTable.Lookup, "producer")
 	}
 	settleReconnect(&c.Common, overrides)
@@ -167,6 +168,38 @@ var withoutShare = map[string]string{
 
 func given(overrides []KV, name string) bool {
 	return slices.ContainsFunc(overrides, func(kv KV) bool { return kv.Name == name })
+}
+
+// foldCase lowers the values that Java takes in any case. It refuses acks=ALL, compression.type=GZIP and the like.
+func foldCase(overrides []KV) []KV {
+	out := slices.Clone(overrides)
+	for i := range out {
+		switch out[i].Name {
+		case "group.protocol", "metadata.recovery.strategy", "share.acquire.mode":
+			out[i].Value = strings.ToLower(out[i].Value)
+		}
+	}
+	return out
+}
+
+// offsetReset parses auto.offset.reset into a consumer's settings.
+type offsetReset struct{ to *Consumer }
+
+// Parse implements config.Parser.
+func (r offsetReset) Parse(text string) error {
+	if config.OneOf(&r.to.AutoOffsetReset, resetNames[:]).Set(text) {
+		return nil
+	}
+	var age config.ShareOffsetReset // share groups use the same syntax
+	if age.Parse(text) == nil {
+		r.to.AutoOffsetReset, r.to.AutoOffsetResetMillis = ResetByDuration, int64(age)
+		return nil
+	}
+	problem := "must be one of: latest, earliest, none, by_duration:PnDTnHnMn.nS"
+	if nearest := config.Nearest(text, resetNames[:]); nearest != "" {
+		problem += fmt.Sprintf("; did you mean %q?", nearest)
+	}
+	return errors.New(problem)
 }
 
 // Set implements config.Choice.

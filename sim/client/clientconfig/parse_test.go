@@ -102,7 +102,7 @@ func TestConsumerRules(t *testing.T) {
 		{"heartbeat.interval.ms=45000", `consumer property heartbeat.interval.ms="45000" must be less than session.timeout.ms (45000)`},
 		{"fetch.max.wait.ms=30000", `consumer property fetch.max.wait.ms="30000" must be less than request.timeout.ms (30000), or every idle fetch times out`},
 		{"isolation.level=read_committed", ""},
-		{"auto.offset.reset=earlist", `consumer property auto.offset.reset="earlist" must be one of: latest, earliest, none; did you mean "earliest"?`},
+		{"auto.offset.reset=earlist", `consumer property auto.offset.reset="earlist" must be one of: latest, earliest, none, by_duration:PnDTnHnMn.nS; did you mean "earliest"?`},
 		{"partition.assignment.strategy=org.apache.kafka.clients.consumer.StickyAssignor", ""},
 		{"group.protocol=consumer group.remote.assignor=range", ""},
 		{"group.protocol=consumr", `consumer property group.protocol="consumr" must be one of: classic, consumer; did you mean "consumer"?`},
@@ -154,4 +154,19 @@ func text(err error) string {
 		return ""
 	}
 	return err.Error()
+}
+
+// Goal: the values that Java's ConsumerConfig and ProducerConfig 4.4 take are taken, and those in a case that they refuse are refused.
+func TestValuesAsJavaTakesThem(t *testing.T) {
+	c, err := ParseConsumer([]KV{{Name: "auto.offset.reset", Value: "by_duration:PT1H30M"}, {Name: "group.protocol", Value: "CONSUMER"},
+		{Name: "metadata.recovery.strategy", Value: "None"}, {Name: "client.dns.lookup", Value: "resolve_canonical_bootstrap_servers_only"}})
+	if err != nil || c.AutoOffsetReset != ResetByDuration || c.AutoOffsetResetMillis != 5_400_000 || c.GroupProtocol != ProtocolConsumer || c.MetadataRecovery != RecoveryNone {
+		t.Errorf("got %+v, %v", c, err)
+	}
+	for _, kv := range []KV{{Name: "auto.offset.reset", Value: "EARLIEST"}, {Name: "auto.offset.reset", Value: "by_duration:1h"},
+		{Name: "isolation.level", Value: "READ_COMMITTED"}, {Name: "client.dns.lookup", Value: "default"}} {
+		if _, err := ParseConsumer([]KV{kv}); err == nil {
+			t.Errorf("%v is accepted", kv)
+		}
+	}
 }

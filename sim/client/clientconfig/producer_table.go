@@ -39,6 +39,9 @@ var producerTable = config.NewTable("producer property", []config.Row[Producer]{
 	{Property: config.Property{Name: "partitioner.adaptive.partitioning.enable", Type: config.TypeBoolean, Default: "true",
 		Doc: "Whether records without a key prefer partitions whose brokers are quick."},
 		Field: func(c *Producer) any { return &c.PartitionerAdaptive }},
+	{Property: config.Property{Name: "partitioner.availability.timeout.ms", Type: config.TypeLong, Default: "0",
+		Doc: "With adaptive partitioning, records without a key avoid a broker that has taken no request for this long; 0 turns that off."},
+		Field: func(c *Producer) any { return &c.PartitionerAvailabilityTimeoutMillis }},
 	{Property: config.Property{Name: "partitioner.class", Type: config.TypeClass, Null: true, Valid: partitionerNames[1:],
 		Doc: "How a record's partition is chosen; unset is murmur2 of the key, and sticky without one."},
 		Field: func(c *Producer) any { return config.OneOf(&c.Partitioner, partitionerNames[:]) }},
@@ -63,8 +66,6 @@ var producerTable = config.NewTable("producer property", []config.Row[Producer]{
 }, config.LevelRows(func(p *Producer) *record.Levels { return &p.CompressionLevels }), commonRows(func(p *Producer) *Common { return &p.Common }), config.InertRows[Producer]([][2]string{
 	{"a producer writes one topic and never forgets it", `
 		metadata.max.idle.ms`},
-	{"records without a key do not avoid slow brokers yet", `
-		partitioner.availability.timeout.ms`},
 	{"nothing reads it yet", `
 		buffer.memory.allocation.strategy
 		partitioner.rack.aware`},

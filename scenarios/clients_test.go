@@ -1,0 +1,44 @@
+package scenarios_test
+
+import (
+	"bytes"
+	"regexp"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+// Goal: in whole runs, the simulated clients suffer what Java's do.
+
+func simulate(t *testing.T, s *scenarios.Scenario) *reports.Result {
+	t.Helper()
+	out, err := runner.Run(s, runner.Options{Seed: uint64(s.Seed)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Result
+}
+
+func TestAcksZeroFailsWhenBrokersStall(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Open(t, "testdata/clients/acks0-paused.yaml"))
+	if len(r.Thresholds) != 2 || r.Thresholds[0].Held || r.Thresholds[1].Held || r.ClientErrors["produce: max.block.ms"] < 10_000 {
+		t.Errorf("thresholds %+v, errors %v", r.Thresholds, r.ClientErrors)
+	}
+}
+
+func TestMetadataComesFromALiveBroker(t *testing.T) {
+	t.Parallel()
+	var trace bytes.Buffer
+	s := scenariotest.Open(t, "testdata/clients/metadata-from-a-live-broker.yaml")
+	if _, err := runner.Run(s, runner.Options{Seed: 1, TraceTo: &trace}); err != nil {
+		t.Fatal(err)
+	}
+	// The leader is dead from 20 s of the trace, and its requests time out at 50 s.
+	if !regexp.MustCompile(`(?m)^ *[34]\d\.\d+ shop-1 frame `).Match(trace.Bytes()) {
+		t.Error("the producer got no response while it waited for the dead leader")
+	}
+}
