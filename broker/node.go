@@ -107,6 +107,9 @@ func New(cfg Config) *Node {
 	// The pool is no field of the node: buffers know theirs, and a simulated disk keeps them when the node is dead.
 	n.ctx = step.Context{Timers: &n.timers, Random: n.random, Buffers: new(edge.Pool)}
 	n.conns = conn.NewTable(cfg.Broker.SocketRequestMaxBytes)
+	if n.followsKafka() {
+		n.conns.SerializeProduce()
+	}
 	n.connections = quota.NewConnections(quota.NewWindows(cfg.Broker.QuotaWindows, cfg.Broker.QuotaWindowSeconds))
 	n.caller = caller.New(cfg.NodeID, time.Duration(cfg.Broker.RequestTimeoutMillis)*time.Millisecond)
 	voters := make([]caller.NodeID, 0, len(cfg.Voters))

@@ -44,23 +44,25 @@ type Table struct {
 	throttled map[edge.ConnID]*connection // those that are silent for a time
 
 	frameBytesMax int64 // of one request
+	serialProduce bool
 }
 
 type connection struct {
-	id       edge.ConnID
-	listener edge.Listener
-	peer     string
-	session  *security.Session
-	header   wire.RequestHeader // of the last request: keeps the client id's memory
-	order    []*pending         // in flight, in the order of arrival
-	held     int64              // bytes of the frames of order that are not answered
-	waiting  []arrived
-	queued   int64 // bytes of waiting
-	closed   bool  // from this side: nothing more of it begins
-	gone     bool  // closed by the peer: what it had sent is still carried out, and answered to nobody
-	muted    bool
-	tokens   bool // frames have no headers
-	nodes    bool // only other nodes send requests, which do not depend on one another
+	id            edge.ConnID
+	listener      edge.Listener
+	peer          string
+	session       *security.Session
+	header        wire.RequestHeader // of the last request: keeps the client id's memory
+	order         []*pending         // in flight, in the order of arrival
+	held          int64              // bytes of the frames of order that are not answered
+	waiting       []arrived
+	queued        int64 // bytes of waiting
+	closed        bool  // from this side: nothing more of it begins
+	gone          bool  // closed by the peer: what it had sent is still carried out, and answered to nobody
+	muted         bool
+	tokens        bool // frames have no headers
+	nodes         bool // only other nodes send requests, which do not depend on one another
+	serialProduce bool // Produce waits for the response before it, like other requests
 	// throttled is until when nothing of it begins, because its client is above a quota; 0: not.
 	throttled clock.Instant
 }
@@ -82,10 +84,10 @@ func (cn *connection) full(next *edge.Buffer) bool {
 // that an OffsetFetch sees the OffsetCommit before it. So do we, but for a pipelining
 // producer, who would be slowed to one request a round of replication: its batches
 // are appended in order, and nothing that it is told depends on when the next began. The same is
-// true of what the leaders of partitions write for many share groups.
+// true of what the leaders of partitions write for many share groups. See SerializeProduce.
 func (cn *connection) pipelines(next *edge.Buffer) bool {
 	frame, key := next.Bytes(), cn.order[0].Key
-	return (key == wire.KeyProduce || key == int16(kmsg.WriteShareGroupState)) && len(frame) >= 2 && int16(binary.BigEndian.Uint16(frame)) == key
+	return (key == wire.KeyProduce && !cn.serialProduce || key == int16(kmsg.WriteShareGroupState)) && len(frame) >= 2 && int16(binary.BigEndian.Uint16(frame)) == key
 }
 
 // pending is a request in flight together with its answer, once there is one.
@@ -104,6 +106,11 @@ func NewTable(frameBytesMax int64) *Table {
 	return &Table{conns: make(map[edge.ConnID]*connection), frameBytesMax: frameBytesMax}
 }
 
+// SerializeProduce selects Apache Kafka's rule for connections that open from now on: a Produce
+// begins only when the request before it has its response. With acks=all a connection then
+// carries one request for each round of replication.
+func (t *Table) SerializeProduce() { t.serialProduce = true }
+
 // Opened registers an inbound connection. nodes says that it is one of the controllers'
 // listener: a node's heartbeat does not wait for what it has forwarded.
 func (t *Table) Opened(ev *edge.Event, nodes bool) {
@@ -111,7 +118,7 @@ func (t *Table) Opened(ev *edge.Event, nodes bool) {
 	if ev.Principal != "" {
 		who = security.User(ev.Principal)
 	}
-	t.conns[ev.Conn] = &connection{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, session: security.NewSession(who, ev.Peer), nodes: nodes}
+	t.conns[ev.Conn] = &connection{id: ev.Conn, listener: ev.Listener, peer: ev.Peer, session: security.NewSession(who, ev.Peer), nodes: nodes, serialProduce: t.serialProduce}
 }
 
 // Has tells whether the connection is one of the table's, not an outbound one.

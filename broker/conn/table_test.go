@@ -98,13 +98,17 @@ func TestARequestWaitsForThoseBeforeIt(t *testing.T) {
 	keys := []kmsg.Key{kmsg.Produce, kmsg.Produce, kmsg.ListOffsets, kmsg.Produce, kmsg.OffsetCommit, kmsg.OffsetFetch,
 		kmsg.WriteShareGroupState, kmsg.WriteShareGroupState, kmsg.ReadShareGroupState}
 	for _, test := range []struct {
-		nodes bool
-		want  [][]int32 // admitted together
+		nodes, serial bool
+		want          [][]int32 // admitted together
 	}{
-		{false, [][]int32{{0, 1}, {2}, {3}, {4}, {5}, {6, 7}, {8}}},
-		{true, [][]int32{{0, 1, 2, 3, 4, 5, 6, 7, 8}}},
+		{false, false, [][]int32{{0, 1}, {2}, {3}, {4}, {5}, {6, 7}, {8}}},
+		{false, true, [][]int32{{0}, {1}, {2}, {3}, {4}, {5}, {6, 7}, {8}}},
+		{true, false, [][]int32{{0, 1, 2, 3, 4, 5, 6, 7, 8}}},
 	} {
 		table, c := NewTable(1<<30), &step.Context{Out: &edge.Effects{}}
+		if test.serial {
+			table.SerializeProduce()
+		}
 		table.Opened(&edge.Event{Conn: 1}, test.nodes)
 		for i, key := range keys {
 			c.Verdict = int32(i)
