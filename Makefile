@@ -8,9 +8,12 @@ FUZZTIME      ?= 30s
 SOAK          ?= 1h
 SCENARIO      ?= smoke
 N             ?= 200
+RELEASE       ?= 75d17af9
+RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
 .PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-packages bench-peers bench-kafka \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
+.PHONY: lint-nested apidiff compat compat-record upgrade
 
 help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | expand -t 20
@@ -18,13 +21,13 @@ help: ## this list
 build: ## every command into bin/
 	$(GO) build -o bin/ ./cmd/...
 
-test: ## every test but those of bench/k6, bench/peers and conformance
+test: ## every test but those of the nested modules: bench/k6, bench/peers, compat, conformance
 	$(GO) test ./...
 
 race: ## the packages that use goroutines, with the race detector
 	$(GO) test -race ./broker/host/... ./clock/... ./linearizability/... ./reports/... ./scenarios/real ./cmd/...
 
-lint: lint-detlint lint-golangci ## vet, determinism, golangci-lint
+lint: lint-detlint lint-golangci lint-nested ## vet, determinism, golangci-lint
 	$(GO) vet ./...
 
 lint-detlint: ## deterministic code is deterministic, and the bad fixture is not
@@ -32,6 +35,27 @@ lint-detlint: ## deterministic code is deterministic, and the bad fixture is not
 
 lint-golangci:
 	$(GOLANGCI_LINT) run ./...
+
+lint-nested: ## golangci-lint on the lines of the nested modules that are newer than the release
+	GOLANGCI_LINT='$(GOLANGCI_LINT)' .ci/lint-nested bench/k6 bench/peers compat conformance
+
+apidiff: ## the root module's Go API and the keys of result.json are compatible with the release
+	cd compat && $(GO) test -count=1 -run '^(TestAPI|TestResultKeys)$$' .
+
+compat: ## the release's Go API, flags, scenario files, reports and data directory still work
+	cd compat && $(GO) test -count=1 .
+
+upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the release to this tree under load, and lose nothing; needs git history
+	cd compat && $(GO) test -count=1 -v -run '^TestRollingUpgrade$$' . -release $(RELEASE_DIR)
+
+compat-record: $(RELEASE_DIR)/brokerd ## after a release: record compat/testdata from commit RELEASE
+	cd compat && $(GO) test -count=1 . -record -release $(RELEASE_DIR)
+	.ci/lint-nested -record $(RELEASE_DIR)/src bench/k6 bench/peers conformance
+
+$(RELEASE_DIR)/brokerd:
+	mkdir -p $(RELEASE_DIR)/src
+	git archive $(RELEASE) | tar -x -C $(RELEASE_DIR)/src
+	$(GO) build -C $(RELEASE_DIR)/src -buildvcs=false -o .. ./cmd/...
 
 sim: build ## every shipped scenario, SEEDS seeds each
 	bin/simrun --runs $(SEEDS) --jobs 2 --quiet $(filter-out scenarios/billion.yaml scenarios/ten-million-singles.yaml,$(wildcard scenarios/*.yaml))

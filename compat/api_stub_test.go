@@ -1,0 +1,122 @@
+package compat
+
+import (
+	"fmt"
+	"go/constant"
+	"go/types"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// stub prints a package's exported declarations, and the unexported types that they mention.
+type stub struct {
+	pkg     *types.Package
+	imports map[string]string // local name by import path
+}
+
+var identifier = regexp.MustCompile(`\w+`)
+
+func stubOf(pkg *types.Package) string {
+	s := stub{pkg: pkg, imports: map[string]string{}}
+	declarations := map[string]string{}
+	var add func(types.Object)
+	add = func(object types.Object) {
+		if declarations[object.Name()] != "" {
+			return
+		}
+		text := s.declaration(object)
+		declarations[object.Name()] = text
+		for _, word := range identifier.FindAllString(text, -1) {
+			if mentioned, ok := pkg.Scope().Lookup(word).(*types.TypeName); ok {
+				add(mentioned)
+			}
+		}
+	}
+	for _, name := range pkg.Scope().Names() {
+		if object := pkg.Scope().Lookup(name); object.Exported() {
+			add(object)
+		}
+	}
+	lines := []string{"package " + pkg.Name()}
+	for _, path := range slices.Sorted(maps.Keys(s.imports)) {
+		lines = append(lines, fmt.Sprintf("import %s %q", s.imports[path], path))
+	}
+	for _, name := range slices.Sorted(maps.Keys(declarations)) {
+		lines = append(lines, declarations[name])
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// qualify numbers the imports, since two may have the same name.
+func (s stub) qualify(pkg *types.Package) string {
+	if pkg == s.pkg {
+		return ""
+	}
+	if s.imports[pkg.Path()] == "" {
+		s.imports[pkg.Path()] = fmt.Sprintf("%s_%d", pkg.Name(), len(s.imports))
+	}
+	return s.imports[pkg.Path()]
+}
+
+func (s stub) typeText(t types.Type) string { return types.TypeString(t, s.qualify) }
+
+func (s stub) declaration(object types.Object) string {
+	switch object := object.(type) {
+	case *types.Const:
+		value, typeName := object.Val().ExactString(), s.typeText(object.Type())
+		if object.Val().Kind() == constant.Float {
+			value = fmt.Sprintf("%s.0/%s", constant.Num(object.Val()), constant.Denom(object.Val()))
+		}
+		if strings.HasPrefix(typeName, "untyped ") {
+			typeName = ""
+		}
+		return fmt.Sprintf("const %s %s = %s", object.Name(), typeName, value)
+	case *types.Func:
+		return types.ObjectString(object, s.qualify) + " {}"
+	case *types.TypeName:
+		if named, ok := object.Type().(*types.Named); ok && !object.IsAlias() {
+			return s.namedType(named)
+		}
+	}
+	return types.ObjectString(object, s.qualify)
+}
+
+func (s stub) namedType(named *types.Named) string {
+	underlying := named.Underlying()
+	if fields, ok := underlying.(*types.Struct); ok {
+		underlying = hideFields(fields)
+	}
+	text := fmt.Sprintf("type %s %s", s.typeText(named), s.typeText(underlying))
+	for method := range named.Methods() {
+		if method.Exported() || s.isInInterface(method) {
+			signature := strings.TrimPrefix(s.typeText(method.Signature()), "func")
+			text += fmt.Sprintf("\nfunc (%s) %s%s {}", s.typeText(method.Signature().Recv().Type()), method.Name(), signature)
+		}
+	}
+	return text
+}
+
+// isInInterface reports whether a method may help its type to satisfy an interface of the package.
+func (s stub) isInInterface(method *types.Func) bool {
+	return slices.ContainsFunc(s.pkg.Scope().Names(), func(name string) bool {
+		t := s.pkg.Scope().Lookup(name).Type()
+		return types.IsInterface(t) && types.NewMethodSet(t).Lookup(s.pkg, method.Name()) != nil
+	})
+}
+
+// hideFields drops unexported fields, keeping only whether they allow ==.
+func hideFields(of *types.Struct) *types.Struct {
+	var fields []*types.Var
+	var tags []string
+	for i := range of.NumFields() {
+		if field := of.Field(i); field.Exported() || field.Embedded() {
+			fields, tags = append(fields, field), append(tags, of.Tag(i))
+		}
+	}
+	if !types.Comparable(of) && len(fields) < of.NumFields() {
+		fields = append(fields, types.NewField(0, nil, "_", types.NewSlice(types.Typ[types.Byte]), false))
+	}
+	return types.NewStruct(fields, tags)
+}

@@ -1,0 +1,95 @@
+package compat
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// commandsFile has a line for each command of the release, with every flag set to a sample value.
+const commandsFile = "testdata/commands.txt"
+
+// Every command of the release exists and parses all its flags, long and short.
+// --help stops a command after parsing.
+func TestFlags(t *testing.T) {
+	if *record {
+		var lines []string
+		for _, program := range []string{"bench", "brokerctl", "brokerd", "simrun"} {
+			lines = append(lines, recordCommand(t, []string{program})...)
+		}
+		writeFile(t, commandsFile, []byte(strings.Join(lines, "\n")+"\n"))
+	}
+	text, err := os.ReadFile(commandsFile)
+	check(t, err)
+	for line := range strings.Lines(string(text)) {
+		words, variables, _ := strings.Cut(line, " # ")
+		args := strings.Fields(words)
+		path, _, _ := strings.Cut(strings.TrimSpace(words), " -")
+		help, status := run(t, command(t, current(t, args[0]), append(args[1:], "--help")...))
+		// An unknown subcommand prints its parent's help, with exit status 0.
+		if status != 0 || !regexp.MustCompile(`Usage:\n  `+path+`\s`).MatchString(help) {
+			t.Errorf("%s: exit status %d\n%s", words, status, help)
+		}
+		for _, variable := range strings.Fields(variables) {
+			if !slices.Contains(variableName.FindAllString(help, -1), variable) {
+				t.Errorf("%s --help does not name %s", path, variable)
+			}
+		}
+	}
+}
+
+var (
+	flagLine     = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)( \S+)?`)
+	commandList  = regexp.MustCompile(`(?s)Available Commands:\n(.*?)\n\n`)
+	variableName = regexp.MustCompile(`\bBROKERCTL_\w+`)
+	// samples are tried in turn until the release accepts one.
+	samples = []string{"1", "1s", "json", "1MB", "a=b", "literal", "gzip", "all", "share", "SCRAM-SHA-512", "1:1", "2026-01-01T00:00:00Z"}
+)
+
+// recordCommand returns the lines of a command and of its subcommands.
+func recordCommand(t *testing.T, path []string) []string {
+	help := func(more ...string) (string, int) {
+		return run(t, command(t, released(t, path[0]), slices.Concat(path[1:], more, []string{"--help"})...))
+	}
+	text, _ := help()
+	_, flags, _ := strings.Cut(text, "\nFlags:\n")
+	words := slices.Clone(path)
+	for _, match := range flagLine.FindAllStringSubmatch(flags, -1) {
+		short, long, value := match[1], match[2], ""
+		if long == "--help" {
+			continue
+		}
+		if match[3] != "" {
+			i := slices.IndexFunc(samples, func(sample string) bool { _, status := help(long, sample); return status == 0 })
+			if i < 0 {
+				t.Fatalf("%s %s accepts none of %q; add a sample", path, long, samples)
+			}
+			value = " " + samples[i]
+		}
+		words = append(words, long+value)
+		if short != "" {
+			words = append(words, short+value)
+		}
+	}
+	if variables := variableName.FindAllString(flags, -1); variables != nil {
+		words = append(append(words, "#"), variables...)
+	}
+	lines := []string{strings.Join(words, " ")}
+	if list := commandList.FindStringSubmatch(text); list != nil {
+		for line := range strings.Lines(list[1]) {
+			if name := strings.Fields(line)[0]; name != "help" {
+				lines = append(lines, recordCommand(t, append(slices.Clone(path), name))...)
+			}
+		}
+	}
+	return lines
+}
+
+// The release's only alias, which its help does not list as a command.
+func TestTailIsConsume(t *testing.T) {
+	if help := succeed(t, command(t, current(t, "brokerctl"), "tail", "--help")); !strings.Contains(help, "Usage:\n  brokerctl consume ") {
+		t.Errorf("brokerctl tail --help:\n%s", help)
+	}
+}
