@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
@@ -22,16 +21,6 @@ const (
 	// that one takes. A batch of more than releasedLater bytes does not wait for others.
 	releasedTogether = 16
 	releasedLater    = 4 << 10
-	// coldBytes is how much a cold read asks for, unless one batch is larger: as
-	// much as a consumer takes of a partition at a time (max.partition.fetch.bytes).
-	// While coldReadsLong reads are in flight, a quarter of it.
-	coldBytes     = 1 << 20
-	coldReadsLong = 16
-	// coldCacheBytes and coldChunksMax bound what is kept of their results;
-	// coldLoadsMax how many reads one log has in flight.
-	coldCacheBytes = 16 << 20
-	coldChunksMax  = 64
-	coldLoadsMax   = 16
 )
 
 // limits are those of the constants that tests lower.
@@ -202,127 +191,4 @@ func (m *Manager) unlink(l *Log) {
 		m.oldest = t.newer
 	}
 	t.newer, t.older = nil, nil
-}
-
-// chunk is a stretch of a segment file in memory: whole batches, from first to
-// next. A chunk without buffer says that there is no batch at position.
-type chunk struct {
-	file          edge.FileID
-	position, end int64 // bytes of the file
-	first, next   int64 // offsets
-	buffer        *edge.Buffer
-	used          uint64
-}
-
-// batches returns the bytes of the chunk's whole batches; a torn one may follow
-// them in the buffer.
-func (k *chunk) batches() []byte {
-	if k.buffer == nil {
-		return nil
-	}
-	return k.buffer.Bytes()[:k.end-k.position]
-}
-
-// memory is what a chunk holds, in bytes.
-func (k *chunk) memory() int {
-	if k.buffer == nil {
-		return 0
-	}
-	return k.buffer.Cap()
-}
-
-// coldLength is how much the next cold read asks for.
-func (m *Manager) coldLength() int64 {
-	if m.loading >= coldReadsLong {
-		return m.limits.coldBytes / 4
-	}
-	return m.limits.coldBytes
-}
-
-// load is a cold read in flight.
-type load struct {
-	file             edge.FileID
-	position, length int64
-	wanted           int64 // offset
-	generation       uint32
-}
-
-// chunkFor returns the chunk that holds an offset of a segment; without one,
-// the position from which to read for it.
-func (m *Manager) chunkFor(s *segment, offset int64) (*chunk, int64) {
-	position := s.offsets.floor(s.base, offset)
-	for i := range m.chunks {
-		k := &m.chunks[i]
-		if k.file != s.file {
-			continue
-		}
-		if k.first <= offset && offset < k.next {
-			m.uses++
-			k.used = m.uses
-			return k, 0
-		}
-		if k.next <= offset && k.end > position {
-			position = k.end
-		}
-	}
-	return nil, position
-}
-
-func (m *Manager) keep(k chunk) {
-	for len(m.chunks) == coldChunksMax || len(m.chunks) > 0 && m.chunkBytes+k.memory() > coldCacheBytes {
-		oldest := 0
-		for i := range m.chunks {
-			if m.chunks[i].used < m.chunks[oldest].used {
-				oldest = i
-			}
-		}
-		m.drop(oldest)
-	}
-	m.uses++
-	k.used = m.uses
-	m.chunkBytes += k.memory()
-	m.chunks = append(m.chunks, k)
-}
-
-func (m *Manager) drop(i int) {
-	m.chunkBytes -= m.chunks[i].memory()
-	if b := m.chunks[i].buffer; b != nil {
-		b.Release()
-	}
-	n := len(m.chunks) - 1
-	m.chunks[i] = m.chunks[n]
-	m.chunks[n] = chunk{}
-	m.chunks = m.chunks[:n]
-}
-
-// forget drops the chunks of a file that reach above an offset.
-func (m *Manager) forget(file edge.FileID, offset int64) {
-	for i := len(m.chunks) - 1; i >= 0; i-- {
-		if m.chunks[i].file == file && m.chunks[i].next > offset {
-			m.drop(i)
-		}
-	}
-}
-
-// wholeBatches measures the batches at the start of b that continue offset from
-// and end at or below limit. need is the length of the first batch if b is too
-// short for it; bad says that the first one is none.
-func wholeBatches(b []byte, from, limit int64) (length int, first, next int64, need int64, bad bool) {
-	first, next = from, from
-	for rest := b; len(rest) > 0; {
-		batch, after, err := record.Next(rest)
-		if err == record.ErrShort && length == 0 && len(rest) >= record.LogOverhead {
-			return 0, first, next, int64(uint32(rest[8])<<24|uint32(rest[9])<<16|uint32(rest[10])<<8|uint32(rest[11])) + record.LogOverhead, false
-		}
-		if err != nil || batch.BaseOffset() < next || batch.LastOffsetDelta() < 0 || batch.NextOffset() > limit {
-			return length, first, next, 0, length == 0
-		}
-		if length == 0 {
-			first = batch.BaseOffset()
-		}
-		length += len(batch)
-		next = batch.NextOffset()
-		rest = after
-	}
-	return length, first, next, 0, length == 0
 }

@@ -411,6 +411,6 @@ func (m *Manager) cleanAbort(c *step.Context) {
 func (l *Log) dropFile(c *step.Context, s *segment) {
 	s.nameless, s.closing = true, c.Now
 	l.dead = append(l.dead, s)
-	l.m.forget(s.file, -1)
+	l.forget(s.file, -1)
 	l.removeDead(c)
 }

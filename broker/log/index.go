@@ -37,6 +37,25 @@ func (x *offsetIndex) floor(base, offset int64) int64 {
 	return int64(x.entries[i-1].position)
 }
 
+// ceiling returns the position of the first entry at or above an offset, or end if there is
+// none. The batch that holds the offset begins there at the latest.
+func (x *offsetIndex) ceiling(base, offset, end int64) int64 {
+	i := sort.Search(len(x.entries), func(i int) bool { return base+int64(x.entries[i].relative) >= offset })
+	if i == len(x.entries) {
+		return end
+	}
+	return int64(x.entries[i].position)
+}
+
+// boundary returns the last position of an entry at or below a position, or 0.
+func (x *offsetIndex) boundary(position int64) int64 {
+	i := sort.Search(len(x.entries), func(i int) bool { return int64(x.entries[i].position) > position })
+	if i == 0 {
+		return 0
+	}
+	return int64(x.entries[i-1].position)
+}
+
 // encode appends the file's contents.
 func (x *offsetIndex) encode(out []byte) []byte {
 	for _, e := range x.entries {

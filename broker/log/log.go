@@ -68,7 +68,7 @@ type Log struct {
 	snapshots []int64 // offsets of the snapshot files, rising
 
 	tail       tail
-	loads      []load
+	cold       coldState
 	generation uint32 // of the contents: rises with each truncation
 
 	// Writes and syncs on queue, in order: from ended on they are in flight, from issued on

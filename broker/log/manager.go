@@ -54,10 +54,7 @@ type Manager struct {
 	newest, oldest *Log
 	tailBytes      int64
 	released       []*edge.Buffer // soon; see releaseLater
-	chunks         []chunk
-	chunkBytes     int // of chunks
-	loading        int // cold reads in flight
-	uses           uint64
+	cold           coldCache      // see cold_cache.go
 
 	clean   cleaner
 	hazards *Hazards
@@ -78,6 +75,7 @@ func NewManager(cfg config.Broker) *Manager {
 	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), all: make([]*Log, 1), brokerEpoch: -1, hazards: new(Hazards)}
 	m.queue = m.takeQueues(1)
 	m.limits = limits{tailBytesPerLogMax, tailBytesMax, coldBytes, scanBytes}
+	m.cold.pools[fetchPool].bytesMax, m.cold.pools[otherPool].bytesMax = fetchPoolBytes, otherPoolBytes
 	m.boot.previousEpoch = -1
 	return m
 }
@@ -220,7 +218,7 @@ func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
 	at := c.Now.Add(clock.Span(l.cfg.FileDeleteDelayMillis, time.Millisecond))
 	for _, s := range l.segments {
 		s.closing = at
-		m.forget(s.file, -1)
+		l.forget(s.file, -1)
 		l.dead = append(l.dead, s)
 	}
 	l.segments = nil
@@ -304,9 +302,6 @@ func (m *Manager) Disk(c *step.Context, r *edge.DiskResult) {
 		}
 		c.Halt("log directory failed: %s of %s: %s", r.Op, m.where(r), r.Err)
 		return
-	}
-	if r.Token.Kind == tokenLoad {
-		m.loading--
 	}
 	switch {
 	case r.Token.A != 0:

@@ -152,7 +152,7 @@ func (l *Log) bury(c *step.Context, s *segment) {
 	}
 	s.closing = c.Now.Add(clock.Span(l.cfg.FileDeleteDelayMillis, time.Millisecond))
 	l.dead = append(l.dead, s)
-	l.m.forget(s.file, -1)
+	l.forget(s.file, -1)
 	l.m.armTimer(c, timerDead, l.id, s.closing)
 }
 

@@ -16,35 +16,44 @@ import (
 // read issued. A result may hold less than there is; a next read goes on.
 func (l *Log) Read(c *step.Context, from int64, maxBytes int, limit int64, minOneBatch bool, dst []edge.Slice) ReadResult {
 	r := ReadResult{Slices: dst, Next: from}
-	if r.Err = l.readable(from); r.Err != nil {
-		return r
-	}
-	limit = min(limit, l.end)
-	if from >= limit {
-		return r
-	}
-	t := take{maxBytes: maxBytes, limit: limit, minOneBatch: minOneBatch}
-	for !t.full && r.Next < limit {
-		if recent := l.tail.from(r.Next); len(recent) > 0 {
-			l.m.touch(l)
-			t.tail(&r, recent)
-			return r
-		}
-		// What follows is read ahead: a reader that has come to the end of a chunk
-		// will want the next one when its client has taken this one.
-		k, err := l.cold(c, r.Next)
-		if k == nil {
-			if r.Bytes == 0 {
-				r.Loading, r.Err = err == nil, err
-			}
-			return r
-		}
-		t.chunk(&r, k, l.partition)
-		if !t.full { // behind the last batch there may be a gap
-			r.Next = max(r.Next, min(k.next, limit))
-		}
+	if s := l.readMemory(&r, take{maxBytes: maxBytes, limit: limit, minOneBatch: minOneBatch}); s != nil {
+		// After some batches this is a read-ahead: the reader will want the next chunk, too.
+		r.Loading = r.Bytes == 0
+		l.loadChunk(c, s, r.Next, r.Loading)
 	}
 	return r
+}
+
+// readMemory adds the batches from r.Next on that are in memory. If it stops at one that is
+// only on disk, it returns that batch's segment.
+func (l *Log) readMemory(r *ReadResult, t take) *segment {
+	if r.Err = l.readable(r.Next); r.Err != nil {
+		return nil
+	}
+	t.limit = min(t.limit, l.end)
+	for !t.full && r.Next < t.limit {
+		if recent := l.tail.from(r.Next); len(recent) > 0 {
+			l.m.touch(l)
+			t.tail(r, recent)
+			return nil
+		}
+		s := l.segments[l.segmentAt(r.Next)]
+		k, err := l.cachedChunk(s, r.Next)
+		switch {
+		case err != nil:
+			if r.Bytes == 0 {
+				r.Err = err
+			}
+			return nil
+		case k == nil:
+			return s
+		}
+		t.chunk(r, k, l)
+		if !t.full { // behind the last batch there may be a gap
+			r.Next = max(r.Next, min(k.next, t.limit))
+		}
+	}
+	return nil
 }
 
 // take is how much one Read may take.
@@ -77,22 +86,27 @@ func (t *take) tail(r *ReadResult, entries []tailEntry) {
 	}
 }
 
-func (t *take) chunk(r *ReadResult, k *chunk, partition Partition) {
-	at := int32(0)
+// chunk takes batches of a chunk, and leaves a cursor behind them.
+func (t *take) chunk(r *ReadResult, k *chunk, l *Log) {
+	if k.buffer == nil {
+		return // a gap
+	}
+	from, at := r.Next, 0
 	for rest := k.batches(); len(rest) > 0; {
 		b, after, err := record.Next(rest)
 		if err != nil {
-			panic(fmt.Sprintf("log %s: chunk at %d holds no batch: %v", partition, k.position, err))
+			panic(fmt.Sprintf("log %s: chunk at %d holds no batch: %v", l.partition, k.position, err))
 		}
 		rest = after
 		if b.LastOffset() >= r.Next {
 			if !t.fits(r, len(b), b.NextOffset()) {
-				return
+				break
 			}
-			r.add(edge.Slice{Buffer: k.buffer, From: at, To: at + int32(len(b))}, b.NextOffset())
+			r.add(k.buffer.Slice(at, at+len(b)), b.NextOffset())
 		}
-		at += int32(len(b))
+		at += len(b)
 	}
+	l.moveCursor(from, cursor{file: k.file, offset: r.Next, position: k.position + int64(at), batchBytes: batchLength(k.buffer.Bytes()[at:])})
 }
 
 // add appends a batch, joining it to the slice before where memory is contiguous.
@@ -120,91 +134,30 @@ func (l *Log) readable(from int64) error {
 	return nil
 }
 
-// cold returns the chunk that holds offset, or nil after issuing its read.
-func (l *Log) cold(c *step.Context, offset int64) (*chunk, error) {
-	s := l.segments[l.segmentAt(offset)]
-	k, position := l.m.chunkFor(s, offset)
+// cachedChunk returns the chunk that holds an offset of a segment, or nil if it must be loaded.
+func (l *Log) cachedChunk(s *segment, offset int64) (*chunk, error) {
+	k := l.findChunk(s, offset)
 	if k != nil && k.buffer == nil {
 		return nil, fmt.Errorf("%w: %s has no batch at offset %d (segment %d, byte %d)",
 			ErrCorrupt, l.partition, offset, s.base, k.position)
 	}
-	if k == nil && l.endsInGap(s, position) {
+	if k == nil && s != l.active() && l.endsInGap(s, l.locate(s, offset).position) {
 		return &chunk{next: s.end}, nil // not kept: there may be more such segments than the cache has room for
-	}
-	if k == nil {
-		l.startLoad(c, s, load{file: s.file, position: position, length: l.m.coldLength(), wanted: offset})
 	}
 	return k, nil
 }
 
-// startLoad reads from disk, unless the same read, or too many, are under way:
-// then the Loaded of one of those makes the reader try again.
-func (l *Log) startLoad(c *step.Context, s *segment, d load) {
-	d.length = min(d.length, s.written-d.position)
-	d.generation = l.generation
-	if d.length <= 0 {
-		l.m.keep(chunk{file: s.file, position: d.position, end: d.position, first: d.wanted, next: d.wanted + 1})
-		l.m.changed(l, Loaded)
+// loadChunk reads from an offset on for a reader that is not a fetch. If the load is needed and
+// its pool has no room, Loaded follows when it has; a read-ahead is left out instead.
+func (l *Log) loadChunk(c *step.Context, s *segment, offset int64, needed bool) {
+	if p := &l.m.cold.pools[otherPool]; !needed && 2*p.reserved >= p.bytesMax {
 		return
 	}
-	if len(l.loads) >= coldLoadsMax {
-		return
+	d := load{wanted: offset, pool: otherPool}
+	l.planLoad(s, &d, l.locate(s, offset))
+	if l.requestLoad(c, s, &d) == nil {
+		l.awaitRoom(c, otherPool)
 	}
-	for i := range l.loads {
-		// Its length may be less, if many reads were in flight when it began.
-		if o := &l.loads[i]; o.file == d.file && o.position == d.position && o.generation == d.generation {
-			return
-		}
-	}
-	l.loads = append(l.loads, d)
-	l.m.loading++
-	s.ops++
-	l.besideOp(c, queueReads, edge.DiskOp{
-		Kind: edge.OpRead, File: d.file, Offset: d.position, Length: d.length, Token: edge.Token{B: uint64(d.file)},
-	}, tokenLoad)
-}
-
-// loaded handles the oldest load's result: the background queue is in order.
-func (l *Log) loaded(c *step.Context, r *edge.DiskResult) {
-	d := l.loads[0]
-	l.loads = l.loads[:copy(l.loads, l.loads[1:])]
-	s := l.segmentOf(d.file)
-	s.ops--
-	if d.generation != l.generation || l.state != usable || s.closing != 0 {
-		r.Data.Release()
-		if l.state == usable {
-			l.m.changed(l, Loaded)
-		}
-		return
-	}
-	b := r.Data.Bytes()
-	n, first, next, need, bad := wholeBatches(b, s.base, s.end)
-	switch {
-	case need > d.length && need <= s.written-d.position:
-		r.Data.Release()
-		d.length = need
-		l.startLoad(c, s, d)
-		return
-	case bad || n == 0:
-		r.Data.Release()
-		l.m.keep(chunk{file: s.file, position: d.position, first: d.wanted, next: d.wanted + 1})
-		l.m.changed(l, Loaded)
-		return
-	}
-	if l.endsInGap(s, d.position+int64(n)) {
-		next = s.end
-	}
-	if d.wanted < next {
-		first = min(first, d.wanted) // compaction may have left a gap before the first batch
-	}
-	l.m.keep(chunk{
-		file: s.file, position: d.position, end: d.position + int64(n), first: first, next: next, buffer: r.Data,
-	})
-	if next <= d.wanted && next < s.end {
-		l.startLoad(c, s, load{file: d.file, position: d.position + int64(n), length: l.m.coldLength(), wanted: d.wanted})
-		return
-	}
-	l.m.changed(l, Loaded)
 }
 
 // endsInGap says whether nothing follows a position of a segment that has ended:
@@ -291,8 +244,12 @@ func (l *Log) batchAt(c *step.Context, offset int64) (b record.Batch, after []by
 	if recent := l.tail.from(offset); len(recent) > 0 {
 		return record.Batch(recent[0].slice.Bytes()), nil, nil
 	}
-	k, err := l.cold(c, offset)
+	s := l.segments[l.segmentAt(offset)]
+	k, err := l.cachedChunk(s, offset)
 	if k == nil {
+		if err == nil {
+			l.loadChunk(c, s, offset, true)
+		}
 		return nil, nil, err
 	}
 	for rest := k.batches(); len(rest) > 0; {

@@ -21,6 +21,7 @@ const (
 	timerFlush // A: log
 	timerGone  // A: log
 	timerFlushScheduler
+	timerReservations
 )
 
 // armTimer sets a timer unless it is due earlier already.
@@ -103,6 +104,8 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 		m.armCleaner(c)
 	case timerCleanerPause:
 		m.cleanResume(c)
+	case timerReservations:
+		m.expireReservations(c)
 	default:
 		m.logTimer(c, id)
 	}

@@ -82,7 +82,7 @@ func (l *Log) clamp(offset int64, fully bool) {
 	}
 	l.tailCut(cut)
 	for _, s := range l.segments {
-		l.m.forget(s.file, cut)
+		l.forget(s.file, cut)
 	}
 	l.appendEnd = min(l.appendEnd, offset)
 	l.end = min(l.end, offset)

@@ -47,6 +47,7 @@ type Fetch struct {
 	reached   int  // what min.bytes is compared with
 	immediate bool // something that must not wait: an error, a truncation, a redirection
 	loading   bool // a cold read is under way
+	loads     log.FetchLoads
 	deadline  clock.Instant
 	slot      uint32 // in fetchTable while parked
 	woken     bool
@@ -174,12 +175,12 @@ func (m *Manager) read(c *step.Context, f *Fetch, sp *sessionPart, r *FetchResul
 		r.more = true
 		return
 	}
-	room := min(int(f.MaxBytes)-f.bytes, int(sp.maxBytes))
-	if room <= 0 && f.bytes > 0 {
+	room := min(int(f.MaxBytes)-f.bytes-f.loads.Bytes(), int(sp.maxBytes))
+	if room <= 0 && f.bytes+f.loads.Bytes() > 0 {
 		r.more = true
 		return
 	}
-	got := sp.p.log.Read(c, sp.offset, max(room, 0), limit, f.bytes == 0, f.Records)
+	got := sp.p.log.ReadForFetch(c, &f.loads, sp.offset, max(room, 0), limit, f.bytes == 0, f.Records)
 	switch {
 	case got.Err != nil:
 		r.ErrorCode = readError(got.Err)

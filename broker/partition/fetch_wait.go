@@ -142,10 +142,22 @@ func (m *Manager) fullFetch(c *step.Context, f *Fetch, byID bool) *session {
 	return s
 }
 
-// passFetch looks at every partition that may have something to say.
+// passFetch fills the response. A fetch that has waited for the disk first collects what was
+// read for it, and starts further reads only if that is nothing.
 func (m *Manager) passFetch(c *step.Context, f *Fetch) {
+	if f.loading {
+		if m.passPartitions(c, f, false); f.bytes > 0 || !f.loading || f.immediate {
+			return
+		}
+	}
+	m.passPartitions(c, f, true)
+}
+
+// passPartitions reads every partition that may have something for the response.
+func (m *Manager) passPartitions(c *step.Context, f *Fetch, mayLoad bool) {
 	s := f.session
 	f.empty()
+	f.loads.Reset(mayLoad)
 	f.bytes, f.reached, f.immediate, f.loading = 0, 0, false, false
 	looked, kept := len(s.dirty), 0
 	for _, sp := range s.dirty {
@@ -210,14 +222,24 @@ func (sp *sessionPart) upToDate() bool {
 // enough says that a looked-at fetch is answered now.
 func (m *Manager) enough(c *step.Context, f *Fetch) bool {
 	switch {
-	case f.immediate, f.bytes > 0 && f.reached >= int(f.MinBytes):
+	case f.immediate:
 		return true
+	case f.awaitsDisk(c):
+		return false
+	case f.bytes > 0 && (f.reached >= int(f.MinBytes) || f.loading):
+		return true // if loading, more is on disk than one response may load
 	case f.session.empty():
 		return true
 	case f.loading && f.bytes == 0:
 		return false // the disk answers, whatever max.wait says
 	}
 	return f.MinBytes <= 0 || c.Now >= f.deadline
+}
+
+// awaitsDisk reports whether the fetch waits for its disk reads. Kafka, too, responds when it
+// has read all partitions; here max.wait ends the wait if there is something to send.
+func (f *Fetch) awaitsDisk(c *step.Context) bool {
+	return f.loading && c.Now < f.deadline && f.loads.InFlight()
 }
 
 func (s *session) empty() bool {
@@ -235,7 +257,7 @@ func (m *Manager) answerOrPark(c *step.Context, f *Fetch) {
 	if f.slot == 0 {
 		m.parkFetch(f)
 	}
-	if !f.loading || f.bytes > 0 {
+	if !f.loading || c.Now < f.deadline {
 		c.Timers.Set(timer.ID{Owner: step.OwnerPartition, Kind: timerFetch, A: f.slot}, max(f.deadline, c.Now))
 	}
 }
@@ -274,7 +296,7 @@ func (m *Manager) retryWoken(c *step.Context) {
 		for i, f := range list {
 			list[i] = nil
 			f.woken = false
-			if f.slot != 0 {
+			if f.slot != 0 && !f.awaitsDisk(c) {
 				m.passFetch(c, f)
 				m.answerOrPark(c, f)
 			}
@@ -345,7 +367,10 @@ func (m *Manager) putFetch(f *Fetch) {
 		t.free = append(t.free, f.slot)
 	}
 	asks, forgotten, results, records, aborted, woken := f.Asks[:0], f.Forgotten[:0], f.Results[:0], f.Records[:0], f.Aborted[:0], f.woken
+	f.loads.Reset(false)
+	loads := f.loads
 	*f = Fetch{} // alone it is cleared in place, not copied
+	f.loads = loads
 	f.ReplicaID, f.ReplicaEpoch, f.woken = -1, -1, woken
 	f.Asks, f.Forgotten, f.Results, f.Records, f.Aborted = asks, forgotten, results, records, aborted
 	if len(t.spare) < spareRequestsMax && max(cap(f.Asks), cap(f.Forgotten), cap(f.Results)) <= sparePartsMax {
