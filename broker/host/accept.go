@@ -50,6 +50,13 @@ func (d *doors) enter(ip string, node bool, files int) error {
 	return nil
 }
 
+// count returns how many accepted connections are open.
+func (d *doors) count() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.open
+}
+
 func (d *doors) leave(ip string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

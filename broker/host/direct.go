@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
 )
 
 const (
@@ -39,7 +38,7 @@ func newDirect(raw net.Conn) *direct {
 		return nil // closed already: the reader will say so
 	}
 	d := &direct{socket: socket}
-	d.try = func(fd uintptr) { d.n, d.err = unix.SendmsgBuffers(int(fd), d.parts, nil, nil, 0) }
+	d.try = func(fd uintptr) { d.n, d.err = sendNow(fd, d.parts) }
 	return d
 }
 

@@ -5,10 +5,10 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
-	"sync"
 	"syscall"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -17,9 +17,12 @@ import (
 // largeWriteBytes is from where on a write counts as one that occupies a processor.
 const largeWriteBytes = 64 << 10
 
+// descriptorRetriesMax bounds how often an operation is repeated for want of a descriptor.
+const descriptorRetriesMax = 16
+
 // files is the data directory and what is open of it.
 type files struct {
-	dir     string
+	handles
 	buffers *edge.Pool // of reads
 	log     *slog.Logger
 	quota   quota
@@ -27,33 +30,30 @@ type files struct {
 	// cache is work for a processor, and with a write for each of them nobody would
 	// be left to answer those who read: consumers would fall behind producers.
 	copying chan struct{}
-	mu      sync.RWMutex
-	open    map[edge.FileID]*os.File
 }
 
 func newFiles(dir string, buffers *edge.Pool, log *slog.Logger) *files {
-	return &files{dir: dir, buffers: buffers, log: log, quota: quota{dir: dir}, open: make(map[edge.FileID]*os.File),
-		copying: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+	return &files{
+		handles: handles{dir: dir, byID: make(map[edge.FileID]*handle), descriptorsMax: func() int { return math.MaxInt }},
+		buffers: buffers, log: log, quota: quota{dir: dir}, copying: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+	}
 }
 
-func (f *files) path(p string) string { return filepath.Join(f.dir, filepath.FromSlash(p)) }
-
-func (f *files) get(id edge.FileID) *os.File {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.open[id]
-}
-
-// count returns how many files are open.
-func (f *files) count() int {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return len(f.open)
-}
-
-// perform carries out one operation.
+// perform runs one operation. One that finds the process without a free descriptor has had no
+// effect, and runs again once idle files have given theirs up.
 func (f *files) perform(op *edge.DiskOp, r *edge.DiskResult) {
-	var err error
+	err := f.attempt(op, r)
+	for i := 0; i < descriptorRetriesMax && isOutOfDescriptors(err) && f.closeIdle(f.count()/2); i++ {
+		err = f.attempt(op, r)
+	}
+	r.Err = f.outcome(op, err)
+}
+
+func isOutOfDescriptors(err error) bool {
+	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
+}
+
+func (f *files) attempt(op *edge.DiskOp, r *edge.DiskResult) (err error) {
 	switch op.Kind {
 	case edge.OpMkdir:
 		if err = os.Mkdir(f.path(op.Path), 0o755); errors.Is(err, fs.ErrExist) {
@@ -62,31 +62,47 @@ func (f *files) perform(op *edge.DiskOp, r *edge.DiskResult) {
 	case edge.OpList:
 		r.Entries, err = f.list(op.Path)
 	case edge.OpOpen:
-		r.Length, err = f.openFile(op.File, op.Path)
+		r.Length, err = f.open(op.File, op.Path)
 	case edge.OpClose:
 		err = f.close(op.File)
-	case edge.OpRead:
-		r.Data, err = f.read(op)
+	case edge.OpRead, edge.OpWrite, edge.OpTruncate, edge.OpAllocate, edge.OpSync:
+		err = f.attemptOnFile(op, r)
 	case edge.OpReadFile:
 		r.Data, err = f.readFile(op)
-	case edge.OpWrite:
-		r.Length, err = f.write(op)
-	case edge.OpTruncate:
-		err = f.truncate(op)
 	case edge.OpSyncDir:
 		err = syncPath(f.path(op.Path))
 	case edge.OpRename:
-		err = os.Rename(f.path(op.Path), f.path(op.NewPath))
+		err = f.rename(op.Path, op.NewPath)
 	case edge.OpRemove:
-		err = os.RemoveAll(f.path(op.Path))
+		err = f.remove(op.Path)
 	case edge.OpReplaceFile:
 		err = f.replace(op)
 	case edge.OpVolume:
 		r.Length, r.Total, err = f.volume()
-	case edge.OpAllocate:
-		err = f.allocate(op)
 	}
-	r.Err = f.outcome(op, err)
+	return err
+}
+
+// attemptOnFile runs an operation on a file that the machine has opened.
+func (f *files) attemptOnFile(op *edge.DiskOp, r *edge.DiskResult) error {
+	h, err := f.acquire(op.File)
+	if err != nil {
+		return err
+	}
+	defer f.release(h)
+	switch op.Kind {
+	case edge.OpRead:
+		r.Data, err = f.read(h.file, op)
+	case edge.OpWrite:
+		r.Length, err = f.write(h.file, op)
+	case edge.OpTruncate:
+		err = h.file.Truncate(op.Length)
+	case edge.OpAllocate:
+		err = f.allocate(h.file, op)
+	default:
+		err = syncData(h.file)
+	}
+	return err
 }
 
 // outcome says what the machine may know of an error. It halts for most, and says
@@ -97,15 +113,12 @@ func (f *files) outcome(op *edge.DiskOp, err error) edge.DiskError {
 		return result
 	}
 	cure := ""
-	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-		cure = "; raise the limit of open files (ulimit -n): a partition holds one for each segment"
+	if isOutOfDescriptors(err) {
+		cure = "; raise the limit of open files (ulimit -n)"
 	}
 	f.log.Error(op.Kind.String() + " failed: " + err.Error() + cure)
 	return result
 }
-
-// errNotOpen is the fate of operations on a file whose open has failed.
-var errNotOpen = errors.New("not open")
 
 // diskError says what a machine may know of an error.
 func diskError(err error) edge.DiskError {
@@ -146,46 +159,7 @@ func (f *files) list(path string) ([]edge.DirEntry, error) {
 	return out, nil
 }
 
-func (f *files) openFile(id edge.FileID, path string) (int64, error) {
-	file, err := os.OpenFile(f.path(path), os.O_RDWR|os.O_CREATE, 0o644)
-	if err != nil {
-		return 0, err
-	}
-	info, err := file.Stat()
-	if err != nil {
-		return 0, errors.Join(err, file.Close())
-	}
-	f.mu.Lock()
-	f.open[id] = file
-	f.mu.Unlock()
-	return info.Size(), nil
-}
-
-func (f *files) close(id edge.FileID) error {
-	f.mu.Lock()
-	file := f.open[id]
-	delete(f.open, id)
-	f.mu.Unlock()
-	if file == nil {
-		return nil // its open has failed, and has been reported
-	}
-	return file.Close()
-}
-
-func (f *files) closeAll() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for id, file := range f.open {
-		_ = file.Close() // what matters has been synced
-		delete(f.open, id)
-	}
-}
-
-func (f *files) read(op *edge.DiskOp) (*edge.Buffer, error) {
-	file := f.get(op.File)
-	if file == nil {
-		return nil, errNotOpen
-	}
+func (f *files) read(file *os.File, op *edge.DiskOp) (*edge.Buffer, error) {
 	b := f.buffers.Get(int(op.Length))
 	n, err := file.ReadAt(b.Bytes(), op.Offset)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -210,11 +184,7 @@ func (f *files) readFile(op *edge.DiskOp) (*edge.Buffer, error) {
 }
 
 // write writes all parts behind each other; the length is what was written.
-func (f *files) write(op *edge.DiskOp) (int64, error) {
-	file := f.get(op.File)
-	if file == nil {
-		return 0, errNotOpen
-	}
+func (f *files) write(file *os.File, op *edge.DiskOp) (int64, error) {
 	if f.quota.limited() {
 		info, err := file.Stat()
 		if err != nil {
@@ -233,21 +203,9 @@ func (f *files) write(op *edge.DiskOp) (int64, error) {
 	return writeAt(file, op.Data, op.Offset)
 }
 
-func (f *files) truncate(op *edge.DiskOp) error {
-	file := f.get(op.File)
-	if file == nil {
-		return errNotOpen
-	}
-	return file.Truncate(op.Length)
-}
-
 // allocate makes a file longer, with blocks of its own where the file system can
 // reserve them.
-func (f *files) allocate(op *edge.DiskOp) error {
-	file := f.get(op.File)
-	if file == nil {
-		return errNotOpen
-	}
+func (f *files) allocate(file *os.File, op *edge.DiskOp) error {
 	info, err := file.Stat()
 	if err != nil || info.Size() >= op.Length {
 		return err
@@ -259,14 +217,6 @@ func (f *files) allocate(op *edge.DiskOp) error {
 		return errors.Join(err, file.Truncate(info.Size())) // it may have got a part
 	}
 	return nil
-}
-
-func (f *files) sync(op *edge.DiskOp) edge.DiskError {
-	file := f.get(op.File)
-	if file == nil {
-		return edge.ErrIO
-	}
-	return f.outcome(op, syncData(file))
 }
 
 // volume returns what can still be written and what there is altogether, on the
@@ -316,7 +266,7 @@ func (f *files) replace(op *edge.DiskOp) error {
 	if err = errors.Join(err, file.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(temporary, path); err != nil {
+	if err := f.rename(op.Path+".tmp", op.Path); err != nil {
 		return err
 	}
 	return syncPath(filepath.Dir(path))

@@ -118,7 +118,9 @@ func Open(cfg Config) (*Host, error) {
 	h.doors = newDoors(h.limits)
 	h.buffers = edge.NewSharedPool(new(sync.Mutex))
 	h.buffers.Keep(int(h.limits.InFlightBytes / pooledPart))
-	h.disk = newDisk(newFiles(cfg.Dir, h.buffers, h.log), h.diskDone)
+	files := newFiles(cfg.Dir, h.buffers, h.log)
+	files.descriptorsMax = func() int { return h.limits.files(h.doors.count()) }
+	h.disk = newDisk(files, h.diskDone)
 	h.dialing, h.giveUp = context.WithCancel(context.Background())
 	return h, nil
 }

@@ -70,6 +70,15 @@ func (l *Limits) connections(files int) (all, nodes int) {
 	return min(l.Connections, left-left/filesPart), min(l.NodeConnections, left/nodesPart)
 }
 
+// files returns how many descriptors segment files may hold beside so many connections: at most
+// half of all, and an eighth stays free for outbound connections and short-lived files.
+func (l *Limits) files(connections int) int {
+	if l.descriptors == 0 {
+		return math.MaxInt
+	}
+	return max(1, min(l.descriptors/2, l.descriptors-l.descriptors/8-connections))
+}
+
 func def[T int | int64 | time.Duration](field *T, value T) {
 	if *field <= 0 {
 		*field = value
