@@ -5,7 +5,6 @@ import (
 	"net"
 	"syscall"
 	"time"
-
 )
 
 const (
