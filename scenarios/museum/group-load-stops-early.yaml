@@ -8,6 +8,7 @@ settle: 30s
 known_bugs: [group-load-stops-early]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

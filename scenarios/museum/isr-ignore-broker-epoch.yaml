@@ -9,6 +9,7 @@ settle: 30s
 known_bugs: [isr-ignore-broker-epoch]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -9,6 +9,7 @@ settle: 20s
 known_bugs: [log-keep-strays]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

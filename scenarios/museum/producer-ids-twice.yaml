@@ -9,6 +9,7 @@ settle: 30s
 known_bugs: [producer-ids-twice]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2, windtunnel.kafka.release: 3.9 } }

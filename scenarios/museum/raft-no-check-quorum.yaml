@@ -10,6 +10,7 @@ settle: 30s
 known_bugs: [raft-no-check-quorum]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -8,6 +8,7 @@ settle: 30s
 known_bugs: [raft-no-flush]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

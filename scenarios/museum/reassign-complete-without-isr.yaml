@@ -9,6 +9,7 @@ settle: 30s
 known_bugs: [reassign-complete-without-isr]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -9,6 +9,7 @@ settle: 30s
 known_bugs: [repl-truncate-to-leader-end]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { count: 2, config: { offsets.topic.replication.factor: 2 } }

@@ -10,6 +10,7 @@ settle: 30s
 known_bugs: [txn-no-verification]
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -4,6 +4,7 @@ seed: 29
 duration: 25s
 settle: 40s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers: { count: 3 }
   brokers:

@@ -4,6 +4,7 @@ seed: 4
 duration: 7s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

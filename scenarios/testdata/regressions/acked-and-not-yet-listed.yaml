@@ -4,6 +4,7 @@ seed: 8302
 duration: 16s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [c, a, a]

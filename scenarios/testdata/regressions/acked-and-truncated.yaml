@@ -4,6 +4,7 @@ seed: 4294967295
 duration: 23s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [b]

@@ -4,6 +4,7 @@ seed: 29426
 duration: 26s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 3439
 duration: 27s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d, e]
   controllers:
     count: 5

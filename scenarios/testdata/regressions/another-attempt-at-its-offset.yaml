@@ -4,6 +4,7 @@ seed: 1949000110
 duration: 25s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

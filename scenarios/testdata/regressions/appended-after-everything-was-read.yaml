@@ -5,6 +5,7 @@ description: A rolling restart over links that are too thin for the load.
 seed: 33
 duration: 90s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1 }

@@ -4,6 +4,7 @@ seed: 4
 duration: 20s
 settle: 5s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers: { count: 1 }
   brokers: { per_zone: 1, config: { offsets.topic.replication.factor: 2 } }

@@ -4,6 +4,7 @@ seed: 0x41003633
 duration: 31s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     count: 1

@@ -3,6 +3,7 @@ description: "A thin link answers the auditor's question when it has asked the n
 seed: 2
 duration: 10s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers: { count: 1 }
   brokers: { per_zone: 1 }

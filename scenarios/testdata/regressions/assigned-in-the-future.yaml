@@ -3,6 +3,7 @@ description: "All brokers' clocks are set back by half an hour, and a member of 
 seed: 1
 duration: 1m
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

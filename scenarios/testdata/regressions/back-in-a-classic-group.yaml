@@ -4,6 +4,7 @@ seed: 1
 duration: 40s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers:

@@ -4,6 +4,7 @@ seed: 2149163
 duration: 5s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 3

@@ -4,6 +4,7 @@ seed: 191824335
 duration: 88s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 3

@@ -4,6 +4,7 @@ seed: 4294967296
 duration: 26s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     count: 1

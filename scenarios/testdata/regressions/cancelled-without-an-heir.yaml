@@ -4,6 +4,7 @@ seed: 433
 duration: 25s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     nodes: [c, d, b]

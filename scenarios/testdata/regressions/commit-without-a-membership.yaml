@@ -4,6 +4,7 @@ seed: 9369
 duration: 27s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

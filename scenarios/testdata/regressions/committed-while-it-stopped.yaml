@@ -4,6 +4,7 @@ seed: 3
 duration: 49s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d, e]
   controllers:
     nodes: [b, d, e]

@@ -4,6 +4,7 @@ seed: 42
 duration: 78s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a, a, a, a, a]

@@ -4,6 +4,7 @@ seed: 2
 duration: 86s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [b, c, b, c, c]

@@ -4,6 +4,7 @@ seed: 1
 duration: 2s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [b, d, e]
   controllers:
     nodes: [e]

@@ -4,6 +4,7 @@ seed: 4
 duration: 30s
 settle: 60s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 3, config: { windtunnel.kafka.release: 4.2 } }

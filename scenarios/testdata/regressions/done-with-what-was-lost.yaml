@@ -3,6 +3,7 @@ description: "All power fails: a share group has been done with records that are
 seed: 3
 duration: 1m30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

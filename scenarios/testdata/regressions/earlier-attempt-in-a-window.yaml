@@ -4,6 +4,7 @@ seed: 0
 duration: 20s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [a, a, a, a, b]

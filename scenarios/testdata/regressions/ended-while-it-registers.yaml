@@ -4,6 +4,7 @@ seed: 1
 duration: 30s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { offsets.topic.num.partitions: 1 } }

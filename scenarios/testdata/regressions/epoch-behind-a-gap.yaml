@@ -4,6 +4,7 @@ seed: 21
 duration: 77s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d, e]
   controllers:
     count: 5

@@ -4,6 +4,7 @@ seed: 28320
 duration: 30s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 5

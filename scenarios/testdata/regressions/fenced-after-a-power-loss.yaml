@@ -4,6 +4,7 @@ seed: 56
 duration: 1m
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 3

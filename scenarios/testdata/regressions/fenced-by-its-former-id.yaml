@@ -4,6 +4,7 @@ seed: 3
 duration: 66s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     nodes: [b, a, a, b, a]

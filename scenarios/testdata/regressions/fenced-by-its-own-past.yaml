@@ -3,6 +3,7 @@ description: "A JoinGroup that a static member gave up arrives over the old conn
 duration: 29s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     count: 3

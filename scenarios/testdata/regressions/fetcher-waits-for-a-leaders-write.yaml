@@ -4,6 +4,7 @@ seed: 1
 duration: 5s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [a, b, a, c, b]

@@ -3,6 +3,7 @@ description: "The log of the share coordinators may have fewer replicas in sync 
 seed: 2
 duration: 1m30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -4,6 +4,7 @@ seed: 21
 duration: 22s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a, a, a, a, a]

@@ -4,6 +4,7 @@ seed: 4844
 duration: 47s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 1
 duration: 60s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 3, config: { windtunnel.kafka.release: 3.6, min.insync.replicas: 2 } }

@@ -4,6 +4,7 @@ seed: 5
 duration: 50s
 settle: 20s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

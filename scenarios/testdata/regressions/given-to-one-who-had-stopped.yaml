@@ -4,6 +4,7 @@ seed: 1
 duration: 40s
 settle: 20s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 2, config: { controlled.shutdown.enable: false, offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 3 } }

@@ -4,6 +4,7 @@ seed: 467420723
 duration: 32s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers:
     nodes: [b]

@@ -4,6 +4,7 @@ seed: 2052
 duration: 36s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 5

@@ -4,6 +4,7 @@ seed: 11
 duration: 85s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [b, c, c]

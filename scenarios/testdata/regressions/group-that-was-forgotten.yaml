@@ -4,6 +4,7 @@ seed: 1
 duration: 20s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 1, config: { offsets.topic.replication.factor: 1 } }

@@ -4,6 +4,7 @@ seed: 2
 duration: 38s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

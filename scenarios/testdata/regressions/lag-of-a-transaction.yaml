@@ -3,6 +3,7 @@ description: "Readers of committed records lack what an open transaction holds."
 seed: 3
 duration: 2m30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

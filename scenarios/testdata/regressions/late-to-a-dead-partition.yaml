@@ -5,6 +5,7 @@ description: A group wants records of a partition that has no leader any more.
 seed: 1
 duration: 21s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d]
   controllers: { count: 1 }
   brokers: { per_zone: 2, config: { broker.heartbeat.interval.ms: 500 } }

@@ -4,6 +4,7 @@ seed: 345
 duration: 28s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a, a, a, a, a]

@@ -4,6 +4,7 @@ seed: 680316588
 duration: 21s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 3

@@ -4,6 +4,7 @@ seed: 27
 duration: 12s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [b, a]

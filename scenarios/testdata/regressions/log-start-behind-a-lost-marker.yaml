@@ -4,6 +4,7 @@ seed: 0
 duration: 31s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 56
 duration: 10s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 1, config: { offsets.topic.replication.factor: 1, transaction.state.log.replication.factor: 1, transaction.state.log.min.isr: 1, transaction.state.log.num.partitions: 1, windtunnel.bootstrap.features: "transaction.version=1" } }

@@ -4,6 +4,7 @@ seed: 6
 duration: 85s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     nodes: [a, b, a, b, a]

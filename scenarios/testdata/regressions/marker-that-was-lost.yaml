@@ -4,6 +4,7 @@ seed: 1
 duration: 12s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { count: 1 }
   brokers: { per_zone: 1, config: { transaction.state.log.min.isr: 1 } }

@@ -4,6 +4,7 @@ seed: 4
 duration: 20s
 settle: 10s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { count: 3 }
   brokers: { per_zone: 1 }

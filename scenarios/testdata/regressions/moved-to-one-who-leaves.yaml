@@ -4,6 +4,7 @@ seed: 2
 duration: 28s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c, d, e]
   controllers:
     nodes: [d]

@@ -4,6 +4,7 @@ seed: 16
 duration: 5s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     nodes: [a]

@@ -4,6 +4,7 @@ seed: 2577042
 duration: 22s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [a, b, b]

@@ -4,6 +4,7 @@ seed: 63
 duration: 22s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 3

@@ -3,6 +3,7 @@ description: "A group that begins when retention has removed every record is owe
 seed: 0x229
 duration: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers:

@@ -3,6 +3,7 @@ description: "What a group had committed is lost with the power of the two broke
 seed: 7
 duration: 30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

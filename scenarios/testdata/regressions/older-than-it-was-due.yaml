@@ -4,6 +4,7 @@ seed: 0
 duration: 20s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers:

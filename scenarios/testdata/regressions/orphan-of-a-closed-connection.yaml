@@ -4,6 +4,7 @@ seed: 634979160
 duration: 49s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 1
 duration: 40s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 144753
 duration: 23s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 1

@@ -4,6 +4,7 @@ seed: 44
 duration: 67s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [c, a, c]

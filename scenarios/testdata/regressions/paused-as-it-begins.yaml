@@ -4,6 +4,7 @@ seed: 0
 duration: 88s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a, a, a]

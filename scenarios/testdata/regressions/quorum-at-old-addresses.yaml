@@ -4,6 +4,7 @@ seed: 8455771
 duration: 23s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     nodes: [b, a, b]

@@ -4,6 +4,7 @@ seed: 55
 duration: 70s
 settle: 20s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     per_zone: 1

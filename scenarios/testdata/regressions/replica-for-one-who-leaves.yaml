@@ -4,6 +4,7 @@ seed: 4
 duration: 20s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 3

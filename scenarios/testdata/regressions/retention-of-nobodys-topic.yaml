@@ -4,6 +4,7 @@ seed: 1
 duration: 170s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { log.retention.ms: 60000 } }

@@ -4,6 +4,7 @@ seed: 3974
 duration: 50s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     count: 3

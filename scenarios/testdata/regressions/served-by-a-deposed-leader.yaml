@@ -4,6 +4,7 @@ seed: 0
 duration: 50s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     nodes: [a, b, b, a, a]

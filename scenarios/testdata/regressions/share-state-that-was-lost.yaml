@@ -3,6 +3,7 @@ description: "The only replica of some share-partitions' state loses its power b
 seed: 1
 duration: 1m
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -6,6 +6,7 @@ seed: 1
 duration: 60s
 settle: 20s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

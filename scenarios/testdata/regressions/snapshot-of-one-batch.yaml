@@ -4,6 +4,7 @@ seed: 3
 duration: 45s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 5

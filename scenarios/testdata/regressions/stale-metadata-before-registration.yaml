@@ -4,6 +4,7 @@ seed: 4537
 duration: 12s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     count: 1

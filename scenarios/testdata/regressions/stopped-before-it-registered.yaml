@@ -6,6 +6,7 @@ seed: 1
 duration: 1m30s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 3 }

@@ -5,6 +5,7 @@ duration: 55s
 settle: 30s
 
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

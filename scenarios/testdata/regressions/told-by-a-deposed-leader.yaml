@@ -4,6 +4,7 @@ seed: 3
 duration: 70s
 settle: 10s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { count: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

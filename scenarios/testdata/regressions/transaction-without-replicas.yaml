@@ -4,6 +4,7 @@ seed: 2
 duration: 20s
 settle: 30s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { count: 1 }
   brokers: { per_zone: 1 }

@@ -4,6 +4,7 @@ seed: 846
 duration: 71s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a, a, a]

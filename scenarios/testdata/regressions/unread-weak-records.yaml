@@ -4,6 +4,7 @@ seed: 7
 duration: 37s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers:
     count: 3

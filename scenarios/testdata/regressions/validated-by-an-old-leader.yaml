@@ -4,6 +4,7 @@ seed: 160
 duration: 25s
 settle: 75s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers:
     nodes: [b]

@@ -5,6 +5,7 @@ description: Segments are full every five seconds, and soon deleted, on disks th
 seed: 1
 duration: 60s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2, log.retention.check.interval.ms: 5000 } }
