@@ -127,6 +127,7 @@ diverge: ## the first event in which SCENARIO differs from the commit that recor
 docs: ## write the generated pages of docs/ and scenarios/schema.json again
 	$(GO) test ./scenarios -run Docs -update
 	$(GO) test ./scenarios/museum -run Page -update
+	$(GO) test ./scenarios/internal/fidelity -run Page -update
 	$(GO) test ./cmd/brokerctl -run Walk -update
 	$(GO) test ./cmd/brokerctl/internal/cli -run Docs -update
 

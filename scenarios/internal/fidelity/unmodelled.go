@@ -1,0 +1,109 @@
+package fidelity
+
+// notModelled are the differences that remain in both behaviors and that a scenario can meet.
+var notModelled = []Difference{
+	{
+		ID: "quorum-protocol", Evidence: Read, Scope: &controllerFaults,
+		Kafka: "Controllers replicate metadata with KRaft, so their elections take somewhat different times.",
+		Ours:  "They use etcd/raft with KRaft's time-outs.",
+	},
+	{
+		ID: "forgotten-registration", Evidence: Read, Scope: &controllerDataLoss,
+		Kafka: "A broker whose registration the controllers have lost stays fenced until it is restarted.",
+		Ours:  "The broker registers again.",
+	},
+	{
+		ID: "broker-connections", Evidence: Read, Scope: &addressFaults,
+		Kafka: "Each connection between nodes finds out by its own time-out that the peer has moved, and a DNS lookup blocks the broker thread that makes it.",
+		Ours:  "One time-out closes all idle connections to that node, and a lookup blocks nothing in a broker.",
+	},
+	{
+		ID: "offset-lookup-after-election", Evidence: Read, Scope: &timeLookups,
+		Kafka: "A new leader may refuse to look up an offset by time until its high watermark has reached its epoch.",
+		Ours:  "The leader answers from the records below the high watermark.",
+	},
+	{
+		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups,
+		Kafka: "After the coordinator's clock is set back, a consumer or share group gets no new assignment until the clock has caught up.",
+		Ours:  "An assignment from the future counts as old enough.",
+	},
+	{
+		ID: "group-migration", Evidence: Read, Scope: &mixedGroups,
+		Kafka: "While a group migrates between the classic and consumer protocols, two members can own one partition: after two rebalances in a row, or when a removed member rejoins with partitions.",
+		Ours:  "The coordinator remembers the earlier assignment, and refuses the removed member.",
+	},
+	{
+		ID: "fetch-above-quota", Evidence: Read, Scope: &consumerQuotas,
+		Kafka: "A consumer whose next batch is larger than its quota for all quota windows never gets that batch.",
+		Ours:  "The consumer gets the batch and is throttled afterwards.",
+	},
+	{
+		ID: "share-state-retries", Evidence: Read, Scope: &shareGroupFaults,
+		Kafka: "A leader that cannot reach the share coordinator first retries after 2 s, and the partition's share group stalls meanwhile.",
+		Ours:  "The leader first retries after 100 ms.",
+	},
+	{
+		ID: "share-start-offset", Evidence: Compared, Scope: &shareGroupsFromLatest,
+		Kafka: "A share group's start offset is stored with its first acknowledgement. If the leader fails before that, a group that starts at the latest record misses records.",
+		Ours:  "The start offset is stored before the first delivery.",
+	},
+	{
+		ID: "share-after-loss", Evidence: Read, Scope: &shareGroupDataLoss,
+		Kafka: "After records are lost, a share group stalls until the log is as long as before. After its state is lost, it stalls until an operator resets its offsets.",
+		Ours:  "The group starts again from the records that are there.",
+	},
+	{
+		ID: "share-state-retention", Evidence: Read, Scope: &shareGroupRetention,
+		Kafka: "`log.retention.bytes` also applies to `__share_group_state` and can delete state that is needed.",
+		Ours:  "Only the share coordinator deletes from that topic.",
+	},
+	{
+		ID: "share-by-duration", Evidence: Read, Scope: &shareGroupsByDuration,
+		Kafka: "`share.auto.offset.reset=by_duration:...` is an error if no record is that young.",
+		Ours:  "The group starts with the next record.",
+	},
+	{
+		ID: "dead-letter-retries", Evidence: Read, Scope: &deadLetterQueues,
+		Kafka: "The broker gives up on a dead-letter record after five attempts in 15 s, and also writes dead-letter records for transaction markers.",
+		Ours:  "The record waits until the queue can be reached, and markers get none.",
+	},
+}
+
+// outsideScenarios are deliberate differences of brokerd that no scenario can meet.
+var outsideScenarios = []Difference{
+	{
+		ID: "streams-groups", Evidence: Read, Scope: &noScenario,
+		Kafka: "A member of a streams group that misses the response with its tasks has none until the next rebalance. A plugin can store descriptions of topologies (KIP-1331).",
+		Ours:  "The coordinator sends the tasks again. There is no such plugin.",
+	},
+	{
+		ID: "quota-details", Evidence: Read, Scope: &noScenario,
+		Kafka: "A connection quota can name a host. `request_percentage` counts the time of network and I/O threads.",
+		Ours:  "A quota names an IP address. `request_percentage` counts the one thread that drives the node.",
+	},
+	{
+		ID: "compaction-headers", Evidence: Read, Scope: &noScenario,
+		Kafka: "Compaction removes a batch without records unless it is a producer's last.",
+		Ours:  "It also keeps the header of an epoch's first batch and of a segment's last. Consumers see no difference.",
+	},
+	{
+		ID: "largest-timestamp", Evidence: Read, Scope: &noScenario,
+		Kafka: "ListOffsets for the largest timestamp can return the offset of a deleted record.",
+		Ours:  "It returns a record that exists.",
+	},
+	{
+		ID: "missing-features", Evidence: Compared, Scope: &noScenario,
+		Kafka: "Kafka has tiered storage, plugins, client metrics and KRaft's own APIs, and lists their properties.",
+		Ours:  "brokerd has none of them, and lists other properties, synonyms and feature levels.",
+	},
+	{
+		ID: "malformed-requests", Evidence: Compared, Scope: &noScenario,
+		Kafka: "Kafka accepts some malformed batches and colliding topic names in one request, answers other malformed requests with UNKNOWN_SERVER_ERROR, and never answers null records.",
+		Ours:  "brokerd responds with a specific error, and reads an unknown isolation level as read_uncommitted.",
+	},
+	{
+		ID: "response-details", Evidence: Compared, Scope: &noScenario,
+		Kafka: "Responses have Kafka's error texts, list entries in hash order, and may end a fetch with part of a batch.",
+		Ours:  "Texts, order, empty entries and values that no client acts on differ. `conformance/differences_test.go` lists each field.",
+	},
+}
