@@ -42,3 +42,20 @@ func TestMetadataComesFromALiveBroker(t *testing.T) {
 		t.Error("the producer got no response while it waited for the dead leader")
 	}
 }
+
+// A producer that has rebootstrapped blocks in send(), and its partition counts as unavailable all the while.
+func TestBlockedSendsCountAsUnavailability(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Parse(t, `
+name: no-broker
+duration: 30s
+cluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 1 } }
+topics: { orders: { partitions: 1, replication.factor: 1 } }
+workload:
+  producers: [{ name: shop, topic: orders, executor: constant-arrival-rate, rate: 1/s, config: { max.block.ms: 5000 } }]
+timeline: [{ at: 9500ms, fault: kill, target: brokers }]
+`))
+	if u := r.Unavailability[0]; u.FromSeconds != 10 || u.LongestSeconds < 20 || r.ClientErrors["produce: max.block.ms"] != 20 {
+		t.Errorf("%+v, errors %v", u, r.ClientErrors)
+	}
+}

@@ -48,7 +48,7 @@ func onPaper(t *testing.T, replaced ...string) *scenarios.Scenario {
 // A partition whose only replica is gone is unavailable until its producer has given up
 // the last record, though it never sent most of them.
 func TestUnavailableWithoutASend(t *testing.T) {
-	s := onPaper(t, "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 10000, request.timeout.ms: 5000",
+	s := onPaper(t, "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 10000, request.timeout.ms: 5000, metadata.recovery.strategy: none",
 		"%TIMELINE%", "{ at: 19500ms, fault: kill, target: { node: broker-1 } }")
 	res := runSeed(t, s, 1)
 	if u := res.Unavailability[0]; u.FromSeconds != 20 || u.LongestSeconds != 40 {
@@ -282,7 +282,7 @@ func TestRecoveredThoughNobodyTries(t *testing.T) {
 	if res := runSeed(t, onPaper(t, "%TIMELINE%", "{ at: 20s, fault: clock, target: { node: broker-1 }, bump: -48h }"), 1); res.RTOSeconds != -1 {
 		t.Errorf("RTO %v s, of a broker that takes records to be from the future", res.RTOSeconds)
 	}
-	s := onPaper(t, "name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000",
+	s := onPaper(t, "name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000, metadata.recovery.strategy: none",
 		"%TIMELINE%", "{ at: 20s, for: 25s, fault: kill, target: { node: broker-1 } }")
 	res := runSeed(t, s, 1)
 	if u := res.Unavailability[0]; res.RTOSeconds < 25 || res.RTOSeconds > 30 || u.LongestSeconds > 10 {
@@ -354,7 +354,7 @@ func TestHeldBackIsWaitedFor(t *testing.T) {
 // A broker is down from 20 s to 30 s, and the last record is given up at 25 s. Nobody wants
 // anything of it until 50 s: that is no time without it.
 func TestNobodyWaitsInBetween(t *testing.T) {
-	s := onPaper(t, "name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000",
+	s := onPaper(t, "name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000, metadata.recovery.strategy: none",
 		"%TIMELINE%", "{ at: 20s, for: 10s, fault: kill, target: { node: broker-1 } }")
 	later := s.Workload.Producers[0]
 	later.Name, later.StartAt, later.For = "later", 50*time.Second, 5*time.Second
@@ -368,7 +368,7 @@ func TestNobodyWaitsInBetween(t *testing.T) {
 // A broker is down from 20 s to 30 s and from 70 s to 80 s. All that is due before 25 s is given up by 29 s, and
 // nobody wants anything until 72 s: those are two outages, whether what is wanted then is given up or not.
 func TestTwoOutages(t *testing.T) {
-	first := strings.NewReplacer("name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000").Replace(aSecond)
+	first := strings.NewReplacer("name: writer, ", "name: writer, for: 25s, ", "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 4000, request.timeout.ms: 3000, metadata.recovery.strategy: none").Replace(aSecond)
 	for _, patience := range []string{"4000", "60000"} {
 		second := strings.NewReplacer("name: writer, for: 25s, ", "name: later, start_at: 72s, for: 2s, ", "4000", patience).Replace(first)
 		s := onPaper(t, "duration: 60s", "duration: 100s", "%PRODUCER%", first+", "+second,

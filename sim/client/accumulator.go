@@ -66,7 +66,7 @@ func (p *Producer) generate() {
 // room returns the batch that takes the next record, if there is one, and else
 // says why not in blocked or paused.
 func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
-	if len(p.meta.topics[0].partitions) == 0 || p.meta.bootstrapping() { // a rebootstrap makes Java forget its topics
+	if len(p.meta.topics[0].partitions) == 0 {
 		p.blocked, p.blockedBy = true, -1
 		p.meta.request()
 		return nil
@@ -75,6 +75,12 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 		p.pendingKey, p.hasPending = p.keys.draw(), true
 	}
 	partition := p.choose()
+	if p.meta.bootstrapping() {
+		// A rebootstrap makes Java forget its topics, so send() waits. The record still counts against its partition.
+		p.blocked, p.blockedBy = true, partition
+		p.meta.request()
+		return nil
+	}
 	open := p.open(partition)
 	for open != nil && !p.fits(open, due) {
 		p.closeAppends(open)

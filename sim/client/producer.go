@@ -76,7 +76,7 @@ type Producer struct {
 	pendingKey  Key // drawn for the next record
 	hasPending  bool
 	blocked     bool  // the next record waits for memory or metadata
-	blockedBy   int32 // the partition for which it needs memory; -1 if it waits for metadata
+	blockedBy   int32 // its partition; -1 if the topic's partitions are unknown
 	dropped     []Due // scratch
 	paused      bool  // shared iterations: enough batches outstanding
 	closing     bool
