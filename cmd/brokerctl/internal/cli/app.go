@@ -13,12 +13,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/profile"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -34,8 +33,7 @@ type App struct {
 	// Terminal says that somebody is there to be asked.
 	Terminal bool
 
-	format  formatFlag
-	profile string
+	format formatFlag
 	// views are the shapes of the commands' JSON by command path, for the reference.
 	views map[string]reflect.Type
 }
@@ -72,7 +70,9 @@ protocol and works with any Kafka cluster.
 
 A connection is given by flags, by environment variables or by a profile, in
 this order: brokerctl --brokers a:9092, BROKERCTL_BROKERS=a:9092, or
-brokerctl profile create NAME --brokers a:9092.
+brokerctl profile create NAME --brokers a:9092. Kafka's --bootstrap-server and
+--command-config client.properties work too, and so do KAFKA_URL and its
+certificates, which brokerd env prints.
 
 Exit status:
   0    done
@@ -100,14 +100,7 @@ func (a *App) Root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.SortFlags = false
 	root.Flags().SortFlags = false
-	for _, s := range connect.Settings {
-		if s.Bool {
-			flags.BoolP(s.Name, s.Short, false, s.Doc+" ("+s.Env+")")
-		} else {
-			flags.StringP(s.Name, s.Short, s.Default, s.Doc+" ("+s.Env+")")
-		}
-	}
-	flags.StringVar(&a.profile, "profile", "", "`name` of the connection to use instead of the current one (BROKERCTL_PROFILE)")
+	connect.AddFlags(flags)
 	flags.Var(&a.format, "format", "how to print: text, wide (all columns), json or yaml")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return problem.Input("%w; %s --help lists the flags", err, cmd.CommandPath())
@@ -182,40 +175,10 @@ type session struct {
 // settings resolves the connection that the flags, the environment and the
 // profiles describe.
 func (a *App) settings(cmd *cobra.Command) (connect.Values, error) {
-	from := connect.Sources{Env: a.Env, Flag: flagReader(cmd), ProfileName: a.profile}
-	if from.ProfileName == "" {
-		from.ProfileName = a.Env("BROKERCTL_PROFILE")
-	}
-	store, err := a.profiles()
-	if err != nil {
-		return nil, err
-	}
-	if from.ProfileName == "" {
-		from.ProfileName = store.Current
-	}
-	if from.ProfileName != "" {
-		if from.Profile, err = store.Get(from.ProfileName); err != nil {
-			return nil, err
-		}
-	}
-	return connect.Resolve(from)
+	return connect.FromFlags(cmd.Flags(), a.Env, a.ConfigDir)
 }
 
-// flagReader finds the flags that were given.
-func flagReader(cmd *cobra.Command) func(string) (string, bool) {
-	return func(name string) (string, bool) {
-		flag := cmd.Flags().Lookup(name)
-		return flag.Value.String(), flag.Changed
-	}
-}
-
-func (a *App) profiles() (*profile.Store, error) {
-	directory, err := a.ConfigDir()
-	if err != nil {
-		return nil, problem.Input("find the directory of the profiles: %w", err)
-	}
-	return profile.Load(profile.Path(directory))
-}
+func (a *App) profiles() (*connect.Profiles, error) { return connect.LoadProfiles(a.ConfigDir) }
 
 // connected is the body of a command that talks to a cluster. Whatever the
 // client could not explain by itself is explained here.

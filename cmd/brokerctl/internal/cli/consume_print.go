@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/layout"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 

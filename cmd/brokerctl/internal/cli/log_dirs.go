@@ -1,8 +1,8 @@
 package cli
 
 import (
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 )

@@ -5,10 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/profile"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 )
 
@@ -33,7 +32,7 @@ func (a *App) profileCreateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			read := flagReader(cmd)
+			read := connect.FlagReader(cmd.Flags())
 			given := map[string]string{}
 			for _, s := range connect.Settings {
 				text, ok := read(s.Name)
@@ -102,13 +101,13 @@ func (a *App) profileListCommand() *cobra.Command {
 func (a *App) profileUseCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "use NAME", Short: "Make a profile the current one", Args: exactly("NAME"), ValidArgsFunction: first(a.completeProfiles),
-		RunE: a.changeProfile(func(store *profile.Store, name string) { store.Current = name }),
+		RunE: a.changeProfile(func(store *connect.Profiles, name string) { store.Current = name }),
 	}
 }
 
 // changeProfile is the body of a command that changes something about a profile
 // that exists.
-func (a *App) changeProfile(change func(store *profile.Store, name string)) func(*cobra.Command, []string) error {
+func (a *App) changeProfile(change func(store *connect.Profiles, name string)) func(*cobra.Command, []string) error {
 	return func(_ *cobra.Command, args []string) error {
 		store, err := a.profiles()
 		if err != nil {
@@ -169,6 +168,6 @@ func (a *App) profileShowCommand() *cobra.Command {
 func (a *App) profileDeleteCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "delete NAME", Short: "Forget a profile", Args: exactly("NAME"), ValidArgsFunction: first(a.completeProfiles),
-		RunE: a.changeProfile(func(store *profile.Store, name string) { store.Delete(name) }),
+		RunE: a.changeProfile(func(store *connect.Profiles, name string) { store.Delete(name) }),
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/connect"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -53,6 +53,7 @@ func reference() (string, error) {
 	for _, s := range connect.Settings {
 		fmt.Fprintf(&out, "| `--%s` | `%s` | %s | %s |\n", s.Name, s.Env, s.Default, strings.ReplaceAll(s.Doc, "`", ""))
 	}
+	out.WriteString("| `--bootstrap-server` | | | the same as `--brokers` |\n")
 	fmt.Fprintf(&out, "| `--profile` | `BROKERCTL_PROFILE` | the current one | name of the connection to use |\n")
 	fmt.Fprintf(&out, "\n## Exit status\n\n```text\n%s\n```\n", root.Long[strings.Index(root.Long, "Exit status:")+len("Exit status:\n"):])
 	out.WriteString("\n## Commands\n\n| command | what it does |\n|---|---|\n")

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/placement"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 )
 

@@ -6,8 +6,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 )

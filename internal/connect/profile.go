@@ -1,6 +1,4 @@
-// Package profile keeps named connections in one YAML file of the user's
-// configuration directory. Passwords may be in it, so only its owner can read it.
-package profile
+package connect
 
 import (
 	"errors"
@@ -13,28 +11,28 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/connect"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 )
 
-// fileBytesMax bounds the file: it is small, or it is another file.
-const fileBytesMax = 1 << 20
+// profilesBytesMax bounds the file: it is small, or it is another file.
+const profilesBytesMax = 1 << 20
 
-// Store is the file, read once.
-type Store struct {
+// Profiles are the named connections, kept in one YAML file of the user's configuration
+// directory. It may hold passwords, so only its owner can read it.
+type Profiles struct {
 	Current  string                       `yaml:"current,omitempty"`
 	Profiles map[string]map[string]string `yaml:"profiles,omitempty"`
 	path     string
 }
 
-// Path is where the profiles are kept below the user's configuration directory.
-func Path(configDir string) string {
-	return filepath.Join(configDir, "windtunnel", "brokerctl.yaml")
-}
-
-// Load reads the profiles of a file. One that does not exist has none.
-func Load(path string) (*Store, error) {
-	s := &Store{path: path}
+// LoadProfiles reads the profiles below a configuration directory. A missing file has none.
+func LoadProfiles(configDir func() (string, error)) (*Profiles, error) {
+	directory, err := configDir()
+	if err != nil {
+		return nil, problem.Input("find the directory of the profiles: %w", err)
+	}
+	path := filepath.Join(directory, "windtunnel", "brokerctl.yaml")
+	s := &Profiles{path: path}
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
@@ -42,7 +40,7 @@ func Load(path string) (*Store, error) {
 	if err != nil {
 		return nil, problem.Input("read the profiles: %w", err)
 	}
-	if len(data) > fileBytesMax {
+	if len(data) > profilesBytesMax {
 		return nil, problem.Input("%s: %d bytes are more than profiles ever have; is this another file?", path, len(data))
 	}
 	if err := yaml.UnmarshalWithOptions(data, s, yaml.Strict()); err != nil {
@@ -50,7 +48,7 @@ func Load(path string) (*Store, error) {
 	}
 	for name, values := range s.Profiles {
 		for key := range values {
-			if _, err := connect.Lookup(key); err != nil {
+			if _, err := Lookup(key); err != nil {
 				return nil, problem.Input("%s: profile %q: %w", path, name, err)
 			}
 		}
@@ -64,10 +62,10 @@ func firstLine(text string) string {
 }
 
 // Names lists the profiles in order.
-func (s *Store) Names() []string { return slices.Sorted(maps.Keys(s.Profiles)) }
+func (s *Profiles) Names() []string { return slices.Sorted(maps.Keys(s.Profiles)) }
 
 // Get finds a profile.
-func (s *Store) Get(name string) (map[string]string, error) {
+func (s *Profiles) Get(name string) (map[string]string, error) {
 	values, ok := s.Profiles[name]
 	if ok {
 		return values, nil
@@ -76,7 +74,7 @@ func (s *Store) Get(name string) (map[string]string, error) {
 }
 
 // Put adds a profile, which becomes the current one if it is the first.
-func (s *Store) Put(name string, values map[string]string) {
+func (s *Profiles) Put(name string, values map[string]string) {
 	if s.Profiles == nil {
 		s.Profiles = map[string]map[string]string{}
 	}
@@ -87,7 +85,7 @@ func (s *Store) Put(name string, values map[string]string) {
 }
 
 // Delete removes a profile.
-func (s *Store) Delete(name string) {
+func (s *Profiles) Delete(name string) {
 	delete(s.Profiles, name)
 	if s.Current == name {
 		s.Current = ""
@@ -95,7 +93,7 @@ func (s *Store) Delete(name string) {
 }
 
 // Save writes the file in one step, so that a crash leaves the old one.
-func (s *Store) Save() error {
+func (s *Profiles) Save() error {
 	data, err := yaml.Marshal(s)
 	if err != nil {
 		return fmt.Errorf("encode the profiles: %w", err)

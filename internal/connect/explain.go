@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -152,6 +152,8 @@ func (c *Client) diagnose(err error) (reason, cure string) {
 		return "it reset the connection", "it may be starting still, or speak something else than Kafka"
 	case errors.As(err, &header), errors.As(err, &eof) && strings.Contains(eof.Error(), endOfDial):
 		return "the listener does not speak TLS", "leave out --tls or name the TLS port"
+	case errors.As(err, &unknown) && c.values.text(envTrusted) != "":
+		return "no trusted CA signed its certificate", "is " + envTrusted + " that of this cluster?"
 	case errors.As(err, &unknown):
 		return "its certificate is signed by nobody that is trusted", "name the authority with --tls-ca"
 	case errors.As(err, &host):

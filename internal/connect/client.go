@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
@@ -67,13 +67,12 @@ func Open(ctx context.Context, values Values, more ...kgo.Opt) (*Client, error) 
 func (c *Client) Timeout() time.Duration { return c.values.Timeout() }
 
 func options(values Values) ([]kgo.Opt, *dialRecorder, error) {
-	brokers, err := parseBrokers(values.text("brokers"))
+	options, err := values.Options()
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", values["brokers"].Place, err)
+		return nil, nil, err
 	}
 	dials := &dialRecorder{}
-	options := []kgo.Opt{
-		kgo.SeedBrokers(brokers...),
+	return append([]kgo.Opt{
 		kgo.ClientID("brokerctl"),
 		kgo.SoftwareNameAndVersion("brokerctl", "1"),
 		kgo.DialTimeout(dialTimeout),
@@ -83,22 +82,34 @@ func options(values Values) ([]kgo.Opt, *dialRecorder, error) {
 		kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.DisableClientMetrics(),
 		kgo.WithHooks(dials),
-	}
-	tlsConfig, err := values.tlsConfig()
+	}, options...), dials, nil
+}
+
+// Options are the client options for addresses, TLS and login, and the client id if one was set.
+func (v Values) Options() ([]kgo.Opt, error) {
+	brokers, err := parseBrokers(v.text("brokers"))
 	if err != nil {
-		return nil, nil, err
+		return nil, fmt.Errorf("%s: %w", v["brokers"].Place, err)
+	}
+	options := []kgo.Opt{kgo.SeedBrokers(brokers...)}
+	if id := v.text(clientID); id != "" {
+		options = append(options, kgo.ClientID(id))
+	}
+	tlsConfig, err := v.tlsConfig()
+	if err != nil {
+		return nil, err
 	}
 	if tlsConfig != nil {
 		options = append(options, kgo.DialTLSConfig(tlsConfig))
 	}
-	mechanism, err := values.mechanism()
+	mechanism, err := v.mechanism()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if mechanism != nil {
 		options = append(options, kgo.SASL(mechanism))
 	}
-	return options, dials, nil
+	return options, nil
 }
 
 func parseBrokers(text string) ([]string, error) {
@@ -158,6 +169,9 @@ func (v Values) mechanism() (sasl.Mechanism, error) {
 		return oauth.Auth{Token: token}.AsMechanism(), nil
 	}
 	if user == "" || password == "" {
+		if file := v[securityProtocol]; file.Text != "" {
+			return nil, fmt.Errorf(`%s is %s, so %s needs sasl.jaas.config with username="..." and password="..."`, file.Place, file.Text, name)
+		}
 		return nil, fmt.Errorf("%s needs a user and a password: --sasl-user with --sasl-password-file or BROKERCTL_SASL_PASSWORD", name)
 	}
 	auth := scram.Auth{User: user, Pass: password, IsToken: v.enabled("sasl-delegation-token")}
@@ -177,9 +191,9 @@ func (v Values) mechanism() (sasl.Mechanism, error) {
 func (v Values) secret(name string) (string, error) {
 	direct, file := v[name], v[name+"-file"]
 	switch {
-	case file.Text == "" || direct.Text != "" && direct.source > file.source:
+	case file.Text == "" || direct.Text != "" && direct.rank < file.rank:
 		return direct.Text, nil
-	case direct.Text == "" || file.source > direct.source:
+	case direct.Text == "" || file.rank < direct.rank:
 		return ReadSecret(file.Text)
 	}
 	return "", fmt.Errorf("%s and %s are both given; keep one", direct.Place, file.Place)
@@ -207,8 +221,11 @@ func ReadSecret(path string) (string, error) {
 }
 
 // Seeds are the addresses that were given.
-func (c *Client) Seeds() []string {
-	brokers, err := parseBrokers(c.values.text("brokers"))
+func (c *Client) Seeds() []string { return c.values.Seeds() }
+
+// Seeds are the addresses that were given.
+func (v Values) Seeds() []string {
+	brokers, err := parseBrokers(v.text("brokers"))
 	if err != nil {
 		panic("connect: brokers were not checked: " + err.Error())
 	}

@@ -1,6 +1,7 @@
-// Package connect turns what the user said (flags, environment variables, a
-// profile) into a Kafka client, and what went wrong on the way into one line
-// that names the place and the cure. It sends no request but the first ping.
+// Package connect turns flags, environment variables, a profile or a Java client's
+// properties into a Kafka client, and a failed connection into one line that names
+// the place and the cure. It sends no request but the first ping, and its errors
+// never quote a password or a key.
 package connect
 
 import (
@@ -10,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/units"
 )
 
@@ -34,6 +35,7 @@ var mechanisms = []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARE
 // Settings lists every setting in the order of the help.
 var Settings = []Setting{
 	{Name: "brokers", Short: "b", Env: "BROKERCTL_BROKERS", Default: "localhost:9092", Doc: "`host:port,...` of some brokers; the others are learned from them"},
+	{Name: "command-config", File: true, Env: "BROKERCTL_COMMAND_CONFIG", Doc: "a Java client's .properties `file`, as Kafka's own tools take it: addresses, TLS and login"},
 	{Name: "timeout", Env: "BROKERCTL_TIMEOUT", Default: "10s", Doc: "how long a request may take with all its retries, such as 500ms or 1m (`duration`)"},
 	{Name: "tls", Env: "BROKERCTL_TLS_ENABLED", Bool: true, Doc: "speak TLS; implied by the other --tls settings"},
 	{Name: "tls-ca", File: true, Env: "BROKERCTL_TLS_CA", Doc: "PEM `file` with the authorities to trust instead of the system's"},
@@ -99,59 +101,13 @@ func checkTimeout(text string) error {
 
 // Value is what a setting was set to, and where.
 type Value struct {
-	Text   string
-	Place  string // such as --brokers, BROKERCTL_BROKERS, profile "prod"
-	source source
+	Text  string
+	Place string // such as --brokers, BROKERCTL_BROKERS, profile "prod"
+	rank  int    // of its source; the strongest is 0
 }
-
-// source is a kind of place, the strongest last.
-type source uint8
-
-const (
-	fromDefault source = iota
-	fromProfile
-	fromEnv
-	fromFlag
-)
 
 // Values are the settings in force by their name.
 type Values map[string]Value
-
-// Sources are the places where settings are looked for, strongest first.
-type Sources struct {
-	Flag        func(name string) (string, bool)
-	Env         func(name string) string
-	Profile     map[string]string
-	ProfileName string
-}
-
-// Resolve finds the value of every setting and checks it.
-func Resolve(from Sources) (Values, error) {
-	values := Values{}
-	for name := range from.Profile {
-		if _, err := Lookup(name); err != nil {
-			return nil, problem.Input("profile %q: %w", from.ProfileName, err)
-		}
-	}
-	for _, s := range Settings {
-		value := Value{s.Default, "default of --" + s.Name, fromDefault}
-		if text, ok := from.Flag(s.Name); ok {
-			value = Value{text, "--" + s.Name, fromFlag}
-		} else if text := from.Env(s.Env); text != "" {
-			value = Value{text, s.Env, fromEnv}
-		} else if text, ok := from.Profile[s.Name]; ok {
-			value = Value{text, fmt.Sprintf("profile %q: %s", from.ProfileName, s.Name), fromProfile}
-		}
-		if value.Text == "" {
-			continue
-		}
-		if err := s.check(value.Text); err != nil {
-			return nil, problem.Input("%s: %w", value.Place, err)
-		}
-		values[s.Name] = value
-	}
-	return values, nil
-}
 
 func (v Values) text(name string) string { return v[name].Text }
 
