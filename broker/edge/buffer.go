@@ -88,7 +88,7 @@ func (b *Buffer) giveBack() {
 
 const (
 	minClassBits = 8  // 256 B
-	maxClassBits = 22 // 4 MiB; larger buffers are left to the garbage collector
+	maxClassBits = 24 // 16 MiB, which holds a response to a follower; larger buffers are left to the garbage collector
 	// classes counts the size classes: four to each doubling, so that a buffer is
 	// at most a quarter larger than what it holds.
 	classes = 4*(maxClassBits-minClassBits) + 1

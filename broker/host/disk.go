@@ -14,6 +14,14 @@ const (
 	deviceWorkers = 12
 )
 
+// A worker takes the short writes of up to batchQueuesMax queues together, until they add up
+// to batchBytesMax. A request for many partitions then wakes one worker instead of one for each,
+// and the core gets their results in one round, which followers fetch with one request.
+const (
+	batchQueuesMax = 256
+	batchBytesMax  = 256 << 10
+)
+
 // queuesMin is how many queues there are before anybody looks for those that are used no
 // more: each log has some of its own, and their numbers never come again.
 const queuesMin = 1024
@@ -90,8 +98,11 @@ func (d *disk) kick() {
 		q.fresh = q.fresh[:0]
 		if !q.active {
 			q.active = true
-			d.enlist(q)
-			d.ready.Signal()
+			// A worker that takes writes wakes the next one if it leaves any.
+			before := len(d.writes)
+			if d.enlist(q); before == 0 || len(d.writes) == before {
+				d.ready.Signal()
+			}
 		}
 		d.touched[i] = nil
 	}
@@ -160,22 +171,25 @@ func (d *disk) close() {
 	d.files.closeAll()
 }
 
-// work is a worker: it takes one queue after another, each with all that waits
-// in it.
+// work is a worker: it takes queues with all that waits in them, and performs that.
 func (d *disk) work() {
+	var taken []*diskQueue
 	var ops []edge.DiskOp
 	var w diskRound
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	for {
-		d.mu.Lock()
 		q, waits := d.next()
 		for ; q == nil; q, waits = d.next() {
-			if d.closed { // who performs the others goes on
-				d.mu.Unlock()
+			if d.closed { // the workers that are busy finish the rest
 				return
 			}
 			d.ready.Wait()
 		}
-		q.ops, ops = ops[:0], q.ops
+		taken, ops = d.takeBatch(q, taken[:0], ops[:0])
+		if len(d.writes) > 0 || len(d.others) > 0 && d.waiting < deviceWorkers {
+			d.ready.Signal()
+		}
 		d.mu.Unlock()
 
 		w.perform(d.files, ops)
@@ -186,16 +200,44 @@ func (d *disk) work() {
 		if waits {
 			d.waiting--
 		}
-		if len(q.ops) > 0 {
-			d.enlist(q) // this worker is awake to take one
-		} else {
-			q.active = false
+		for _, q := range taken {
+			if q.active = len(q.ops) > 0; q.active {
+				d.enlist(q) // this worker is awake to take it
+			}
 		}
-		d.mu.Unlock()
+		clear(taken)
 	}
 }
 
-// diskRound is what a worker has done of one queue.
+// takeBatch moves a queue's operations to ops, and those of further queues while all are short
+// writes. The caller has the mutex.
+func (d *disk) takeBatch(q *diskQueue, taken []*diskQueue, ops []edge.DiskOp) ([]*diskQueue, []edge.DiskOp) {
+	for bytes := q.writeBytes(); ; q, _ = d.next() {
+		taken, ops = append(taken, q), append(ops, q.ops...)
+		clear(q.ops)
+		q.ops = q.ops[:0]
+		if len(d.writes) == 0 || len(taken) == batchQueuesMax {
+			return taken, ops
+		}
+		if bytes += d.writes[0].writeBytes(); bytes > batchBytesMax {
+			return taken, ops
+		}
+	}
+}
+
+// writeBytes returns how much the waiting operations write, or more than a batch takes if one
+// of them is not a write.
+func (q *diskQueue) writeBytes() (bytes int64) {
+	for i := range q.ops {
+		if q.ops[i].Kind != edge.OpWrite {
+			return batchBytesMax + 1
+		}
+		bytes += bytesOf(q.ops[i].Data)
+	}
+	return bytes
+}
+
+// diskRound is what a worker has done of one batch.
 type diskRound struct {
 	results []arrival
 	wrote   []edge.Slice

@@ -16,6 +16,14 @@ const (
 	tailBytesMax       = 16 << 20
 	tailEntryBytes     = 48
 	tailWasteMax       = 8
+	// The bound of one log is multiplied by the number of times that its newest batch holds
+	// tailLargeBatchBytes, up to tailScaleMax. Followers then find in memory the several large
+	// batches that a producer has in flight.
+	tailLargeBatchBytes = 32 << 10
+	tailScaleMax        = 32
+	// A follower that gets followerTailBytesMax or more at once keeps none of it. Few clients read
+	// from followers, and it would cost a copy and push the batches of the leaders out.
+	followerTailBytesMax = 64 << 10
 	// releasedTogether is how many buffers of old batches are released at a time: nobody
 	// has touched them for long, and a processor fetches several from memory in the time
 	// that one takes. A batch of more than releasedLater bytes does not wait for others.
@@ -108,7 +116,8 @@ func (l *Log) tailAdd(batch edge.Slice, position int64, h *head) {
 	if l.m.newest != l {
 		l.m.touch(l)
 	}
-	for t.bytes > l.m.limits.tailBytesPerLog && len(t.entries)-t.head > 1 {
+	bytesMax := l.m.limits.tailBytesPerLog * min(max(1, h.bytes/tailLargeBatchBytes), tailScaleMax)
+	for t.bytes > bytesMax && len(t.entries)-t.head > 1 {
 		l.tailDropOldest()
 	}
 	for l.m.tailBytes > l.m.limits.tailBytes && l.m.oldest != nil {

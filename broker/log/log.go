@@ -287,6 +287,11 @@ func (l *Log) AppendFollower(c *step.Context, records []edge.Slice) error {
 	l.beginWith(c, records)
 	var err error
 	for i := 0; i < len(records) && err == nil; i++ {
+		if records[i].Len() >= followerTailBytesMax {
+			err = l.placeAll(c, records[i])
+			l.tailCut(-1)
+			continue
+		}
 		own := apart(c, records[i])
 		err = l.placeAll(c, own)
 		own.Buffer.Release()
