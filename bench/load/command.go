@@ -73,8 +73,11 @@ Exit status: 0 every record was sent when it was due and received, 1 one was not
 type badInput struct{ error }
 
 // Main runs the command and returns the exit status.
-func Main(schemes Scheme) int {
-	err := Command(schemes).Execute()
+func Main(schemes Scheme) int { return Execute(Command(schemes)) }
+
+// Execute is Main for a command of Command that the caller has adjusted.
+func Execute(cmd *cobra.Command) int {
+	err := cmd.Execute()
 	if err == nil {
 		return 0
 	}

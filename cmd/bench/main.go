@@ -5,6 +5,11 @@ import (
 	"os"
 
 	"github.com/windtunnel/windtunnel/bench/load"
+	"github.com/windtunnel/windtunnel/cmd/internal/build"
 )
 
-func main() { os.Exit(load.Main(nil)) }
+func main() {
+	cmd := load.Command(nil)
+	cmd.Version = build.Version()
+	os.Exit(load.Execute(cmd))
+}

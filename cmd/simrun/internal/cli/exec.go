@@ -148,7 +148,9 @@ func terminate(root *os.Process) error {
 	}
 	err := root.Signal(syscall.SIGTERM)
 	for left := children[root.Pid]; len(left) > 0; left = append(left[1:], children[left[0]]...) {
-		_ = syscall.Kill(left[0], syscall.SIGTERM) // it may have ended, too
+		if child, err := os.FindProcess(left[0]); err == nil {
+			_ = errors.Join(child.Signal(syscall.SIGTERM), child.Release()) // it may have ended, too
+		}
 	}
 	return err
 }

@@ -37,14 +37,19 @@ func (a *App) validateCommand() *cobra.Command {
 }
 
 func (a *App) listCommand() *cobra.Command {
-	return &cobra.Command{
+	var museum bool
+	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the scenarios that come with the program",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
-			for _, name := range scenarios.Shipped() {
-				text, err := scenarios.ReadShipped(name)
+			names := scenarios.Shipped()
+			if museum {
+				names = scenarios.Museum()
+			}
+			for _, name := range names {
+				text, err := readBuiltIn(name)
 				if err != nil {
 					return err
 				}
@@ -59,6 +64,8 @@ func (a *App) listCommand() *cobra.Command {
 			return table.Flush()
 		},
 	}
+	cmd.Flags().BoolVar(&museum, "museum", false, "list the museum instead: scenarios that turn on a known bug, and fail")
+	return cmd
 }
 
 func (a *App) schemaCommand() *cobra.Command {

@@ -34,7 +34,7 @@ func readSource(name string) (source, error) {
 		text, err := readBounded(name)
 		return source{name, text}, err
 	case bare && name != "" && (err == nil || errors.Is(err, fs.ErrNotExist)):
-		text, err := scenarios.ReadShipped(name)
+		text, err := readBuiltIn(name)
 		switch command := config.Nearest(name, commandNames); {
 		case err != nil && command != "":
 			err = fmt.Errorf("no file %q here and %w (simrun list shows all); or the command simrun %s?", name, err, command)
@@ -44,7 +44,7 @@ func readSource(name string) (source, error) {
 		return source{name, text}, err
 	case err == nil:
 		return source{}, fmt.Errorf("%s is a directory; give the scenario files in it", name)
-	case errors.Is(err, fs.ErrNotExist) && slices.Contains(scenarios.Shipped(), bareName(name)):
+	case errors.Is(err, fs.ErrNotExist) && slices.Contains(builtInNames(""), bareName(name)):
 		return source{}, fmt.Errorf("no file %q; the scenario of that name that comes with the program is simrun %s", name, bareName(name))
 	case errors.Is(err, fs.ErrNotExist):
 		return source{}, fmt.Errorf("no file %q; simrun list shows the scenarios that need no file", name)
