@@ -11,6 +11,7 @@ N             ?= 200
 RELEASE       ?= 75d17af9
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
+.PHONY: dist dist-test cross bench-cluster at-size
 .PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-packages bench-peers bench-kafka \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
 .PHONY: lint-nested apidiff compat compat-record upgrade
@@ -20,6 +21,16 @@ help: ## this list
 
 build: ## every command into bin/
 	$(GO) build -o bin/ ./cmd/...
+
+dist: ## this machine's archive into dist/
+	GO=$(GO) deploy/dist.sh $(DIST)
+
+dist-test: ## unpack that archive elsewhere and use it; also the Compose file's configuration and the Action's script
+	$(GO) test -tags dist -count=1 ./deploy
+
+cross: ## compile and vet everything for macOS and Windows
+	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
+	GOOS=windows GOARCH=amd64 $(GO) vet ./...
 
 test: ## every test but those of the nested modules: bench/k6, bench/peers, compat, conformance
 	$(GO) test ./...
@@ -86,6 +97,14 @@ bench-peers: build ## brokerd against kfake and NATS JetStream on this machine, 
 
 bench-kafka: build ## brokerd against Apache Kafka on this machine, interleaved; needs Java 17 and Maven
 	PEERS=kafka OUT=results/bench-kafka bench/peers/compare.sh
+
+bench-cluster: build ## three nodes of brokerd and of Apache Kafka, replicated, and a restart with 10,000 partitions; needs Linux, Java 17 and Maven
+	cd bench/peers && $(GO) build -o ../../bin/bench-cluster ./cluster
+	mvn -q -B -f conformance/jvm/pom.xml dependency:build-classpath -Dmdep.outputFile=$(CURDIR)/bin/kafka.classpath
+	bin/bench-cluster --kafka-classpath bin/kafka.classpath $(ARGS)
+
+at-size: ## 5,000 partitions under a limit of 1,024 open files: write, restart, catch up, delete; needs Linux
+	$(GO) test -count=1 -v -run '^TestMorePartitionsThanDescriptors$$' ./cmd/brokerd -partitions 5000 -descriptors 1024
 
 k6: ## k6 with the module k6/x/kafka into bin/
 	cd bench/k6 && $(GO) build -o ../../bin/k6 .

@@ -1,0 +1,20 @@
+# Uses the action of this repository, as a user's workflow would.
+name: action
+on: [pull_request, workflow_dispatch]
+permissions:
+  contents: read
+jobs:
+  scenarios:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./
+        id: windtunnel
+        with:
+          scenarios: |
+            smoke
+            scenarios/controller-*.yaml
+          runs: "2"
+      - run: test -s "$JUNIT"
+        env:
+          JUNIT: ${{ steps.windtunnel.outputs.junit }}

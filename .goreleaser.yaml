@@ -1,0 +1,60 @@
+# Archives for a tagged release: goreleaser release --clean. make dist builds the same layout
+# for this machine without GoReleaser. The commands take their version from the tag, through
+# Go's build information.
+version: 2
+project_name: windtunnel
+
+builds:
+  - id: simrun
+    main: ./cmd/simrun
+    binary: simrun
+    env: &env [CGO_ENABLED=0]
+    flags: &flags [-trimpath]
+    ldflags: &ldflags [-s -w]
+    goos: &all-systems [linux, darwin, windows]
+    goarch: &architectures [amd64, arm64]
+  - id: brokerd
+    main: ./cmd/brokerd
+    binary: brokerd
+    env: *env
+    flags: *flags
+    ldflags: *ldflags
+    goos: [linux, darwin] # a node needs a Unix file system
+    goarch: *architectures
+  - id: brokerctl
+    main: ./cmd/brokerctl
+    binary: brokerctl
+    env: *env
+    flags: *flags
+    ldflags: *ldflags
+    goos: *all-systems
+    goarch: *architectures
+  - id: bench
+    main: ./cmd/bench
+    binary: bench
+    env: *env
+    flags: *flags
+    ldflags: *ldflags
+    goos: *all-systems
+    goarch: *architectures
+
+archives:
+  - name_template: "{{ .ProjectName }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
+    wrap_in_directory: true
+    allow_different_binary_count: true
+    formats: [tar.gz]
+    format_overrides:
+      - goos: windows
+        formats: [zip]
+    files:
+      - LICENSE
+      - README.md
+      - docs
+      - { src: bench/workloads/*.yaml, dst: workloads, strip_parent: true } # bench is the program's name
+      - deploy/brokerd.service
+
+checksum:
+  name_template: checksums.txt
+
+changelog:
+  disable: true

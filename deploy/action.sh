@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# The step of action.yml that runs the scenarios. It takes SCENARIOS, RUNS, SEED, OUT and SIMRUN
+# from the environment, and exits as simrun does.
+set -uo pipefail
+
+# One file, pattern or built-in name on each line, so that paths may contain spaces.
+scenarios=()
+while read -r line; do
+	line=${line%$'\r'}
+	[ -n "$line" ] || continue
+	before=${#scenarios[@]}
+	while IFS= read -r file; do
+		scenarios+=("$file")
+	done < <(compgen -G "$line" | sort)
+	if [ "${#scenarios[@]}" = "$before" ]; then
+		scenarios+=("$line") # a built-in name, or an error that simrun explains
+	fi
+done <<<"${SCENARIOS:-}"
+if [ "${#scenarios[@]}" = 0 ]; then
+	echo "The input 'scenarios' is empty: give a file, a pattern or a built-in name on each line." >&2
+	exit 2
+fi
+
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+"$SIMRUN" --quiet --runs "${RUNS:-1}" ${SEED:+--seed "$SEED"} --out "$OUT" -- "${scenarios[@]}" 2>&1 | tee "$log"
+status=${PIPESTATUS[0]}
+
+{
+	echo "### Windtunnel"
+	echo
+	# Indented, because a scenario's text could end a fenced block. A summary holds 1 MiB.
+	head -c 500000 "$log" | sed 's/^/    /'
+} >>"${GITHUB_STEP_SUMMARY:-/dev/null}"
+{
+	echo "status=$status"
+	echo "junit=$OUT/junit.xml"
+} >>"${GITHUB_OUTPUT:-/dev/null}"
+exit "$status"

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# Builds this machine's archive into DIR (default: dist), with the layout of .goreleaser.yaml,
+# and prints its path.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+go=${GO:-go}
+out=${1:-dist}
+version=$(git describe --tags --always --dirty 2>/dev/null || echo devel)
+name=windtunnel_${version#v}_$("$go" env GOOS)_$("$go" env GOARCH)
+stage=$(mktemp -d)
+trap 'rm -rf "$stage"' EXIT
+mkdir -p "$out" "$stage/$name/deploy"
+CGO_ENABLED=${CGO_ENABLED:-0} "$go" build -trimpath -ldflags '-s -w' -o "$stage/$name/" \
+	./cmd/simrun ./cmd/brokerd ./cmd/brokerctl ./cmd/bench
+cp -R LICENSE README.md docs bench/workloads "$stage/$name/"
+cp deploy/brokerd.service "$stage/$name/deploy/"
+tar -czf "$out/$name.tar.gz" -C "$stage" "$name"
+echo "$out/$name.tar.gz"
