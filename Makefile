@@ -28,9 +28,9 @@ dist: ## this machine's archive into dist/
 dist-test: ## unpack that archive elsewhere and use it; also the Compose file's configuration and the Action's script
 	$(GO) test -tags dist -count=1 ./deploy
 
-cross: ## compile and vet everything for macOS and Windows
+cross: ## compile and vet for macOS and Windows; the tests of brokerd's process are for Unix only
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
-	GOOS=windows GOARCH=amd64 $(GO) vet ./...
+	GOOS=windows GOARCH=amd64 $(GO) vet $$($(GO) list ./... | grep -v /cmd/brokerd$$)
 
 test: ## every test but those of the nested modules: bench/k6, bench/peers, compat, conformance
 	$(GO) test ./...

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # brokerd and its peers: one node each, in processes of their own on this machine,
-# each with its defaults, loaded in turns. Prints a table of docs/performance.md and
+# each with its defaults, loaded in turns. Prints a table and
 # leaves it with every run's figures in OUT.
 #   PEERS="kfake jetstream" REPEATS=3 DURATION=20s WARMUP=5s PAUSE=5s MEMORY_GIB=8 \
 #     OUT=results/bench-peers bench/peers/compare.sh [WORKLOAD.yaml...]

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -355,7 +356,7 @@ func TestSecondInterrupt(t *testing.T) {
 	deaf := scenarioFile(t, "deaf", "deaf")
 	for _, runs := range []string{"1", "4"} {
 		fifo := filepath.Join(t.TempDir(), "alive")
-		if err := syscall.Mkfifo(fifo, 0o600); err != nil {
+		if err := exec.Command("mkfifo", fifo).Run(); err != nil {
 			t.Fatal(err)
 		}
 		allGone := make(chan error, 1)
