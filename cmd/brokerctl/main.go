@@ -19,7 +19,7 @@ func main() {
 	app := cli.App{
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		Env: os.Getenv, ConfigDir: os.UserConfigDir, Now: time.Now,
-		Terminal: isTerminal(os.Stdin) && isTerminal(os.Stderr),
+		Terminal: isTerminal(os.Stdin) && isTerminal(os.Stderr), StdoutIsTerminal: isTerminal(os.Stdout),
 	}
 	os.Exit(app.Main(ctx, os.Args[1:]))
 }

@@ -32,6 +32,8 @@ type App struct {
 	Now            func() time.Time
 	// Terminal says that somebody is there to be asked.
 	Terminal bool
+	// StdoutIsTerminal makes consume escape control characters. Piped records stay raw.
+	StdoutIsTerminal bool
 
 	format formatFlag
 	// views are the shapes of the commands' JSON by command path, for the reference.
@@ -56,7 +58,7 @@ func (a *App) Main(ctx context.Context, args []string) int {
 	}
 	if !errors.Is(err, errSaid) {
 		// If stderr is closed there is nobody left to be told.
-		_, _ = fmt.Fprintf(a.Stderr, "brokerctl: %v\n", err)
+		_, _ = fmt.Fprintf(a.Stderr, "brokerctl: %s\n", show.Escape(err.Error()))
 	}
 	return int(problem.StatusOf(err))
 }
@@ -228,7 +230,7 @@ func (a *App) show(view show.View) error {
 
 // note tells the user something that is no result.
 func (a *App) note(format string, args ...any) {
-	_, _ = fmt.Fprintf(a.Stderr, format+"\n", args...)
+	_, _ = fmt.Fprintln(a.Stderr, show.Escape(fmt.Sprintf(format, args...)))
 }
 
 // shows registers the shape of a command's JSON for the reference.

@@ -72,6 +72,8 @@ func (w *workbench) run(t *testing.T, d *datadriven.TestData) string {
 		return w.startCluster(d)
 	case "sick":
 		return w.makeSick()
+	case "offline":
+		return w.takeOffline()
 	case "pin":
 		return w.pin(d)
 	case "write":
@@ -259,18 +261,22 @@ func (w *workbench) transact(d *datadriven.TestData) string {
 func (w *workbench) ctl(d *datadriven.TestData) string {
 	line, stdin, _ := strings.Cut(d.Input, "\n<<\n")
 	args := splitWords(strings.ReplaceAll(line, "$DIR", w.directory))
+	for i := range args {
+		args[i] = strings.NewReplacer("<ESC>", "\x1b", "<LF>", "\n", "<CSI>", "\u009b").Replace(args[i])
+	}
 	var stdout, stderr bytes.Buffer
 	app := &App{
 		Stdin: strings.NewReader(stdin), Stdout: &stdout, Stderr: &stderr,
-		Env:       func(name string) string { return w.variables[name] },
-		ConfigDir: func() (string, error) { return w.directory, nil },
-		Now:       func() time.Time { return transcriptTime },
+		Env:              func(name string) string { return w.variables[name] },
+		ConfigDir:        func() (string, error) { return w.directory, nil },
+		StdoutIsTerminal: d.HasArg("terminal"),
+		Now:              func() time.Time { return transcriptTime },
 	}
 	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
 	defer cancel()
 	status := app.Main(ctx, args)
 	w.checkWidth(d, args, stdout.String())
-	out := stdout.String()
+	out := strings.NewReplacer("\x1b", "<ESC>", "\u009b", "<CSI>").Replace(stdout.String())
 	if d.HasArg("sorted") {
 		out = strings.Join(slices.Sorted(strings.Lines(out)), "")
 	}

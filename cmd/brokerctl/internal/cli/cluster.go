@@ -39,8 +39,8 @@ type clusterInfo struct {
 	Topics     int         `json:"topics" head:"Topics" doc:"number of topics, internal ones not counted"`
 	Partitions int         `json:"partitions" head:"Partitions" doc:"number of partitions, of internal topics too"`
 	InSync     show.Share  `json:"inSync" head:"In sync" doc:"replicas in sync, of all replicas"`
-	Messages   int64       `json:"messages" head:"Messages" doc:"sum of end minus start offsets of all partitions"`
-	PerSecond  *int64      `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
+	Messages   show.Total  `json:"messages" head:"Messages" doc:"sum of end minus start offsets of all partitions; null when a leader does not respond"`
+	PerSecond  *show.Total `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
 	Size       *show.Bytes `json:"size" head:"Size" doc:"bytes of all replicas; null when no broker tells"`
 	Brokers    []brokerRow `json:"brokers" doc:"the brokers by id"`
 }
@@ -102,7 +102,7 @@ func (s *session) clusterInfo(sample *sampleFlag) (*clusterInfo, error) {
 	if err != nil {
 		return nil, err
 	}
-	view.PerSecond = rate.total()
+	view.Messages, view.PerSecond = counts.sum(), rate.total()
 	view.Size = sizes.total()
 	_, findings, limited := s.AssessQuorum(&metadata) // last, since the connection waits for the answer
 	view.Controller = metadata.Controller
@@ -116,7 +116,6 @@ func (s *session) clusterInfo(sample *sampleFlag) (*clusterInfo, error) {
 		if !topic.IsInternal {
 			view.Topics++
 		}
-		view.Messages += counts[topic.Topic]
 		for _, p := range topic.Partitions {
 			view.Partitions++
 			view.InSync.Count += int64(len(p.ISR))
@@ -164,50 +163,64 @@ func versionText(guess string) string {
 	return "Kafka " + strings.ReplaceAll(guess, "v", "")
 }
 
-// rates are records per second by topic; nil without a sample.
-type rates map[string]int64
+// topicCounts are records, or records per second, by topic. Without a sample the rates are nil.
+type topicCounts map[string]show.Count
 
-func (r rates) total() *int64 {
-	if r == nil {
-		return nil
+func (c topicCounts) sum() show.Total {
+	var sum show.Count
+	for _, count := range c {
+		sum.Add(count)
 	}
-	sum := int64(0)
-	for _, perSecond := range r {
-		sum += perSecond
-	}
-	return &sum
+	return sum.Total()
 }
 
-func (r rates) of(topic string) *int64 {
-	if r == nil {
+func (c topicCounts) total() *show.Total {
+	if c == nil {
 		return nil
 	}
-	return show.Pointer(r[topic])
+	return show.Pointer(c.sum())
 }
 
-// messages counts the records of topics from their offsets, and with a sample
-// how many come in a second. A partition that cannot be asked counts as empty:
-// the health of the cluster is told elsewhere.
-func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (map[string]int64, rates, error) {
+func (c topicCounts) of(topic string) *show.Total {
+	if c == nil {
+		return nil
+	}
+	return show.Pointer(c[topic].Total())
+}
+
+// between counts the records from one set of offsets to another.
+func between(topics kadm.TopicDetails, from, to kadm.ListedOffsets) topicCounts {
+	counts := topicCounts{}
+	for name, topic := range topics {
+		count := show.Count{Unknown: topic.Err != nil}
+		for partition := range topic.Partitions {
+			if first, last := offsetOf(from, name, partition), offsetOf(to, name, partition); first != nil && last != nil {
+				count.Sum += *last - *first
+			} else {
+				count.Unknown = true
+			}
+		}
+		counts[name] = count
+	}
+	return counts
+}
+
+// messages counts the records of topics from their offsets, and with a sample how many arrive in a second.
+func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (counts, rates topicCounts, err error) {
 	names := topics.Names()
-	counts := map[string]int64{}
 	if len(names) == 0 {
-		return counts, nil, nil
+		return nil, nil, nil
 	}
 	starts, err := s.admin.ListStartOffsets(s.ctx, names...)
-	if err = partly(err); err != nil {
+	if err = evenIfNoLeader(err); err != nil {
 		return nil, nil, err
 	}
 	ends, err := s.admin.ListEndOffsets(s.ctx, names...)
-	if err = partly(err); err != nil {
+	if err = evenIfNoLeader(err); err != nil {
 		return nil, nil, err
 	}
 	asked := s.Now()
-	ends.Each(func(end kadm.ListedOffset) {
-		if start, ok := starts.Lookup(end.Topic, end.Partition); ok && start.Err == nil && end.Err == nil {
-			counts[end.Topic] += end.Offset - start.Offset
-		}
-	})
+	counts = between(topics, starts, ends)
 	if sample.duration == 0 {
 		return counts, nil, nil
 	}
@@ -217,21 +230,24 @@ func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (map[st
 		return nil, nil, s.ctx.Err()
 	}
 	later, err := s.admin.ListEndOffsets(s.ctx, names...)
-	if err = partly(err); err != nil {
+	if err = evenIfNoLeader(err); err != nil {
 		return nil, nil, err
 	}
 	elapsed := max(s.Now().Sub(asked), time.Millisecond)
-	grown := map[string]int64{}
-	later.Each(func(end kadm.ListedOffset) {
-		if before, ok := ends.Lookup(end.Topic, end.Partition); ok && before.Err == nil && end.Err == nil {
-			grown[end.Topic] += end.Offset - before.Offset
-		}
-	})
-	perSecond := rates{}
-	for topic, count := range grown {
-		perSecond[topic] = count * int64(time.Second) / int64(elapsed)
+	rates = between(topics, ends, later)
+	for topic, grown := range rates {
+		grown.Sum = grown.Sum * int64(time.Second) / int64(elapsed)
+		rates[topic] = grown
 	}
-	return counts, perSecond, nil
+	return counts, rates, nil
+}
+
+// evenIfNoLeader drops the errors of single leaders, even of all: their offsets are then unknown.
+func evenIfNoLeader(err error) error {
+	if _, ok := problem.Shards(err); ok {
+		return nil
+	}
+	return err
 }
 
 // partly forgives that some brokers did not answer, when others did.

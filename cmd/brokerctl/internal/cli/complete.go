@@ -3,6 +3,7 @@ package cli
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/spf13/cobra"
 )
 
@@ -51,7 +52,7 @@ func (a *App) fromCluster(names func(s *session) ([]string, error)) completion {
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		found = slices.DeleteFunc(found, func(name string) bool { return slices.Contains(args, name) })
+		found = slices.DeleteFunc(found, func(name string) bool { return slices.Contains(args, name) || show.Escape(name) != name })
 		return found, cobra.ShellCompDirectiveNoFileComp
 	}
 }

@@ -50,7 +50,7 @@ func (a *App) recordPrinter(f *consumeFlags) (func(*bufio.Writer, *kgo.Record) e
 	case a.format == formatFlag(show.FormatWide):
 		format = layoutWide
 	case a.format == formatFlag(show.FormatJSON):
-		return func(out *bufio.Writer, r *kgo.Record) error { return json.NewEncoder(out).Encode(viewRecord(r)) }, nil
+		return printJSON, nil
 	case a.format == formatFlag(show.FormatYAML):
 		return func(out *bufio.Writer, r *kgo.Record) error { return printYAML(out, viewRecord(r)) }, nil
 	default:
@@ -60,10 +60,21 @@ func (a *App) recordPrinter(f *consumeFlags) (func(*bufio.Writer, *kgo.Record) e
 	if err != nil {
 		return nil, problem.Input("--layout: %w; brokerctl consume --help lists the verbs", err)
 	}
+	if a.StdoutIsTerminal {
+		l.Escape = show.Escape
+	}
 	return func(out *bufio.Writer, r *kgo.Record) error {
 		_, err := out.Write(l.Append(out.AvailableBuffer(), r))
 		return err
 	}, nil
+}
+
+func printJSON(out *bufio.Writer, r *kgo.Record) error {
+	data, err := json.Marshal(viewRecord(r))
+	if err == nil {
+		_, err = out.Write(append(show.EscapeJSON(data), '\n'))
+	}
+	return err
 }
 
 // printYAML writes one document of a stream.

@@ -16,12 +16,12 @@ func (a *App) groupCommand() *cobra.Command {
 }
 
 type groupRow struct {
-	Name        string `json:"name" head:"GROUP" doc:"name of the group"`
-	State       string `json:"state" head:"STATE" doc:"its state in Kafka's words: Stable, Empty, PreparingRebalance, ..."`
-	Type        string `json:"type" head:"TYPE" doc:"classic, consumer, share or streams; empty for old brokers"`
-	Members     *int   `json:"members" head:"MEMBERS" doc:"number of members; null when they are not told"`
-	Lag         *int64 `json:"lag" head:"LAG" doc:"records between its committed offsets and the ends; null when unknown"`
-	Coordinator int32  `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of the broker that looks after it"`
+	Name        string     `json:"name" head:"GROUP" doc:"name of the group"`
+	State       string     `json:"state" head:"STATE" doc:"its state in Kafka's words: Stable, Empty, PreparingRebalance, ..."`
+	Type        string     `json:"type" head:"TYPE" doc:"classic, consumer, share or streams; empty for old brokers"`
+	Members     *int       `json:"members" head:"MEMBERS" doc:"number of members; null when they are not told"`
+	Lag         show.Total `json:"lag" head:"LAG" doc:"records between its committed offsets and the ends; null when unknown"`
+	Coordinator int32      `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of the broker that looks after it"`
 }
 
 type groupList struct {
@@ -44,10 +44,10 @@ func (a *App) groupListCommand() *cobra.Command {
 			}
 			view := groupList{Groups: []groupRow{}}
 			for _, g := range listed.Sorted() {
-				row := groupRow{Name: g.Group, State: g.State, Type: g.GroupType, Coordinator: g.Coordinator}
+				row := groupRow{Name: g.Group, State: g.State, Type: g.GroupType, Coordinator: g.Coordinator, Lag: show.Count{Unknown: true}.Total()}
 				if lag, ok := lags[g.Group]; ok && lag.Error() == nil {
 					row.Members = show.Pointer(len(lag.Members))
-					row.Lag = show.Pointer(lag.Lag.Total())
+					row.Lag = totalLag(lag)
 				}
 				view.Groups = append(view.Groups, row)
 			}
@@ -57,27 +57,27 @@ func (a *App) groupListCommand() *cobra.Command {
 }
 
 type groupPartition struct {
-	Topic     string     `json:"topic" head:"TOPIC" doc:"name of the topic"`
-	Partition int32      `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Committed *int64     `json:"committed" head:"COMMITTED" doc:"next offset to read, of a share group the first that is not done; null when there is none"`
-	End       *int64     `json:"end" head:"END" doc:"high watermark; null when unknown"`
-	Lag       *int64     `json:"lag" head:"LAG" doc:"records not read yet, of a share group not done; null when unknown"`
-	Read      show.Share `json:"read" head:"READ" doc:"records that it has read, or is done with, of those that the partition has"`
-	Client    string     `json:"client" head:"CLIENT" doc:"client id of the member that has the partition, in a share group of all that have it; empty for none"`
-	Host      string     `json:"host" head:"HOST" wide:"yes" doc:"where that member comes from"`
-	Member    string     `json:"member" head:"MEMBER" wide:"yes" doc:"its id"`
-	Problem   string     `json:"problem" head:"PROBLEM" wide:"yes" doc:"why the lag is unknown; empty when it is known"`
+	Topic     string      `json:"topic" head:"TOPIC" doc:"name of the topic"`
+	Partition int32       `json:"partition" head:"PARTITION" doc:"number of the partition"`
+	Committed *int64      `json:"committed" head:"COMMITTED" doc:"next offset to read, of a share group the first that is not done; null when there is none"`
+	End       *int64      `json:"end" head:"END" doc:"high watermark; null when unknown"`
+	Lag       *int64      `json:"lag" head:"LAG" doc:"records not read yet, of a share group not done; null when unknown"`
+	Read      *show.Share `json:"read" head:"READ" doc:"records that it has read, or is done with, of those that the partition has; null when unknown"`
+	Client    string      `json:"client" head:"CLIENT" doc:"client id of the member that has the partition, in a share group of all that have it; empty for none"`
+	Host      string      `json:"host" head:"HOST" wide:"yes" doc:"where that member comes from"`
+	Member    string      `json:"member" head:"MEMBER" wide:"yes" doc:"its id"`
+	Problem   string      `json:"problem" head:"PROBLEM" wide:"yes" doc:"why the lag is unknown; empty when it is known"`
 }
 
 type groupDescription struct {
-	Name        string `json:"name" head:"Group" doc:"name of the group"`
-	State       string `json:"state" head:"State" doc:"its state in Kafka's words"`
-	Protocol    string `json:"protocol" head:"Assignor" doc:"how partitions are assigned; empty without members"`
-	Epoch       *int32 `json:"epoch" head:"Epoch" doc:"epoch of a consumer group (KIP-848), share group or streams group, which rises when members, subscriptions or topics change; null for a classic one"`
-	TargetEpoch *int32 `json:"targetEpoch" head:"Target epoch" wide:"yes" doc:"epoch for which the members' targets were computed; null for a classic group"`
-	Coordinator int32  `json:"coordinator" head:"Coordinator" doc:"id of the broker that looks after it"`
-	Members     int    `json:"members" head:"Members" doc:"number of members"`
-	Lag         int64  `json:"lag" head:"Lag" doc:"records between its committed offsets and the ends"`
+	Name        string     `json:"name" head:"Group" doc:"name of the group"`
+	State       string     `json:"state" head:"State" doc:"its state in Kafka's words"`
+	Protocol    string     `json:"protocol" head:"Assignor" doc:"how partitions are assigned; empty without members"`
+	Epoch       *int32     `json:"epoch" head:"Epoch" doc:"epoch of a consumer group (KIP-848), share group or streams group, which rises when members, subscriptions or topics change; null for a classic one"`
+	TargetEpoch *int32     `json:"targetEpoch" head:"Target epoch" wide:"yes" doc:"epoch for which the members' targets were computed; null for a classic group"`
+	Coordinator int32      `json:"coordinator" head:"Coordinator" doc:"id of the broker that looks after it"`
+	Members     int        `json:"members" head:"Members" doc:"number of members"`
+	Lag         show.Total `json:"lag" head:"Lag" doc:"records between its committed offsets and the ends; null when unknown"`
 
 	Consumers  []groupMember    `json:"consumers" doc:"the members"`
 	Partitions []groupPartition `json:"partitions" doc:"the partitions it reads or has committed"`
@@ -118,10 +118,15 @@ func (a *App) groupDescribeCommand() *cobra.Command {
 	}
 }
 
+func totalLag(group survey.Group) show.Total {
+	sum, known := group.TotalLag()
+	return show.Count{Sum: sum, Unknown: !known}.Total()
+}
+
 func describeGroup(lag survey.Group) groupDescription {
 	d := groupDescription{
 		Name: lag.Group, State: lag.State, Protocol: lag.Protocol, Coordinator: lag.Coordinator.NodeID,
-		Members: len(lag.Members), Lag: lag.Lag.Total(), Consumers: membersOf(lag), Partitions: []groupPartition{},
+		Members: len(lag.Members), Lag: totalLag(lag), Consumers: membersOf(lag), Partitions: []groupPartition{},
 	}
 	if lag.Coordinated != nil {
 		d.Epoch, d.TargetEpoch = &lag.Coordinated.Epoch, &lag.Coordinated.AssignmentEpoch
@@ -136,12 +141,14 @@ func describeGroup(lag survey.Group) groupDescription {
 		}
 		if p.Err == nil {
 			row.Lag = show.Pointer(p.Lag)
-			row.Read.Count = p.End.Offset - p.Start.Offset - p.Lag
 		} else {
 			row.Problem = p.Err.Error()
 		}
 		if p.Start.Err == nil && p.End.Err == nil {
-			row.Read.Of = p.End.Offset - p.Start.Offset
+			row.Read = &show.Share{Of: p.End.Offset - p.Start.Offset}
+			if p.Err == nil {
+				row.Read.Count = row.Read.Of - p.Lag
+			}
 		}
 		if p.Member != nil {
 			row.Client, row.Host, row.Member = p.Member.ClientID, p.Member.ClientHost, p.Member.MemberID

@@ -95,3 +95,28 @@ func certify(t *testing.T, path string) *tls.Config {
 	}
 	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{data}, PrivateKey: key}}}
 }
+
+// takeOffline makes the offsets of partition 1 unavailable; every other partition holds offsets 0 to 2.
+func (w *workbench) takeOffline() string {
+	w.cluster.ControlKey(kmsg.ListOffsets.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		w.cluster.KeepControl()
+		response := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+		for _, asked := range request.(*kmsg.ListOffsetsRequest).Topics {
+			topic := kmsg.NewListOffsetsResponseTopic()
+			topic.Topic = asked.Topic
+			for _, p := range asked.Partitions {
+				partition := kmsg.NewListOffsetsResponseTopicPartition()
+				partition.Partition, partition.Offset = p.Partition, 0
+				if p.Partition == 1 {
+					partition.ErrorCode, partition.Offset = kerr.LeaderNotAvailable.Code, -1
+				} else if p.Timestamp == -1 {
+					partition.Offset = 2
+				}
+				topic.Partitions = append(topic.Partitions, partition)
+			}
+			response.Topics = append(response.Topics, topic)
+		}
+		return response, nil, true
+	})
+	return ""
+}

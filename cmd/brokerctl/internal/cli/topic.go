@@ -28,8 +28,8 @@ type topicRow struct {
 	Partitions int         `json:"partitions" head:"PARTITIONS" doc:"number of partitions"`
 	Replicas   int         `json:"replicationFactor" head:"REPLICAS" doc:"replicas of its first partition"`
 	InSync     show.Share  `json:"inSync" head:"IN SYNC" doc:"replicas in sync, of all its replicas"`
-	Messages   int64       `json:"messages" head:"MESSAGES" doc:"sum of end minus start offsets"`
-	PerSecond  *int64      `json:"messagesPerSecond" head:"PER SECOND" doc:"records written per second during --sample; null without it"`
+	Messages   show.Total  `json:"messages" head:"MESSAGES" doc:"sum of end minus start offsets; null when a leader does not respond"`
+	PerSecond  *show.Total `json:"messagesPerSecond" head:"PER SECOND" doc:"records written per second during --sample; null without it"`
 	Size       *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of all its replicas; null when no broker tells"`
 	Internal   bool        `json:"internal" head:"INTERNAL" wide:"yes" doc:"whether it belongs to the brokers"`
 	ID         string      `json:"id" head:"ID" wide:"yes" doc:"its UUID in Kafka's notation; empty for old brokers"`
@@ -83,7 +83,7 @@ func (s *session) topicRows(topics []kadm.TopicDetail, sample *sampleFlag) ([]to
 	for _, t := range topics {
 		row := topicRow{
 			Name: t.Topic, Partitions: len(t.Partitions), Replicas: t.Partitions.NumReplicas(), Internal: t.IsInternal,
-			Messages: counts[t.Topic], PerSecond: rate.of(t.Topic), Size: sizes.ofTopic(t.Topic),
+			Messages: counts[t.Topic].Total(), PerSecond: rate.of(t.Topic), Size: sizes.ofTopic(t.Topic),
 		}
 		if t.ID != (kadm.TopicID{}) {
 			// Kafka's notation is not that of the client.

@@ -34,8 +34,8 @@ type topicDescription struct {
 	Compaction   bool            `json:"compaction" head:"Compaction" doc:"whether only the last record of a key is kept"`
 	Retention    retentionValue  `json:"retentionMillis" head:"Retention" doc:"milliseconds after which records are deleted; -1 is never"`
 	RetentionCap capValue        `json:"retentionBytes" head:"Size limit" doc:"bytes of a partition above which old records are deleted; -1 is no limit"`
-	Messages     int64           `json:"messages" head:"Messages" doc:"sum of end minus start offsets"`
-	PerSecond    *int64          `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
+	Messages     show.Total      `json:"messages" head:"Messages" doc:"sum of end minus start offsets; null when a leader does not respond"`
+	PerSecond    *show.Total     `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
 	Size         *show.Bytes     `json:"size" head:"Size" doc:"bytes of all its replicas; null when no broker tells"`
 	Producers    *int            `json:"producers" head:"Producers" doc:"idempotent producers that its leaders remember; null when they do not tell"`
 	Consumers    show.Names      `json:"groups" head:"Groups" doc:"groups that read it or have committed an offset"`
@@ -135,11 +135,11 @@ func (s *session) describeTopic(topic kadm.TopicDetail, row topicRow) (*topicDes
 		}
 	}
 	starts, err := s.admin.ListStartOffsets(s.ctx, topic.Topic)
-	if err = partly(err); err != nil {
+	if err = evenIfNoLeader(err); err != nil {
 		return nil, err
 	}
 	ends, err := s.admin.ListEndOffsets(s.ctx, topic.Topic)
-	if err = partly(err); err != nil {
+	if err = evenIfNoLeader(err); err != nil {
 		return nil, err
 	}
 	leaderSizes := s.leaderSizes(topic)

@@ -36,6 +36,8 @@ type Layout struct {
 	pieces []piece
 	null   string
 	cut    int
+	// Escape, if set, rewrites what clients chose: keys, values and headers.
+	Escape func(string) string
 }
 
 // piece is one verb with its modifier, or text between verbs.
@@ -127,18 +129,32 @@ func (l *Layout) add(verb byte, format string) error {
 // Append writes a record.
 func (l *Layout) Append(out []byte, record *kgo.Record) []byte {
 	for _, p := range l.pieces {
+		from := len(out)
 		switch {
 		case p.verb == 'k' && record.Key == nil, p.verb == 'v' && record.Value == nil:
 			out = append(out, l.null...)
 		case p.verb == 'h' && p.formatter == nil:
 			out = append(out, Headers(record.Headers, l.null)...)
 		case p.verb == 'k' || p.verb == 'v':
-			from := len(out)
 			out = p.formatter.AppendRecord(out, record)
 			out = cutAfter(out, from, l.cut)
 		default:
 			out = p.formatter.AppendRecord(out, record)
 		}
+		switch {
+		case l.Escape == nil:
+		case p.verb == 'h' && p.formatter != nil: // the user's own text between the headers stays
+			out = p.formatter.AppendRecord(out[:from], &kgo.Record{Headers: l.escaped(record.Headers)})
+		case p.verb == 'k' || p.verb == 'v' || p.verb == 'h':
+			out = append(out[:from], l.Escape(string(out[from:]))...)
+		}
+	}
+	return out
+}
+
+func (l *Layout) escaped(headers []kgo.RecordHeader) (out []kgo.RecordHeader) {
+	for _, h := range headers {
+		out = append(out, kgo.RecordHeader{Key: l.Escape(h.Key), Value: []byte(l.Escape(string(h.Value)))})
 	}
 	return out
 }

@@ -14,6 +14,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -73,7 +74,10 @@ func Encode(format Format, value any) ([]byte, error) {
 		return nil, fmt.Errorf("encode as JSON: %w", err)
 	}
 	if format == FormatJSON {
-		return buffer.Bytes(), nil
+		return EscapeJSON(buffer.Bytes()), nil
+	}
+	if hasControl.Match(EscapeJSON(buffer.Bytes())) {
+		return EscapeJSON(buffer.Bytes()), nil // JSON is YAML too, and the YAML encoder would print them raw
 	}
 	data, err := yaml.JSONToYAML(buffer.Bytes())
 	if err != nil {
@@ -81,6 +85,9 @@ func Encode(format Format, value any) ([]byte, error) {
 	}
 	return data, nil
 }
+
+// hasControl finds the escape of a control character in JSON, other than a line break or a tab.
+var hasControl = regexp.MustCompile(`\\[ubfr]`)
 
 // Text collects what is printed for people.
 type Text struct {
@@ -94,9 +101,9 @@ func (t *Text) Wide() bool { return t.wide }
 // String is what has been collected.
 func (t *Text) String() string { return t.buffer.String() }
 
-// Line writes one line.
+// Line writes one line, with control characters escaped.
 func (t *Text) Line(format string, args ...any) {
-	fmt.Fprintf(&t.buffer, format+"\n", args...)
+	t.buffer.WriteString(Escape(fmt.Sprintf(format, args...)) + "\n")
 }
 
 // Gap writes an empty line between two sections.

@@ -96,7 +96,7 @@ func (t *Text) Table(rows any, whenEmpty string) {
 	for i := range slice.Len() {
 		cells := make([]string, len(columns))
 		for j, c := range columns {
-			cells[j] = cell(slice.Index(i).FieldByIndex(c.index))
+			cells[j] = Escape(cell(slice.Index(i).FieldByIndex(c.index))) // before it is measured
 		}
 		lines = append(lines, cells)
 	}
