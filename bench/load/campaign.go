@@ -109,13 +109,20 @@ func (c *Campaign) writeTable(results []*Result) error {
 	return os.WriteFile(filepath.Join(c.Out, "table.md"), text.Bytes(), 0o644)
 }
 
-// writeHistogramLog writes HdrHistogram's V2 log with one interval: the run.
-func writeHistogramLog(path string, h *hdrhistogram.Histogram, r *Result) error {
+// writeHistogramLog writes HdrHistogram's V2 log with one interval: the run. Its
+// values are nanoseconds, which HistogramLogProcessor assumes.
+func writeHistogramLog(path string, micros *hdrhistogram.Histogram, r *Result) error {
+	h := hdrhistogram.New(1, 2*latencyMicrosMax*1000, significantDigit)
+	for _, bar := range micros.Distribution() {
+		if bar.Count > 0 {
+			_ = h.RecordValues((bar.From+bar.To)*1000/2, bar.Count) // within the bounds, it cannot fail
+		}
+	}
 	var b bytes.Buffer
 	w := hdrhistogram.NewHistogramLogWriter(&b)
 	h.SetStartTimeMs(r.Begin.UnixMilli())
 	h.SetEndTimeMs(r.Begin.UnixMilli() + int64(r.Seconds*1000))
-	err := errors.Join(w.OutputComment("[microseconds from the intended send]"), w.OutputLogFormatVersion(),
+	err := errors.Join(w.OutputComment("[nanoseconds from the intended send]"), w.OutputLogFormatVersion(),
 		w.OutputStartTime(r.Begin.UnixMilli()), w.OutputLegend(), w.OutputIntervalHistogram(h))
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)

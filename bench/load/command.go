@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -13,12 +14,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// targetDefault is loaded when nothing else is named.
-const targetDefault = "local=127.0.0.1:9092"
-
 // flags of the command.
 type flags struct {
 	targets          []string
+	connection       connection
 	driver           string
 	repeats          int
 	duration, warmup time.Duration
@@ -43,6 +42,11 @@ func Command(schemes Scheme) *cobra.Command {
 send (an open model: a stall is not hidden), warm-up is left out, and every acknowledged record must be received.
 With several targets the runs are interleaved, and a table compares the medians.
 
+producerRate 0 searches for the highest rate that the consumers keep up with; 10000000 or more sends as fast as possible.
+consumerBacklogSizeGB pauses the consumers until that much waits; the duration counts from when it is drained.
+In the JSON a series has a value every 10 s, publishDelayLatency is in microseconds and other latencies in milliseconds.
+Histogram logs hold nanoseconds. Every producer and consumer is a client with connections of its own.
+
 Exit status: 0 every record was sent when it was due and received, 1 one was not or a run failed, 2 bad input.`,
 		Example: `  bench --target local=127.0.0.1:9092 bench/workloads/1-topic-100b-20k.yaml
   bench --target ours=127.0.0.1:9092 --target theirs=127.0.0.1:9192 --repeats 5 --out results bench/workloads/*.yaml`,
@@ -57,7 +61,9 @@ Exit status: 0 every record was sent when it was due and received, 1 one was not
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return badInput{err} })
 	p := cmd.Flags()
-	p.StringArrayVar(&f.targets, "target", nil, "NAME=HOST:PORT[,HOST:PORT]; several are compared; without one the driver's bootstrap.servers, or "+targetDefault)
+	p.StringArrayVar(&f.targets, "target", nil, "NAME=HOST:PORT[,HOST:PORT]; several are compared; without one: --bootstrap-server, a file's bootstrap.servers, KAFKA_URL, or localhost:9092")
+	p.StringVar(&f.connection.brokers, "bootstrap-server", "", "`HOST:PORT[,HOST:PORT]` of the one cluster to load")
+	p.StringVar(&f.connection.commandConfig, "command-config", "", "a Java client's .properties `file` with addresses, TLS and login")
 	p.StringVar(&f.driver, "driver", "", "an OpenMessaging Benchmark driver file with the configuration of topics and clients")
 	p.IntVar(&f.repeats, "repeats", 1, "how often each workload is run on each target, in turns")
 	p.DurationVar(&f.duration, "duration", 0, "instead of the workload's testDurationMinutes")
@@ -93,6 +99,9 @@ func (f *flags) carryOut(cmd *cobra.Command, files []string, schemes Scheme) err
 	if err != nil {
 		return badInput{err}
 	}
+	if k, ok := c.Targets[0].(*Kafka); ok && k.clients.unused() != nil {
+		cmd.PrintErrf("bench: ignoring properties of Java's clients: %s\n", strings.Join(k.clients.unused(), ", "))
+	}
 	c.Progress = cmd.ErrOrStderr()
 	if f.quiet {
 		c.Progress = io.Discard
@@ -122,6 +131,8 @@ func (f *flags) campaign(files []string, schemes Scheme, given func(flag string)
 		return nil, fmt.Errorf("--warmup %v: must not be below zero", f.warmup)
 	case f.pause < 0:
 		return nil, fmt.Errorf("--pause %v: must not be below zero", f.pause)
+	case f.connection.brokers != "" && len(f.targets) > 0:
+		return nil, errors.New("--bootstrap-server and --target both name the cluster; keep one")
 	case f.rate < 0:
 		return nil, fmt.Errorf("--rate %d: must not be below zero", f.rate)
 	}
@@ -142,16 +153,22 @@ func (f *flags) campaign(files []string, schemes Scheme, given func(flag string)
 			w.WarmupDurationMinutes = f.warmup.Minutes()
 		}
 		if given("rate") {
-			w.ProducerRate = f.rate
+			w.ProducerRate = cmp.Or(f.rate, rateUnlimited)
 		}
 		c.Workloads = append(c.Workloads, w)
 	}
-	targets := f.targets
-	if len(targets) == 0 {
-		targets = []string{driver.target()}
+	if len(f.targets) == 0 {
+		k, err := newKafka(driver.Name, f.connection, driver)
+		if err != nil {
+			return nil, err
+		}
+		if k.seeds[0] == "localhost:9092" && !strings.Contains(driver.CommonConfig, "bootstrap.servers") {
+			k.name = "local"
+		}
+		c.Targets = []Target{k}
 	}
 	seen := map[string]bool{}
-	for _, text := range targets {
+	for _, text := range f.targets {
 		name, address, ok := strings.Cut(text, "=")
 		if !ok || name == "" || address == "" {
 			return nil, fmt.Errorf("--target %s: is not NAME=HOST:PORT", text)
@@ -175,5 +192,5 @@ func (f *flags) target(name, address string, d *Driver, schemes Scheme) (Target,
 			return schemes[prefix](name, address, d)
 		}
 	}
-	return NewKafka(name, strings.Split(address, ","), d)
+	return newKafka(name, connection{address, f.connection.commandConfig}, d)
 }

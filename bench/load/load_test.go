@@ -29,6 +29,7 @@ type memory struct {
 	stall   [2]time.Duration      // from when to when nothing is acknowledged, since begin
 	lose    func(n int) bool      // the n-th message is acknowledged and not delivered
 	fail    func(n int) (is bool) // the n-th message is refused
+	repeat  func(n int) bool      // the n-th message is delivered twice
 	mu      sync.Mutex
 	begin   time.Time
 	readers []func([]byte)
@@ -76,6 +77,9 @@ func (p *memoryProducer) Send(_, payload []byte) {
 		if p.lose == nil || !p.lose(n) {
 			for _, received := range p.readers {
 				received(payload)
+				if p.repeat != nil && p.repeat(n) {
+					received(payload)
+				}
 			}
 		}
 		p.acked(payload, nil)
@@ -170,7 +174,7 @@ func TestWhoIsHardlyBehindCatchesUp(t *testing.T) {
 }
 
 func TestAsManyAsAreAcknowledged(t *testing.T) {
-	r := carryOut(t, &memory{block: time.Millisecond}, func(w *Workload) { w.ProducerRate = 0 })
+	r := carryOut(t, &memory{block: time.Millisecond}, func(w *Workload) { w.ProducerRate = rateUnlimited })
 	if rate := r.PublishRate(); rate < 1900 || rate > 2100 || r.Unsent != 0 {
 		t.Errorf("%v a second, %d unsent; want 2000 of two producers and none", rate, r.Unsent)
 	}
@@ -286,7 +290,7 @@ func TestBadInput(t *testing.T) {
 		{"messageSize: 8\ntestDurationMinutes: 1\n", "messageSize: 8 is not in 16..16777216"},
 		{"messageSize: 100\n", "testDurationMinutes: must be more than 0"},
 		{"messageSize: 100\ntestDurationMinutes: 1\nkeyDistributor: ZIPF\n", `keyDistributor: "ZIPF" is none of NO_KEY`},
-		{"messageSize: 100\ntestDurationMinutes: 1\nconsumerBacklogSizeGB: 1\n", "consumerBacklogSizeGB: building a backlog first is not carried out"},
+		{"messageSize: 100\ntestDurationMinutes: 1\nconsumerBacklogSizeGB: 1\n", "consumerBacklogSizeGB: a backlog needs consumers, and a producerRate above 0"},
 	} {
 		file := filepath.Join(t.TempDir(), "w.yaml")
 		if err := os.WriteFile(file, []byte(c.text), 0o644); err != nil {
@@ -301,7 +305,7 @@ func TestBadInput(t *testing.T) {
 		want   string
 	}{
 		{Driver{ProducerConfig: "lingerms=1"}, "producerConfig: lingerms is not known; did you mean linger.ms?"},
-		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: is none of all, 1, 0"},
+		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: is none of all, -1, 1, 0"},
 		{Driver{ConsumerConfig: "fetch.min.bytes=0"}, "consumerConfig: fetch.min.bytes=0: is no whole number in 1..1073741824"},
 		{Driver{CommonConfig: "security.protocol=TLS"}, "security.protocol=TLS is none of PLAINTEXT"},
 		{Driver{TopicConfig: `a=\user`}, `topicConfig: line 1: \u needs four hexadecimal digits; write a backslash as \\`},

@@ -5,25 +5,30 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 )
 
-// A payload begins with the intended and the real time of its send, as
-// nanoseconds since the run's origin, and goes on with filler.
-const payloadHeaderBytes = 16
+// A payload begins with the intended time of its send, as nanoseconds since the
+// run's origin, and its messageID. Filler follows.
+const (
+	payloadHeaderBytes = 16
+	producerBits       = 24
+	sequenceBits       = 64 - producerBits
+)
 
-// stamp writes the times into a payload.
-func stamp(payload []byte, intended, sent time.Duration) {
+func stamp(payload []byte, intended time.Duration, id messageID) {
 	binary.BigEndian.PutUint64(payload, uint64(intended))
-	binary.BigEndian.PutUint64(payload[8:], uint64(sent))
+	binary.BigEndian.PutUint64(payload[8:], uint64(id.producer)<<sequenceBits|uint64(id.sequence))
 }
 
-// stamps reads them. A payload that is too short is none of ours.
-func stamps(payload []byte) (intended, sent time.Duration, ok bool) {
+// stamps reads the header. A payload that is too short is none of ours.
+func stamps(payload []byte) (intended time.Duration, id messageID, ok bool) {
 	if len(payload) < payloadHeaderBytes {
-		return 0, 0, false
+		return 0, id, false
 	}
-	return time.Duration(binary.BigEndian.Uint64(payload)), time.Duration(binary.BigEndian.Uint64(payload[8:])), true
+	word := binary.BigEndian.Uint64(payload[8:])
+	return time.Duration(binary.BigEndian.Uint64(payload)), messageID{int(word >> sequenceBits), int64(word & (1<<sequenceBits - 1))}, true
 }
 
 // payloads is a pool of filler to copy from.
@@ -70,15 +75,18 @@ type keys struct {
 // as in the OpenMessaging Benchmark.
 const keyCardinality = 10_000
 
-func newKeys(distributor string, producer int) *keys {
-	k := &keys{distributor: distributor, random: rand.New(rand.NewPCG(3, uint64(producer)))}
-	if distributor == "NO_KEY" {
-		return k
-	}
+// keyNames are shared by all producers.
+var keyNames = sync.OnceValue(func() (names [][]byte) {
+	random := rand.New(rand.NewPCG(3, 0))
 	for range keyCardinality {
-		k.names = append(k.names, binary.BigEndian.AppendUint64(nil, k.random.Uint64()))
+		names = append(names, binary.BigEndian.AppendUint64(nil, random.Uint64()))
 	}
-	return k
+	return names
+})
+
+func newKeys(distributor string, producer int) *keys {
+	random := rand.New(rand.NewPCG(4, uint64(producer)))
+	return &keys{distributor: distributor, names: keyNames(), next: random.IntN(keyCardinality), random: random}
 }
 
 // key returns the next one, nil where there is none.

@@ -50,6 +50,29 @@ func newLatencies() latencies {
 	return latencies{publish: newHistogram(), delay: newHistogram(), endToEnd: newHistogram()}
 }
 
+func (l *latencies) all() [3]*hdrhistogram.Histogram {
+	return [3]*hdrhistogram.Histogram{l.publish, l.delay, l.endToEnd}
+}
+
+// recorders is a bounded set that clients share: a histogram is too large to have one for each of thousands.
+type recorders []*recorder
+
+const recordersMax = 16
+
+// of returns the recorder of a client. Clients are numbered from 0 and ask in order.
+func (r *recorders) of(client int) *recorder {
+	if client == len(*r) && client < recordersMax {
+		*r = append(*r, newRecorder())
+	}
+	return (*r)[client%recordersMax]
+}
+
+func (r recorders) take(into *hdrhistogram.Histogram) {
+	for _, one := range r {
+		one.take(into)
+	}
+}
+
 func (l *latencies) merge(other *latencies) {
 	l.publish.Merge(other.publish)
 	l.delay.Merge(other.delay)

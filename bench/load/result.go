@@ -21,12 +21,14 @@ type Result struct {
 	total      latencies
 	Acked      int64  // of all messages, those of the warm-up too
 	Failed     int64  // told the application that they failed
-	Received   int64  // by all subscriptions together
+	Received   int64  // by all subscriptions together, each message once
+	Duplicates int64  // received again by the same subscription
 	Unsent     int64  // due in the time that was measured, and never sent: the system could not take the load
 	Missing    int64  // acknowledged, and not received by some subscription
 	FirstError string // what the first failed message was told
 	published  int64  // acknowledged in the time that was measured
 	consumed   int64
+	samples    []sample
 }
 
 // Period is one second of a run.
@@ -69,39 +71,41 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 	w := r.Workload
 	out := map[string]any{
 		"workload": w.Name, "driver": r.Target, "messageSize": w.MessageSize, "topics": w.Topics,
-		"partitions": w.PartitionsPerTopic, "producersPerTopic": w.ProducersPerTopic, "consumersPerTopic": w.ConsumerPerSubscription * w.SubscriptionsPerTopic,
+		"partitions": w.PartitionsPerTopic, "producersPerTopic": w.ProducersPerTopic, "consumersPerTopic": w.ConsumerPerSubscription,
 		"beginTime": r.Begin.UTC().Format(time.RFC3339), "repeat": r.Repeat, "seconds": r.Seconds,
-		"acked": r.Acked, "failed": r.Failed, "received": r.Received, "unsent": r.Unsent, "missing": r.Missing, "firstError": r.FirstError, "ok": r.OK(),
+		"acked": r.Acked, "failed": r.Failed, "received": r.Received, "duplicates": r.Duplicates, "unsent": r.Unsent, "missing": r.Missing, "firstError": r.FirstError, "ok": r.OK(),
 		"aggregatedPublishRate": r.PublishRate(), "aggregatedConsumeRate": r.ConsumeRate(),
 	}
-	series := func(name string, of func(*Period) any) {
-		values := []any{}
-		for i := range r.Periods {
-			if !r.Periods[i].Warmup {
-				values = append(values, of(&r.Periods[i]))
-			}
+	series := func(name string, of func(*sample) float64) {
+		values := []float64{}
+		for i := range r.samples {
+			values = append(values, of(&r.samples[i]))
 		}
 		out[name] = values
 	}
-	series("publishRate", func(p *Period) any { return p.Acked })
-	series("publishErrorRate", func(p *Period) any { return p.Failed })
-	series("consumeRate", func(p *Period) any { return p.Received })
-	series("backlog", func(p *Period) any { return p.Backlog })
-	for _, m := range []struct {
+	series("publishRate", func(s *sample) float64 { return float64(s.acked) / s.seconds })
+	series("publishErrorRate", func(s *sample) float64 { return float64(s.failed) / s.seconds })
+	series("consumeRate", func(s *sample) float64 { return float64(s.received) / s.seconds })
+	series("backlog", func(s *sample) float64 { return float64(s.backlog) })
+	for i, m := range []struct {
 		name, aggregated string
-		of               func(*latencies) *hdrhistogram.Histogram
+		unit             float64 // in microseconds: that benchmark has the delay in µs, the others in ms
 	}{
-		{"publishLatency", "aggregatedPublishLatency", func(l *latencies) *hdrhistogram.Histogram { return l.publish }},
-		{"publishDelayLatency", "aggregatedPublishDelayLatency", func(l *latencies) *hdrhistogram.Histogram { return l.delay }},
-		{"endToEndLatency", "aggregatedEndToEndLatency", func(l *latencies) *hdrhistogram.Histogram { return l.endToEnd }},
+		{"publishLatency", "aggregatedPublishLatency", 1000},
+		{"publishDelayLatency", "aggregatedPublishDelayLatency", 1},
+		{"endToEndLatency", "aggregatedEndToEndLatency", 1000},
 	} {
-		series(m.name+"Avg", func(p *Period) any { return m.of(&p.latencies).Mean() / 1000 })
-		out[m.aggregated+"Avg"] = m.of(&r.total).Mean() / 1000
+		total := r.total.all()[i]
+		series(m.name+"Avg", func(s *sample) float64 { return s.latencies[i].mean / m.unit })
+		out[m.aggregated+"Avg"] = total.Mean() / m.unit
 		table := map[string]float64{}
-		for _, q := range quantiles {
-			series(m.name+q.name, func(p *Period) any { return millis(m.of(&p.latencies), q.value) })
-			out[m.aggregated+q.name] = millis(m.of(&r.total), q.value)
-			table[fmt.Sprint(q.value)] = millis(m.of(&r.total), q.value)
+		for j, q := range quantiles {
+			series(m.name+q.name, func(s *sample) float64 { return s.latencies[i].at[j] / m.unit })
+			table[fmt.Sprint(q.value)] = float64(total.ValueAtQuantile(q.value)) / m.unit
+			out[m.aggregated+q.name] = table[fmt.Sprint(q.value)]
+		}
+		for _, point := range total.CumulativeDistribution() { // enough points for a chart
+			table[fmt.Sprint(point.Quantile)] = float64(point.ValueAt) / m.unit
 		}
 		out[m.aggregated+"Quantiles"] = table
 	}

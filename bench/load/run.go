@@ -31,19 +31,25 @@ type Run struct {
 // running is a run in progress.
 type running struct {
 	*Run
-	result    Result
-	origin    time.Time
-	window    atomic.Pointer[window] // nil before the load begins
-	topics    []string
-	producers []*generator
-	consumers []Consumer
-	ends      []*recorder // end-to-end latencies, one for each consumer
-	acked     atomic.Int64
-	failed    atomic.Int64
-	received  atomic.Int64
-	firstErr  atomic.Pointer[error]
-	payloads  sync.Pool
-	last      time.Duration // end of the last period, since the load began
+	result                  Result
+	origin                  time.Time
+	window                  atomic.Pointer[window] // nil before the load begins
+	topics                  []string
+	producers               []*generator
+	consumers               []Consumer
+	publishes, delays, ends recorders
+	filler                  *payloads
+	search                  rateSearch
+	backlog                 backlogTest
+	samples                 sampler
+	duplicates              atomic.Int64
+	lastAck                 time.Duration // end of the last period with an acknowledgement, since the load began
+	acked                   atomic.Int64
+	failed                  atomic.Int64
+	received                atomic.Int64
+	firstErr                atomic.Pointer[error]
+	payloads                sync.Pool
+	last                    time.Duration // end of the last period, since the load began
 }
 
 // window is when messages are sent, and which of them are measured: those that
@@ -60,6 +66,12 @@ func (w *window) measures(intended time.Duration) bool {
 func (r *Run) Do(ctx context.Context) (result *Result, err error) {
 	g := &running{Run: r, result: Result{Workload: r.Workload, Target: r.Target.Name(), Repeat: r.Repeat, total: newLatencies()}}
 	g.payloads.New = func() any { b := make([]byte, r.Workload.MessageSize); return &b }
+	g.filler, g.samples.latencies = newPayloads(r.Workload), newLatencies()
+	g.search.rate.Store(searchStartRate)
+	g.backlog.configure(r.Workload)
+	if k, ok := r.Target.(*Kafka); ok {
+		k.messageBytes = r.Workload.MessageSize
+	}
 	name := time.Now().UnixNano()
 	for i := range r.Workload.Topics {
 		g.topics = append(g.topics, fmt.Sprintf("bench-%d-%d", name, i))
@@ -75,7 +87,9 @@ func (r *Run) Do(ctx context.Context) (result *Result, err error) {
 	if err := g.connect(ctx); err != nil {
 		return nil, err
 	}
-	g.load(ctx)
+	if err := g.load(ctx); err != nil {
+		return nil, err
+	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("interrupted: %w", err)
 	}
@@ -95,7 +109,7 @@ func (g *running) connect(ctx context.Context) error {
 	for _, topic := range g.topics {
 		for s := range w.SubscriptionsPerTopic {
 			for range w.ConsumerPerSubscription {
-				c, err := g.Target.Consume(ctx, topic, fmt.Sprintf("subscription-%d", s), g.receiver())
+				c, err := g.Target.Consume(ctx, topic, fmt.Sprintf("subscription-%d", s), g.receiver(s))
 				if err != nil {
 					return fmt.Errorf("consume %s from %s: %w", topic, g.Target.Name(), err)
 				}
@@ -131,31 +145,41 @@ func (g *running) close() {
 // now is the time since the run's origin.
 func (g *running) now() time.Duration { return time.Since(g.origin) }
 
-func (g *running) receiver() func(payload []byte) {
-	end := newRecorder()
-	g.ends = append(g.ends, end)
+func (g *running) receiver(subscription int) func(payload []byte) {
+	end := g.ends.of(len(g.consumers))
 	return func(payload []byte) {
-		intended, _, ok := stamps(payload)
-		if !ok {
+		g.backlog.wait()
+		intended, id, ok := stamps(payload)
+		w := g.window.Load() // once it is set, g.producers is complete
+		if !ok || w == nil || id.producer >= len(g.producers) || id.sequence >= g.producers[id.producer].sent.Load() {
+			return
+		}
+		if !g.producers[id.producer].receipts.receive(subscription, id.sequence) {
+			g.duplicates.Add(1)
 			return
 		}
 		g.received.Add(1)
-		if g.window.Load().measures(intended) {
+		if w.measures(intended) {
 			end.record(g.now() - intended)
 		}
 	}
 }
 
 // load sends until the end, and collects a period every second.
-func (g *running) load(ctx context.Context) {
+func (g *running) load(ctx context.Context) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer g.backlog.resume()
 	start := g.now()
-	w := &window{start: start, warmup: start + g.Workload.warmup()}
-	w.end = w.warmup + g.Workload.duration()
+	w := &window{start: start, warmup: start + g.Workload.warmup(), end: endUnknown}
+	if g.backlog.phase == backlogDone {
+		w.end = w.warmup + g.Workload.duration()
+	}
 	g.window.Store(w)
 	g.result.Begin = time.Now()
 	var group sync.WaitGroup
 	for _, p := range g.producers {
-		group.Go(func() { p.run(ctx, w) })
+		group.Go(func() { p.run(ctx) })
 	}
 	stopped := make(chan struct{})
 	go func() { group.Wait(); close(stopped) }()
@@ -167,46 +191,88 @@ func (g *running) load(ctx context.Context) {
 		case <-stopped:
 			running = false
 		}
-		g.period(w)
+		p, length := g.period(g.window.Load())
+		if running && err == nil {
+			if err = g.control(&p, length); err != nil {
+				cancel()
+			}
+		}
 	}
 	for _, p := range g.producers {
 		g.result.Unsent += p.unsent
 	}
+	g.result.samples = g.samples.finish()
+	return err
 }
 
 // period closes a second.
-func (g *running) period(w *window) {
+func (g *running) period(w *window) (p Period, length time.Duration) {
 	now, began := g.now(), w.start+g.last
 	g.last = now - w.start
-	p := Period{At: g.last, latencies: g.latencies(), Warmup: began < w.warmup}
+	p = Period{At: g.last, latencies: g.latencies(), Warmup: began < w.warmup}
 	r := &g.result
 	acked, failed, received := g.acked.Load(), g.failed.Load(), g.received.Load()
 	p.Acked, p.Failed, p.Received = acked-r.Acked, failed-r.Failed, received-r.Received
-	p.Backlog = acked*int64(g.Workload.SubscriptionsPerTopic) - received
+	p.Backlog = max(0, acked*int64(g.Workload.subscriptions())-received)
 	r.Acked, r.Failed, r.Received = acked, failed, received
 	if !p.Warmup && began < w.end {
 		r.published += p.Acked
 		r.consumed += p.Received
 		r.Seconds += (now - began).Seconds()
+		g.samples.add(&p, now-began)
 	}
 	r.total.merge(&p.latencies)
-	r.Periods = append(r.Periods, p)
 	if g.Report != nil {
 		g.Report(&p)
 	}
+	p.latencies = latencies{} // too large to keep for every second
+	r.Periods = append(r.Periods, p)
+	return p, now - began
+}
+
+// control adjusts a rate that is searched for, and moves a backlog test on.
+func (g *running) control(p *Period, length time.Duration) error {
+	if g.Workload.ProducerRate == 0 && length > periodLength/2 {
+		done, backlog := p.Acked, p.Backlog
+		if n := int64(g.Workload.subscriptions()); n > 0 {
+			done, backlog = min(done, p.Received/n), backlog/n
+		}
+		g.search.adjust(float64(done)/length.Seconds(), backlog)
+	}
+	if p.Acked > 0 {
+		g.lastAck = p.At
+	}
+	if p.At < g.Workload.warmup() || g.backlog.phase == backlogDone {
+		return nil
+	}
+	if p.At-g.lastAck > deliverySeconds*time.Second {
+		return fmt.Errorf("no message was acknowledged for %d s during the backlog test", deliverySeconds)
+	}
+	drained, err := g.backlog.advance(p.Backlog)
+	if drained { // testDurationMinutes counts from here, as in the OpenMessaging Benchmark
+		w := *g.window.Load()
+		w.end = g.now() + g.Workload.duration()
+		g.window.Store(&w)
+	}
+	return err
 }
 
 // latencies takes what has been recorded since it was last asked.
 func (g *running) latencies() latencies {
 	l := newLatencies()
-	for _, p := range g.producers {
-		p.publish.take(l.publish)
-		p.delay.take(l.delay)
-	}
-	for _, end := range g.ends {
-		end.take(l.endToEnd)
-	}
+	g.publishes.take(l.publish)
+	g.delays.take(l.delay)
+	g.ends.take(l.endToEnd)
 	return l
+}
+
+// missing counts the acknowledged messages that a subscription has not received. No send may be in flight.
+func (g *running) missing() int64 {
+	count := g.acked.Load() * int64(g.Workload.subscriptions())
+	for _, p := range g.producers {
+		count -= p.receipts.ackedAndReceived()
+	}
+	return count
 }
 
 // drain waits for the fate of every message and for every acknowledged one to be
@@ -220,16 +286,12 @@ func (g *running) drain(ctx context.Context) error {
 			return fmt.Errorf("wait for the last acknowledgements of %s: %w", g.Target.Name(), err)
 		}
 	}
-	expected := g.acked.Load() * int64(g.Workload.SubscriptionsPerTopic)
-	if g.Workload.ConsumerPerSubscription == 0 {
-		expected = 0
-	}
 	ticker := time.NewTicker(20 * time.Millisecond)
 	defer ticker.Stop()
 	last, lastAt := int64(-1), g.now()
 	for {
 		received := g.received.Load()
-		if received >= expected || g.now()-lastAt > drainStallSeconds*time.Second {
+		if received >= g.acked.Load()*int64(g.Workload.subscriptions()) && g.missing() <= 0 || g.now()-lastAt > drainStallSeconds*time.Second {
 			break
 		}
 		if received != last {
@@ -243,7 +305,7 @@ func (g *running) drain(ctx context.Context) error {
 	}
 	r := &g.result
 	r.Acked, r.Failed, r.Received = g.acked.Load(), g.failed.Load(), g.received.Load()
-	r.Missing = max(0, expected-r.Received)
+	r.Missing, r.Duplicates = max(0, g.missing()), g.duplicates.Load()
 	if e := g.firstErr.Load(); e != nil {
 		r.FirstError = (*e).Error()
 	}
@@ -258,59 +320,71 @@ type generator struct {
 	producer       Producer
 	number         int
 	publish, delay *recorder
-	payloads       *payloads
+	payloads       payloads
 	keys           *keys
+	sent           atomic.Int64
+	receipts       receipts
 	unsent         int64
 }
 
 func newGenerator(g *running, number int) *generator {
-	return &generator{of: g, number: number, publish: newRecorder(), delay: newRecorder(),
-		payloads: newPayloads(g.Workload), keys: newKeys(g.Workload.KeyDistributor, number)}
+	p := &generator{of: g, number: number, publish: g.publishes.of(number), delay: g.delays.of(number),
+		payloads: *g.filler, keys: newKeys(g.Workload.KeyDistributor, number)}
+	p.receipts.received = make([]bitset, g.Workload.subscriptions())
+	return p
 }
 
-// run sends until the end: message i of a producer is due i intervals after the
-// start, whatever became of those before it.
-func (p *generator) run(ctx context.Context, w *window) {
+// run sends until the end. At a fixed rate, message i of a producer is due i
+// intervals after the start, whatever became of those before it.
+func (p *generator) run(ctx context.Context) {
 	g, rate := p.of, int64(p.of.Workload.ProducerRate)
 	producers := int64(len(g.producers))
+	intended := g.now()
 	for i := int64(0); ctx.Err() == nil; i++ {
-		now := g.now()
-		intended := now
-		if rate > 0 {
-			// The producers take turns, so that together they are evenly spaced.
-			intended = w.start + time.Duration((i*producers+int64(p.number))*int64(time.Second)/rate)
-			if intended >= w.end {
-				return
-			}
-			if now >= w.end+catchUpMax {
+		w, now := g.window.Load(), g.now()
+		switch {
+		case rate >= rateUnlimited:
+			intended = now
+		case rate == 0: // a search gives up on what it could not send in time
+			intended = max(intended+time.Duration(producers*int64(time.Second)/g.search.rate.Load()), now-periodLength/10)
+		default: // the producers take turns, so that together they are evenly spaced
+			n := i*producers + int64(p.number)
+			intended = w.start + time.Duration(n/rate)*time.Second + time.Duration(n%rate*int64(time.Second)/rate)
+			if intended < w.end && now >= w.end+catchUpMax {
 				p.unsent = max(0, int64((w.end-w.start).Seconds()*float64(rate))/producers-i)
 				return
 			}
-			if intended > now {
-				time.Sleep(intended - now)
-				now = g.now()
-			}
-		} else if now >= w.end {
+		}
+		if intended >= w.end {
 			return
+		}
+		if intended > now {
+			time.Sleep(intended - now)
+			now = g.now()
+		}
+		if w.measures(intended) {
+			p.delay.record(now - intended)
 		}
 		payload := *g.payloads.Get().(*[]byte)
 		p.payloads.fill(payload)
-		stamp(payload, intended, now)
+		stamp(payload, intended, messageID{p.number, i})
+		p.sent.Store(i + 1)
 		p.producer.Send(p.keys.key(), payload)
 	}
 }
 
-// fate is told what became of a message.
+// fate is called with the outcome of each message.
 func (p *generator) fate(payload []byte, err error) {
 	g := p.of
+	intended, id, _ := stamps(payload)
 	if err != nil {
+		p.receipts.fail(id.sequence)
 		g.failed.Add(1)
 		g.firstErr.CompareAndSwap(nil, &err)
 	} else {
 		g.acked.Add(1)
-		if intended, sent, ok := stamps(payload); ok && g.window.Load().measures(intended) {
+		if g.window.Load().measures(intended) {
 			p.publish.record(g.now() - intended)
-			p.delay.record(sent - intended)
 		}
 	}
 	g.payloads.Put(&payload)

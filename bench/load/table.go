@@ -44,6 +44,12 @@ func (r *Result) remark() string {
 			parts = append(parts, fmt.Sprintf("%d %s", p.n, p.text))
 		}
 	}
+	if len(parts) == 0 && r.Workload.subscriptions() == 0 {
+		return "No consumer checked the records."
+	}
+	if r.Duplicates > 0 {
+		parts = append(parts, fmt.Sprintf("%d received twice", r.Duplicates))
+	}
 	if len(parts) == 0 {
 		return "Every acknowledged record was received."
 	}

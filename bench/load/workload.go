@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/goccy/go-yaml"
-	"github.com/windtunnel/windtunnel/broker/config"
-	javaproperties "github.com/windtunnel/windtunnel/internal/properties"
 )
 
 // Workload is an OpenMessaging Benchmark workload file, with that project's key
@@ -28,17 +26,20 @@ type Workload struct {
 	SubscriptionsPerTopic   int     `yaml:"subscriptionsPerTopic"`
 	ConsumerPerSubscription int     `yaml:"consumerPerSubscription"`
 	ProducersPerTopic       int     `yaml:"producersPerTopic"`
-	ProducerRate            int     `yaml:"producerRate"` // messages a second of all producers; 0 is as many as are acknowledged
+	ProducerRate            int     `yaml:"producerRate"` // messages a second of all producers; 0 searches for the highest sustainable rate
 	ConsumerBacklogSizeGB   int64   `yaml:"consumerBacklogSizeGB"`
+	BacklogDrainRatio       float64 `yaml:"backlogDrainRatio"` // the part of the backlog to drain; 0 means all
 	TestDurationMinutes     float64 `yaml:"testDurationMinutes"`
 	WarmupDurationMinutes   float64 `yaml:"warmupDurationMinutes"`
 }
 
 const (
-	// messageSizeMin holds the intended and the real time of the send.
+	// messageSizeMin holds the intended time of the send and the message's id.
 	messageSizeMin = payloadHeaderBytes
 	messageSizeMax = 16 << 20
-	topicsMax      = 10_000
+	topicsMax      = 1_000_000
+	producersMax   = 1 << producerBits
+	backlogGBMax   = 1 << 20
 	clientsMax     = 10_000
 )
 
@@ -72,7 +73,8 @@ func (w *Workload) check() error {
 		{"subscriptionsPerTopic", w.SubscriptionsPerTopic, 0, clientsMax},
 		{"consumerPerSubscription", w.ConsumerPerSubscription, 0, clientsMax},
 		{"producersPerTopic", w.ProducersPerTopic, 1, clientsMax},
-		{"producerRate", w.ProducerRate, 0, 1 << 30},
+		{"producerRate", w.ProducerRate, 0, 1<<31 - 1},
+		{"consumerBacklogSizeGB", int(w.ConsumerBacklogSizeGB), 0, backlogGBMax},
 	} {
 		if bound.value < bound.min || bound.value > bound.max {
 			return fmt.Errorf("%s: %d is not in %d..%d", bound.key, bound.value, bound.min, bound.max)
@@ -83,8 +85,12 @@ func (w *Workload) check() error {
 		return errors.New("testDurationMinutes: must be more than 0")
 	case w.WarmupDurationMinutes < 0:
 		return errors.New("warmupDurationMinutes: must not be negative")
-	case w.ConsumerBacklogSizeGB != 0:
-		return errors.New("consumerBacklogSizeGB: building a backlog first is not carried out; leave it out")
+	case w.Topics*w.ProducersPerTopic > producersMax:
+		return fmt.Errorf("topics times producersPerTopic is more than %d producers", producersMax)
+	case w.ConsumerBacklogSizeGB > 0 && (w.ProducerRate == 0 || w.subscriptions() == 0):
+		return errors.New("consumerBacklogSizeGB: a backlog needs consumers, and a producerRate above 0")
+	case w.BacklogDrainRatio < 0 || w.BacklogDrainRatio > 1:
+		return fmt.Errorf("backlogDrainRatio: %v is not in 0..1", w.BacklogDrainRatio)
 	case w.RandomBytesRatio < 0 || w.RandomBytesRatio > 1:
 		return fmt.Errorf("randomBytesRatio: %v is not in 0..1", w.RandomBytesRatio)
 	}
@@ -92,6 +98,11 @@ func (w *Workload) check() error {
 		return fmt.Errorf("keyDistributor: %q is none of %s", w.KeyDistributor, strings.Join(keyDistributors, ", "))
 	}
 	return nil
+}
+
+// subscriptions counts the subscriptions of a topic that have a consumer.
+func (w *Workload) subscriptions() int {
+	return w.SubscriptionsPerTopic * min(w.ConsumerPerSubscription, 1)
 }
 
 func (w *Workload) duration() time.Duration { return minutes(w.TestDurationMinutes) }
@@ -128,19 +139,6 @@ func ReadDriver(path string) (*Driver, error) {
 	return d, nil
 }
 
-// bootstrapKey is where a driver file of the benchmark's own says what to load.
-const bootstrapKey = "bootstrap.servers"
-
-// target is what the file names to be loaded, as a --target would.
-func (d *Driver) target() string {
-	for line := range strings.Lines(d.CommonConfig) {
-		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && strings.TrimSpace(key) == bootstrapKey {
-			return d.Name + "=" + strings.TrimSpace(value)
-		}
-	}
-	return targetDefault
-}
-
 func readYAML(path string, into any) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -150,40 +148,4 @@ func readYAML(path string, into any) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return nil
-}
-
-// lines reads a block in Java's .properties format, in order. The last of a repeated key wins.
-func lines(block, text string, add func(key, value string) error) error {
-	entries, err := javaproperties.Parse([]byte(text))
-	if err != nil {
-		return fmt.Errorf("%s: %w", block, err)
-	}
-	entries, _ = javaproperties.Latest(entries)
-	for _, e := range entries {
-		if err := add(e.Key, strings.TrimSpace(e.Value)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// properties is lines whose keys must be known: each is applied.
-func properties(block, text string, known map[string]func(value string) error) error {
-	return lines(block, text, func(key, value string) error {
-		apply := known[key]
-		if apply == nil {
-			return fmt.Errorf("%s: %s is not known%s", block, key, meant(key, known))
-		}
-		if err := apply(value); err != nil {
-			return fmt.Errorf("%s: %s=%s: %w", block, key, value, err)
-		}
-		return nil
-	})
-}
-
-func meant(key string, known map[string]func(string) error) string {
-	if n := config.Nearest(key, sortedKeys(known)); n != "" {
-		return "; did you mean " + n + "?"
-	}
-	return ""
 }

@@ -8,6 +8,6 @@ randomizedPayloadPoolSize: 1000
 subscriptionsPerTopic: 1
 consumerPerSubscription: 1
 producersPerTopic: 1
-producerRate: 0
+producerRate: 10000000
 warmupDurationMinutes: 0.1
 testDurationMinutes: 0.5
