@@ -22,8 +22,8 @@ import (
 const (
 	clusterSize = 3
 	partitions  = 100
-	clients     = 4 // producers, and as many consumers in one group
-	flatOut     = 0 // as producerRate: as many records as are acknowledged
+	clients     = 4          // producers, and as many consumers in one group
+	flatOut     = 10_000_000 // as producerRate: as many records as are acknowledged
 )
 
 // workload is one replicated load.
