@@ -70,6 +70,28 @@ func TestTailsKeepNoRequests(t *testing.T) {
 	}
 }
 
+// Goal: a leader keeps the large batches that a producer has in flight for its followers, and a
+// follower spends no memory on them but can still serve them.
+func TestTailOfLargeBatches(t *testing.T) {
+	cfg := testConfig()
+	cfg.TopicDefaults.SegmentBytes = 1 << 30
+	r := newRig(cfg)
+	l := r.create()
+	for range 5 {
+		r.mustAppend(t, batchOptions{bytes: 500 << 10}, 0)
+	}
+	if n := len(l.tail.live()); n != 5 {
+		t.Errorf("the leader keeps %d of 5 batches", n)
+	}
+	if err := r.appendFollower(batchOptions{bytes: followerTailBytesMax, base: 5}); err != nil {
+		t.Fatal(err)
+	}
+	r.settle()
+	if n := len(r.readAll(t, 0, 1<<20)); n != 6 || r.m.tailBytes != 0 {
+		t.Errorf("the follower serves %d of 6 batches and keeps %d bytes", n, r.m.tailBytes)
+	}
+}
+
 // Goal: a lookup by time ends, also where more records of long ago follow its place in the
 // time index than the cache of cold reads holds. Method: a backfill of twice as many reads
 // as it has places for.

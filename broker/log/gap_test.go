@@ -145,7 +145,8 @@ func TestTruncationInACutSegment(t *testing.T) {
 	r := newRig(cfg)
 	r.create()
 	r.settle()
-	const large = 100 << 10 // memory keeps the last two
+	const large = 100 << 10
+	r.m.limits.tailBytesPerLog = 1 // memory keeps only the last batch
 	for range 5 {
 		r.mustAppend(t, batchOptions{bytes: large}, 0)
 	}
