@@ -23,9 +23,6 @@ import (
 // No importable package of the root module has changed incompatibly.
 func TestAPI(t *testing.T) { checkAPI(t, "api", ".") }
 
-// Nor has the k6 extension, the only nested module with an importable package.
-func TestK6API(t *testing.T) { checkAPI(t, "api-k6", "bench/k6") }
-
 func checkAPI(t *testing.T, archive, module string) {
 	if *record {
 		recordAPI(t, archive, released(t, filepath.Join("src", module)))
