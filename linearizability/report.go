@@ -58,6 +58,8 @@ type Report struct {
 	Permitted    Findings `json:"permitted"`    // against claims that were not made
 	Phantoms     Findings `json:"phantoms"`     // what Vanished counts, one for each partition
 	Inconclusive []string `json:"inconclusive"` // reasons, each once
+	// Undrained are those of Inconclusive that say that a partition was not read to its end.
+	Undrained []string `json:"-"`
 }
 
 // PartitionLoss is what one partition has lost, in records.

@@ -56,7 +56,9 @@ func (c *Checker) Finish() *Report {
 			c.finishHoles(p)
 		}
 		if !p.drained {
-			c.report.inconclusive(fmt.Sprintf("%s was not drained", c.config.name(p.name)))
+			reason := fmt.Sprintf("%s was not drained", c.config.name(p.name))
+			c.report.inconclusive(reason)
+			c.report.Undrained = append(c.report.Undrained, reason)
 			continue
 		}
 		if p.keys != nil {

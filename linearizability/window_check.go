@@ -18,6 +18,8 @@ type WindowResult struct {
 	Findings   []Finding `json:"findings"`
 	Permitted  int       `json:"permitted"` // contradictions of claims that were not made
 	Notes      []string  `json:"notes"`     // why the verdict is inconclusive
+	// Undrained is set if the only note is that the partition was not read to its end.
+	Undrained bool `json:"-"`
 	// HTML is porcupine's picture of the first failing window, nil when there is none.
 	HTML []byte `json:"-"`
 }
@@ -49,6 +51,7 @@ func (r *Recorder) Check() WindowResult {
 		r.replay(operations, calls, replies, &result)
 	}
 	if !r.drained && r.limit == forever {
+		result.Undrained = len(result.Notes) == 0
 		result.Notes = append(result.Notes, "the partition was not drained")
 	}
 	switch {

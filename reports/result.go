@@ -39,6 +39,11 @@ type Result struct {
 	Replay         string   `json:"replay"`          // the command that repeats this run
 	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 
+	// TypedReasons are Reasons with their kinds.
+	TypedReasons []Reason `json:"-"`
+	// NotChecked lists what the verdict does not cover, one sentence each.
+	NotChecked []string `json:"not_checked,omitempty"`
+
 	Records      Records       `json:"records"`
 	Transactions *Transactions `json:"transactions,omitempty"`
 	// PassedOver names the groups that went on behind records which they were never given.

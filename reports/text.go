@@ -89,6 +89,7 @@ func (t *terminal) verdict(r *Result) {
 		}
 		t.hang(t.paint(s, "→ "), 2, plain, clean(reason))
 	}
+	t.notChecked("", r)
 	if r.Real {
 		t.hang("", 0, dim, secondsText(r.VirtualSeconds)+" on real processes")
 		return
@@ -107,6 +108,13 @@ func (t *terminal) verdict(r *Result) {
 	}
 	t.hang("", 0, dim, glued(secondsText(r.VirtualSeconds)+" virtual in "+secondsText(r.CPUSeconds)+" CPU"+speed,
 		plural(int64(r.Events), "event", "events"), rss, trace))
+}
+
+// notChecked lists what the verdict does not cover.
+func (t *terminal) notChecked(prefix string, r *Result) {
+	for _, text := range r.NotChecked {
+		t.hang("", 0, yellow, prefix+"Not checked: "+clean(text))
+	}
 }
 
 // claims names the ones that held side by side, and says why for all others.

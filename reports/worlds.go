@@ -104,6 +104,7 @@ func (t *terminal) told(world string, r *Result) {
 			t.hang(world+": ", 2, plain, clean(reason))
 		}
 	}
+	t.notChecked(world+": ", r)
 	for i := range r.Anomalies {
 		if i < worldsErrors {
 			t.hang(world+": ", 2, plain, clean(r.Anomalies[i].Text))

@@ -81,7 +81,7 @@ func (l *loader) checkSeries(s *Scenario, list []Assertion, path string) *Error 
 		a := &list[i]
 		m, _ := findMetric(a.Metric)
 		known := slices.Clone(m.series)
-		switch clientsOf[a.Metric] {
+		switch m.clients {
 		case "producers":
 			for i := range s.Workload.Producers {
 				known = append(known, s.Workload.Producers[i].Name)
@@ -94,7 +94,7 @@ func (l *loader) checkSeries(s *Scenario, list []Assertion, path string) *Error 
 			known = append(known, s.groupNames()...)
 		}
 		if a.Series != "" && !slices.Contains(known, a.Series) {
-			return l.refuse(path+"/"+a.Metric+"/"+a.Series, fmt.Sprintf("%s has no such series, and no such %s; it has: %s", a.Metric, clientsOf[a.Metric], strings.Join(known, ", ")), nearest(a.Series, known))
+			return l.refuse(path+"/"+a.Metric+"/"+a.Series, fmt.Sprintf("%s has no such series, and no such %s; it has: %s", a.Metric, m.clients, strings.Join(known, ", ")), nearest(a.Series, known))
 		}
 	}
 	return nil
@@ -102,31 +102,29 @@ func (l *loader) checkSeries(s *Scenario, list []Assertion, path string) *Error 
 
 // checkReaders refuses what only readers can show where nobody reads what is written.
 func (l *loader) checkReaders(s *Scenario) *Error {
+	delivered := metric{name: "delivered", needs: needsDeliveries} // of expect.minimums
 	for _, key := range []string{"during_fault", "thresholds", "minimums"} {
-		for _, what := range []string{"e2e_latency", "fetch_throughput", "fetch_throttle_time", "consumer_lag", "fetch_unavailability", "group_unavailability", "paused_partition_time", "rebalances", "duplicate_ratio", "delivered"} {
-			n, ok := l.places["expect/"+key+"/"+what]
-			if why := s.unread(what); ok && why != "" {
-				return l.fail(n, why, what)
+		for _, m := range append(slices.Clip(metrics), delivered) {
+			if n, ok := l.places["expect/"+key+"/"+m.name]; ok && s.lacks(m.needs) != "" {
+				return l.fail(n, s.lacks(m.needs), m.name)
 			}
 		}
 	}
+	states := map[string]readerNeed{"consumer_lag": needsDeliveries, "stable_groups": needsGroups}
 	for i := range s.Expect.AfterHeal {
-		r, place := &s.Expect.AfterHeal[i], fmt.Sprintf("expect/after_heal[%d]/name", i)
-		if why := s.unread(r.Name); why != "" && (r.Name == "consumer_lag" || r.Name == "stable_groups") {
-			return l.refuse(place, why)
+		if why := s.lacks(states[s.Expect.AfterHeal[i].Name]); why != "" {
+			return l.refuse(fmt.Sprintf("expect/after_heal[%d]/name", i), why)
 		}
 	}
 	return nil
 }
 
-// unread says why nothing about readers can be measured; "" if it can. What is about
-// groups needs no records.
-func (s *Scenario) unread(what string) string {
-	groups := slices.Contains([]string{"group_unavailability", "paused_partition_time", "rebalances", "stable_groups"}, what)
+// lacks says why the scenario does not meet a need; "" if it does.
+func (s *Scenario) lacks(need readerNeed) string {
 	switch {
-	case len(s.Workload.Consumers) == 0:
+	case need != 0 && len(s.Workload.Consumers) == 0:
 		return "cannot be measured without consumers"
-	case !groups && !s.ReadsWhatIsWritten():
+	case need == needsDeliveries && !s.ReadsWhatIsWritten():
 		return "cannot be measured: no consumer reads a topic that a producer writes"
 	}
 	return ""

@@ -40,15 +40,16 @@ func (s *Scenario) Misses(e *Event) (key, why string) {
 			return t.key, why
 		}
 	}
-	switch e.Fault {
-	case "zone_outage", "partition", "link":
-		return s.missesPackets(e)
-	case "hold_rpc":
-		return s.missesRequests(e)
-	case "clock":
-		if e.Strobe > 0 && e.Period >= e.For {
-			return "", fmt.Sprintf("the clock would jump for the first time after %s, when this is over: give it a shorter period", e.Period)
-		}
+	if v, _ := findVerb(e.Verb()); v.misses != nil {
+		return v.misses(s, e)
+	}
+	return "", ""
+}
+
+// missesClock says why a clock never jumps.
+func (*Scenario) missesClock(e *Event) (key, why string) {
+	if e.Strobe > 0 && e.Period >= e.For {
+		return "", fmt.Sprintf("the clock would jump for the first time after %s, when this is over: give it a shorter period", e.Period)
 	}
 	return "", ""
 }
@@ -86,17 +87,17 @@ func (s *Scenario) brokersAt(e *Event) int64 {
 // asleep says why a fault of what runs finds nothing running: its nodes are down for as
 // long as it lasts, or its clients have not started.
 func (s *Scenario) asleep(e *Event, t *Target) string {
-	if t.Kind == TargetClients && e.Fault == "pause" {
+	if t.Kind == TargetClients && e.has(freezes) {
 		if at := s.startOf(t.Clients); at >= e.End() {
 			return fmt.Sprintf("there is nothing to pause before %s, when the first of them starts", at)
 		}
 		return ""
 	}
-	if t.Kind == TargetClients && e.Fault == "kill" {
+	if t.Kind == TargetClients && e.TakesDown() {
 		return s.killsNobody(e, t.Clients)
 	}
 	names := s.nodesOf(t)
-	if !e.needsProcess() || len(names) == 0 || t.Kind == TargetZone && e.HitsClients() && s.partiesIn(t.Zone)&^nodes != 0 {
+	if !e.has(needsProcess) || len(names) == 0 || t.Kind == TargetZone && e.HitsClients() && s.partiesIn(t.Zone)&^nodes != 0 {
 		return ""
 	}
 	var by *Event
@@ -151,18 +152,6 @@ func (s *Scenario) startOf(names []string) time.Duration {
 	return first
 }
 
-// needsProcess tells whether an event does nothing to a node whose process is down.
-// What is done to its files, or to the packets that still go to it, counts.
-func (e *Event) needsProcess() bool {
-	switch e.Fault {
-	case "disk":
-		return e.For > 0
-	case "stress", "clock", "dns", "hold_rpc", "reset_connections":
-		return true
-	}
-	return false
-}
-
 // downBy finds the event that keeps a node down from before another event begins until
 // after it has ended; a clock that is set is wrong until the end.
 func (s *Scenario) downBy(e *Event, name string) *Event {
@@ -170,7 +159,7 @@ func (s *Scenario) downBy(e *Event, name string) *Event {
 		o := &s.Timeline[i]
 		switch {
 		case o.At >= e.At || until(s, o) < e.End() || !slices.Contains(down(s, o), name):
-		case o.Fault == "pause", e.Bump != 0 && o.For > 0:
+		case o.has(freezes), e.Bump != 0 && o.For > 0:
 		case (e.Fault == "reset_connections" || e.ChangeIP) && o.LosesPower(): // its peers still believe in theirs
 		default:
 			return o

@@ -127,6 +127,7 @@ func (s *Scenario) UncleanElection(t *Topic) bool {
 
 // checkDeletion refuses what brokers would (POLICY_VIOLATION).
 func (l *loader) checkDeletion(s *Scenario, e *Event, path string) *Error {
+	path += "/partition"
 	if err := l.knownPartition(s, e.Partition, path); err != nil {
 		return err
 	}
@@ -135,6 +136,24 @@ func (l *loader) checkDeletion(s *Scenario, e *Event, path string) *Error {
 		return l.refuse(path, "brokers delete no records of a topic that is compacted only: its cleanup.policy needs delete")
 	}
 	return nil
+}
+
+func (l *loader) checkMove(s *Scenario, e *Event, path string) *Error {
+	if err := l.checkReplicas(s, e, path); err != nil {
+		return err
+	}
+	return l.knownPartition(s, e.Partition, path+"/partition")
+}
+
+func (l *loader) checkBackup(s *Scenario, e *Event, path string) *Error {
+	if e.Age > e.At {
+		return l.refuse(path+"/age", "the copy would be older than the scenario")
+	}
+	return l.checkDown(s, e, path, "age")
+}
+
+func (l *loader) checkQuotaChange(s *Scenario, e *Event, path string) *Error {
+	return l.checkQuota(s, &e.Quota, path+"/quota")
 }
 
 // checkReplicas holds a reassignment to brokers by name.

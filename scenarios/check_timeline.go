@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // optionKeys are the keys of an event that belong to particular verbs.
-var optionKeys = func() (keys []string) {
+var optionKeys = sync.OnceValue(func() (keys []string) {
 	for _, v := range verbs {
 		for _, key := range v.options {
 			if !slices.Contains(keys, key) {
@@ -19,7 +20,7 @@ var optionKeys = func() (keys []string) {
 		}
 	}
 	return keys
-}()
+})
 
 func (l *loader) checkTimeline(s *Scenario) *Error {
 	if len(s.Timeline) > eventsMax {
@@ -36,7 +37,7 @@ func (l *loader) checkTimeline(s *Scenario) *Error {
 			return l.failAt(n, "an event has either a fault or an operator's action")
 		}
 		v, _ := findVerb(e.Verb())
-		for _, part := range []func(*Scenario, *Event, verb, string) *Error{l.checkKeys, l.checkSpan, l.checkTargets, l.checkVerb} {
+		for _, part := range []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkTargets, l.checkVerb} {
 			if err := part(s, e, v, path); err != nil {
 				return err
 			}
@@ -79,8 +80,8 @@ func (l *loader) addBrokers(s *Scenario) *Error {
 }
 
 // checkKeys holds an event to the keys of its verb.
-func (l *loader) checkKeys(_ *Scenario, _ *Event, v verb, path string) *Error {
-	for _, key := range optionKeys {
+func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
+	for _, key := range optionKeys() {
 		if l.has(path+"/"+key) && !slices.Contains(v.options, key) {
 			takes := "it takes none"
 			if len(v.options) > 0 {
@@ -117,7 +118,7 @@ func (l *loader) checkKeys(_ *Scenario, _ *Event, v verb, path string) *Error {
 
 // checkSpan keeps an event inside the scenario and its two spellings of "until
 // when" equal.
-func (l *loader) checkSpan(s *Scenario, e *Event, v verb, path string) *Error {
+func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
 	if e.At >= s.Duration {
 		return l.refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
 	}
@@ -144,7 +145,7 @@ func (l *loader) checkSpan(s *Scenario, e *Event, v verb, path string) *Error {
 	return nil
 }
 
-func (l *loader) checkTargets(s *Scenario, e *Event, v verb, path string) *Error {
+func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Error {
 	for _, t := range []struct {
 		key    string
 		target *Target
@@ -272,48 +273,11 @@ func (l *loader) knownNode(s *Scenario, name, path string) *Error {
 }
 
 // checkVerb holds each verb to its own rules.
-func (l *loader) checkVerb(s *Scenario, e *Event, v verb, path string) *Error {
-	switch v.name {
-	case "partition":
-		return l.checkPartition(s, e, path)
-	case "link":
-		return l.checkLink(s, e, path)
-	case "hold_rpc":
-		return l.checkAPI(e, path)
-	case "disk":
-		return l.checkDisk(s, e, path)
-	case "clock":
-		return l.checkClock(e, path)
-	case "dns":
-		return l.checkNames(e, path)
-	case "poison_pill":
-		return l.checkPill(s, e, path)
-	case "move_leader", "reassign":
-		if err := l.checkReplicas(s, e, path); err != nil {
-			return err
-		}
-		return l.knownPartition(s, e.Partition, path+"/partition")
-	case "delete_records":
-		return l.checkDeletion(s, e, path+"/partition")
-	case "add_partitions":
-		return l.checkGrowth(s, e, path)
-	case "alter_config":
-		return l.checkAlteration(s, e, path)
-	case "alter_quota":
-		return l.checkQuota(s, &e.Quota, path+"/quota")
-	case "admin_storm":
-		return l.checkStorm(s, e, path)
-	case "reset_offsets":
-		return l.checkReset(s, e, path)
-	case "restore_backup":
-		if e.Age > e.At {
-			return l.refuse(path+"/age", "the copy would be older than the scenario")
-		}
-		return l.checkDown(s, e, path, "age")
-	case "decommission":
-		return l.checkDecommission(s, e, path)
+func (l *loader) checkVerb(s *Scenario, e *Event, v *verb, path string) *Error {
+	if v.check == nil {
+		return nil
 	}
-	return nil
+	return v.check(l, s, e, path)
 }
 
 func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
@@ -325,7 +289,7 @@ func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
 	return l.checkTarget(s, &target, path)
 }
 
-func (l *loader) checkClock(e *Event, path string) *Error {
+func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
 	given := l.given(path, "bump", "strobe", "drift")
 	switch {
 	case len(given) > 1:
@@ -341,7 +305,7 @@ func (l *loader) checkClock(e *Event, path string) *Error {
 }
 
 // checkNames tells what lasts from what happens once.
-func (l *loader) checkNames(e *Event, path string) *Error {
+func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
 	switch {
 	case e.Fail && e.ChangeIP:
 		return l.refuse(path+"/change_ip", "fail lasts and change_ip happens once: write two events")
@@ -451,7 +415,7 @@ func (l *loader) checkLink(s *Scenario, e *Event, path string) *Error {
 	return l.checkSets(s, e, path)
 }
 
-func (l *loader) checkAPI(e *Event, path string) *Error {
+func (l *loader) checkAPI(_ *Scenario, e *Event, path string) *Error {
 	var names []string
 	for key := range int16(kmsg.MaxKey + 1) {
 		if name := kmsg.NameForKey(key); name != "" && name != "Unknown" {
@@ -492,7 +456,7 @@ func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
 	}
 	for _, name := range nodes {
 		if !slices.ContainsFunc(s.Timeline, func(o Event) bool {
-			return o.Fault != "pause" && o.At < e.At && e.At < until(s, &o) && slices.Contains(down(s, &o), name)
+			return o.TakesDown() && o.At < e.At && e.At < until(s, &o) && slices.Contains(down(s, &o), name)
 		}) {
 			return l.refuse(path+"/"+key, fmt.Sprintf("%s runs at that time: take it down with kill or power_loss first", name))
 		}
@@ -503,7 +467,7 @@ func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
 // down lists the nodes that an event is known to take down, or to stop, before
 // the run.
 func down(s *Scenario, e *Event) []string {
-	if !e.TakesDown() && e.Fault != "pause" {
+	if !e.has(takesDown | freezes) {
 		return nil
 	}
 	return s.nodesOf(&e.Target)

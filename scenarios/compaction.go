@@ -25,7 +25,7 @@ func passOf(s *Scenario) time.Duration {
 		e := &s.Timeline[i]
 		switch {
 		case e.Target.Kind == TargetClients:
-		case e.Fault == "pause", e.Fault == "stress":
+		case e.has(slowsCleaners):
 			pass += e.For
 		case e.Fault == "disk":
 			pass += slowOperations * e.Latency
@@ -46,7 +46,7 @@ func awayOf(s *Scenario) (longest time.Duration) {
 	var from, to time.Duration
 	for i := range events {
 		e := &events[i]
-		if e.Target.Kind == TargetClients || slices.Contains([]string{"move_leader", "add_partitions", "admin_storm", "delete_records", "recreate_topic"}, e.Operator) {
+		if e.Target.Kind == TargetClients || e.has(keepsReplicas) {
 			continue
 		}
 		end := e.End()
@@ -90,7 +90,7 @@ func compactionTraits(s *Scenario) (c lin.CompactionTraits) {
 	}
 	c.PassMillis, c.AwayMillis = passOf(s).Milliseconds(), awayOf(s).Milliseconds()
 	for i := range s.Timeline {
-		c.ClocksWrong = c.ClocksWrong || s.Timeline[i].Fault == "clock"
+		c.ClocksWrong = c.ClocksWrong || s.Timeline[i].SetsClock()
 	}
 	return c
 }

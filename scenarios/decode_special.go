@@ -173,7 +173,7 @@ func (l *loader) decodeAssertions(n *node, path, what string, out *[]Assertion) 
 		}
 		for j, series := range value.keys {
 			l.places[path+"/"+key.text+"/"+series.text] = series
-			if !slices.Contains(m.series, series.text) && clientsOf[m.name] == "" {
+			if !slices.Contains(m.series, series.text) && m.clients == "" {
 				return l.failAt(series, fmt.Sprintf("%s has no such series; it has: %s", m.name, strings.Join(m.series, ", ")), nearest(series.text, m.series))
 			}
 			name := series.text

@@ -98,34 +98,33 @@ func (e *Event) Verb() string { return cmp.Or(e.Fault, e.Operator) }
 
 // Change says what an operator's action changes, and to what: "orders to 12", "billing orders/3 shift_by 1".
 func (e *Event) Change() string {
-	switch e.Operator {
-	case "add_partitions":
-		return fmt.Sprintf("%s to %d", e.Topic, e.Partitions)
-	case "alter_config", "recreate_topic":
-		text := e.Topic
-		for _, kv := range e.Config {
-			text += " " + kv.Name + "=" + kv.Value
-		}
-		return text
-	case "alter_quota":
-		return e.Quota.String()
-	case "upgrade", "downgrade":
-		return e.Levels.String()
-	case "admin_storm":
-		return fmt.Sprintf("%d topics of %d partitions", e.Names, e.Partitions)
-	case "delete_records":
-		if e.Offset < 0 {
-			return e.Partition
-		}
-		return fmt.Sprintf("%s before %d", e.Partition, e.Offset)
-	case "reset_offsets":
-		text := e.Group
-		if of := e.Topic + e.Partition; of != "" {
-			text += " " + of
-		}
-		return text + " " + e.resetsTo()
+	if v, _ := findVerb(e.Verb()); v.change != nil {
+		return v.change(e)
 	}
 	return ""
+}
+
+func (e *Event) topicChange() string {
+	text := e.Topic
+	for _, kv := range e.Config {
+		text += " " + kv.Name + "=" + kv.Value
+	}
+	return text
+}
+
+func (e *Event) deletionChange() string {
+	if e.Offset < 0 {
+		return e.Partition
+	}
+	return fmt.Sprintf("%s before %d", e.Partition, e.Offset)
+}
+
+func (e *Event) resetChange() string {
+	text := e.Group
+	if of := e.Topic + e.Partition; of != "" {
+		text += " " + of
+	}
+	return text + " " + e.resetsTo()
 }
 
 // resetsTo is where reset_offsets takes a group.
@@ -146,40 +145,27 @@ func (e *Event) End() time.Duration { return e.At + max(e.For, e.RestartAfter) }
 
 // ReplacesDisk tells whether the event puts another disk in the place of what was
 // written: an empty one, or an old copy.
-func (e *Event) ReplacesDisk() bool { return e.Lose || e.Operator == "restore_backup" }
+func (e *Event) ReplacesDisk() bool { return e.has(replacesDisk) }
 
 // TakesDown tells whether the event stops processes for as long as it lasts.
-func (e *Event) TakesDown() bool {
-	return e.Fault == "kill" || e.Fault == "power_loss" || e.Fault == "zone_outage" && e.Mode != "network"
-}
+func (e *Event) TakesDown() bool { return e.has(takesDown) }
 
 // LosesPower tells whether it does so by taking the machines' power, and with it what they have not synced.
-func (e *Event) LosesPower() bool {
-	return e.Fault == "power_loss" || e.Fault == "zone_outage" && e.Mode == "power_loss"
-}
+func (e *Event) LosesPower() bool { return e.has(losesPower) }
 
 // Damages tells whether the event changes what is on a disk, under a node that runs.
 func (e *Event) Damages() bool { return e.BitFlip > 0 || e.Truncate > 0 }
 
+// SetsClock reports whether the event makes the clocks of nodes wrong.
+func (e *Event) SetsClock() bool { return e.has(setsClock) }
+
 // HitsClients tells whether a fault is one of the network's, which hits the clients
 // of a zone too.
-func (e *Event) HitsClients() bool {
-	switch e.Fault {
-	case "partition", "link", "reset_connections", "hold_rpc", "dns":
-		return true
-	case "zone_outage":
-		return e.Mode == "network"
-	}
-	return false
-}
+func (e *Event) HitsClients() bool { return e.has(hitsClients) }
 
 // Lasts tells whether the event is in force for a time, and not over as it begins.
 func (e *Event) Lasts() bool {
-	switch {
-	case e.End() > e.At, e.Fault == "kill", e.Fault == "power_loss":
-		return true
-	}
-	return e.Operator != "" && e.Operator != "restore_backup"
+	return e.End() > e.At || e.has(permanent) || e.Operator != "" && !e.has(instant)
 }
 
 // LostPackets is the share of a link's packets that do not arrive: those that are

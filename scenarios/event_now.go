@@ -9,9 +9,6 @@ import (
 // forEver is how long an event lasts that somebody is to end; no scenario takes longer.
 const forEver = 720 * time.Hour
 
-// once are the keys of what happens once, though its verb has others that last.
-var once = []string{"bitflip", "truncate", "lose", "change_ip", "bump"}
-
 // EventNow reads an event that is to happen to the scenario's cluster at once, written as in its
 // timeline but without a time. What does not say for how long it lasts does so until it is ended. The
 // error is an *Error.
@@ -31,9 +28,9 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 	now.Duration, now.Timeline, now.Cluster.Brokers.Added = forEver, make([]Event, 1), nil
 	if n.kind == nodeMapping {
 		n.add("at", scalar("0s"))
-		lasts := given("for") < 0 && given("restart_after") < 0 && !slices.ContainsFunc(once, func(key string) bool { return given(key) >= 0 })
+		lasts := given("for") < 0 && given("restart_after") < 0
 		for i := range n.keys {
-			if v, known := findVerb(n.values[i].text); known && v.lasts != never && lasts {
+			if v, known := findVerb(n.values[i].text); known && v.lasts != never && lasts && !slices.ContainsFunc(v.once, func(key string) bool { return given(key) >= 0 }) {
 				n.add("for", scalar(forEver.String()))
 				break
 			}

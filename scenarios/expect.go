@@ -148,87 +148,6 @@ func (a Assertion) Missed(measured int64) bool {
 	return false
 }
 
-// metric is one row of the table of what can be asserted.
-type metric struct {
-	name   string
-	unit   UnitKind
-	series []string // the keys that may stand below it
-	stats  []string // one of them must be named; nil for a plain number
-	whole  bool     // always over the whole run
-	doc    string
-}
-
-// clientsOf says whose names may stand below a metric as a series does: those of clients, or of
-// their groups.
-var clientsOf = map[string]string{
-	"produce_latency": "producers", "produce_throughput": "producers", "produce_throttle_time": "producers",
-	"e2e_latency": "consumers", "fetch_throughput": "consumers", "fetch_throttle_time": "consumers",
-	"consumer_lag": "groups", "fetch_unavailability": "groups", "group_unavailability": "groups", "paused_partition_time": "groups", "rebalances": "groups",
-}
-
-// longest is the only statistic of what there is one of.
-var longest = []string{"max"}
-
-// throttleStats are those that Kafka's clients have of it.
-var throttleStats = []string{"mean", "max"}
-
-var metrics = []metric{
-	{"produce_latency", UnitDuration, []string{"per_partition"}, stats, false, "From the intended send to the acknowledgement."},
-	{"e2e_latency", UnitDuration, []string{"per_partition"}, stats, false, "From the intended send to the first delivery to a group."},
-	{"produce_throughput", UnitBytes, []string{"total"}, nil, false, "Bytes a second that producers sent in requests which were answered, from their start_at to their end: what producer_byte_rate limits."},
-	{"fetch_throughput", UnitBytes, []string{"total"}, nil, false, "Bytes a second of the answers to consumers' fetches, from their start_at to their stop_at: what consumer_byte_rate limits."},
-	{"produce_throttle_time", UnitDuration, nil, throttleStats, false, "How long brokers had producers wait with an answer (throttle_time_ms), 0s included."},
-	{"fetch_throttle_time", UnitDuration, nil, throttleStats, false, "The same of consumers' fetches."},
-	{"produce_unavailability", UnitDuration, []string{"per_partition"}, stats, false, "The longest time in which a partition acknowledged nothing of what was offered; statistics are over partitions."},
-	{"fetch_unavailability", UnitDuration, []string{"per_partition"}, stats, false, "The longest time in which a group was given nothing of a partition although acknowledged records were there; statistics are over partitions and groups. A group that its pauses or stop_at have stopped does not count; one whose application hangs (stalls) does."},
-	{"group_unavailability", UnitDuration, []string{"per_group"}, stats, false, "The longest time in which a group that runs had a partition that no living member owned; statistics are over groups."},
-	{"paused_partition_time", UnitDuration, []string{"per_group"}, stats, true, "What rebalances cost a group: the time in which a partition had no living owner although the group was meant to run, added up over its partitions; statistics are over groups."},
-	{"admin_unavailability", UnitDuration, nil, longest, false, "The longest time in which an administrator in the first zone could change nothing. It is probed, if asserted, by setting a topic's property once a second, with request.timeout.ms of 2 s."},
-	{"recovery_time", UnitDuration, nil, longest, true, "From the start of a fault until every partition takes writes and every group is given records again, of the fault for which it took longest; where several are in force, from the start of the newest. Stalls of less than a second do not count, on top of linger.ms, of what applications work on what they were given and, to readers of committed records, of a transaction. A partition that nobody writes to any more takes writes when its leader and min.insync.replicas are there."},
-	{"under_replicated_time", UnitDuration, nil, longest, false, "The longest time with any partition short of in-sync replicas; those that a reassignment adds do not count."},
-	{"under_min_isr_time", UnitDuration, nil, longest, false, "The longest time with any partition below min.insync.replicas."},
-	{"produce_errors", UnitCount, []string{"count"}, nil, false, "Records whose send failed in the end, by the intended send."},
-	{"lost_records", UnitCount, []string{"count"}, nil, true, "Acknowledged records that are gone."},
-	{"reordered_records", UnitCount, []string{"count"}, nil, true, "Records behind a later record of the same producer and partition."},
-	{"broker_duplicates", UnitCount, []string{"count"}, nil, true, "Records that stand in the log twice."},
-	{"consumer_lag", UnitCount, []string{"per_partition", "total"}, stats, false, "Acknowledged records not yet delivered, looked at every second: of all groups and partitions, of the partition that is worst at the time, or of one group. A group counts from its start_at to its stop_at, or until it is killed for good as a whole."},
-	{"leader_moves", UnitCount, []string{"count"}, nil, false, "Elections of partition leaders after the first; who leads again after a time without a leader counts, too."},
-	{"unclean_elections", UnitCount, []string{"count"}, nil, false, "Leaders elected from outside the in-sync set."},
-	{"isr_shrinks", UnitCount, []string{"count"}, nil, false, "Replicas taken out of the in-sync set."},
-	{"isr_expands", UnitCount, []string{"count"}, nil, false, "Replicas taken back into the in-sync set."},
-	{"rebalances", UnitCount, []string{"count"}, nil, false, "Generations that groups have completed after the first in which they were stable; a static member that is back within its session begins none."},
-	{"controller_elections", UnitCount, []string{"count"}, nil, false, "Controllers that became active after the first."},
-	{"duplicate_ratio", UnitShare, nil, nil, true, "Extra deliveries for each acknowledged record."},
-	{"cross_zone_bytes", UnitBytes, []string{"total"}, nil, true, "Bytes that crossed zones."},
-}
-
-// Metric is what can be asserted about one metric.
-type Metric struct {
-	Name       string
-	Unit       UnitKind
-	Series     []string
-	Clients    string   // "producers", "consumers" or "groups", whose names may stand there as well
-	Statistics []string // none: it is one number
-}
-
-// Metrics lists everything that can be asserted.
-func Metrics() (out []Metric) {
-	for _, m := range metrics {
-		out = append(out, Metric{m.name, m.unit, m.series, clientsOf[m.name], m.stats})
-	}
-	return out
-}
-
-// recoveries are the states that after_heal can wait for.
-var recoveries = []struct{ name, doc string }{
-	{"in_sync_replicas", "Share of replicas that are in sync."},
-	{"preferred_leaders", "Share of partitions led by their preferred replica."},
-	{"online_partitions", "Share of partitions that have a leader which runs and knows it."},
-	{"stable_groups", "Share of groups that are stable; one that its start_at or a pause has let begin less than 15 s ago counts as stable, and so does one that is stopped, paused or killed for good as a whole."},
-	{"consumer_lag", "Lag; baseline is its p99 from before the fault, or what is offered in a tenth of a second and, to readers of committed records, while a transaction lasts. Once reached, up to twice as much is as usual."},
-	{"produce_latency", "Produce latency of a second, its p99; baseline is twice the p99 from before the fault."},
-}
-
 // safetyClaims are the claims that 'safety' may name.
 var safetyClaims = []struct{ name, doc string }{
 	{"no_lost_acks", "No acknowledged record is lost."},
@@ -248,16 +167,6 @@ var safetyClaims = []struct{ name, doc string }{
 	{"compaction_lags", "Of compacted topics: no record goes within min.compaction.lag.ms, no tombstone within delete.retention.ms."},
 	{"no_resurrected_keys", "Of compacted topics: whoever was given a value is given its tombstone too, if within delete.retention.ms."},
 	{"all_read", "Every acknowledged record is delivered to every group that reads its topic, by the end. Nothing excuses a group: neither that it began at the latest offset behind them, nor that retention deleted them first. What a transaction has aborted a read_committed group need not be given. A share group must be done with them, too: they are accepted, rejected, or delivered as often as they may be."},
-}
-
-var stats = []string{"p50", "p75", "p90", "p95", "p99", "p999", "p9999", "min", "max", "mean"}
-
-func findMetric(name string) (metric, bool) {
-	i := slices.IndexFunc(metrics, func(m metric) bool { return m.name == name })
-	if i < 0 {
-		return metric{}, false
-	}
-	return metrics[i], true
 }
 
 // parseAssertion reads "p99<20ms", "max <= 15s" and "==0".

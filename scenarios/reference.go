@@ -198,7 +198,7 @@ func writeExpectations(b *bytes.Buffer) {
 			phase = "whole run"
 		}
 		series := slices.Clone(m.series)
-		if clients := clientsOf[m.name]; clients != "" {
+		if clients := m.clients; clients != "" {
 			series = append(series, "names of "+clients)
 		}
 		fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s | %s |\n", m.name, unitNames[m.unit], strings.Join(series, ", "), statistics, phase, m.doc)
@@ -384,7 +384,7 @@ func schemaOfAssertions() object {
 		for _, name := range m.series {
 			series[name] = texts
 		}
-		if clientsOf[m.name] != "" {
+		if m.clients != "" {
 			others = texts
 		}
 		if len(series) > 0 || others != false {

@@ -50,7 +50,7 @@ func TestSchemaHasTheVocabulary(t *testing.T) {
 		for _, m := range metrics {
 			forms, _ := at("properties expect properties " + key + " properties " + m.name + " anyOf").([]any)
 			want := 2
-			if len(m.series) > 0 || clientsOf[m.name] != "" {
+			if len(m.series) > 0 || m.clients != "" {
 				want++
 			}
 			if len(forms) != want {

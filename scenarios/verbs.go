@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"slices"
+	"fmt"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
@@ -16,7 +16,8 @@ const (
 	required
 )
 
-// verb is one row of the table of what may stand in a timeline.
+// verb defines a fault or an operator's action for the loader, the guarantees and the reference. What it does to a
+// simulated cluster is in internal/simfault, and to real processes in package real.
 type verb struct {
 	name     string
 	operator bool
@@ -26,70 +27,165 @@ type verb struct {
 	options  []string // further keys that it takes
 	needs    []string // of those, the ones that must be given
 	oneOf    []string // of those, at least one must be given
+	once     []string // of those, the ones that happen once, although the verb has others that last
 	doc      string
+
+	// Each of the functions may be nil.
+	traits func(*Event) trait
+	check  func(l *loader, s *Scenario, e *Event, path string) *Error // the verb's own rules
+	misses func(*Scenario, *Event) (key, why string)                  // see Scenario.Misses
+	change func(*Event) string                                        // see Event.Change
 }
 
-var verbs = []verb{
-	{name: "zone_outage", lasts: required, target: required, kinds: []string{"zone"}, options: []string{"mode"},
-		doc: "A zone fails and comes back."},
-	{name: "kill", lasts: optional, target: required, kinds: []string{"zone", "nodes", "clients"}, options: []string{"restart_after"},
-		doc: "Processes end at once; what they wrote survives in the page cache. A killed consumer does not leave its group, a killed producer takes with it what it has not sent, and never hears of what it has. Without 'for' or 'restart_after' they stay down."},
-	{name: "pause", lasts: required, target: required, kinds: []string{"zone", "nodes", "clients"},
-		doc: "Processes stand still, as under SIGSTOP or a long garbage collection, and go on."},
-	{name: "power_loss", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"restart_after"},
-		doc: "Machines lose power; unsynced data is gone. Without 'for' or 'restart_after' they stay down."},
-	{name: "partition", lasts: required, target: optional, kinds: []string{"zone", "nodes", "clients"}, options: []string{"between", "shape", "direction"},
-		oneOf: []string{"between", "shape"}, doc: "Packets between two sets are dropped."},
-	{name: "link", lasts: required, target: never, options: []string{"between", "zones", "latency", "jitter", "loss", "corrupt", "duplicate", "reorder", "bandwidth"},
-		oneOf: []string{"latency", "jitter", "loss", "corrupt", "duplicate", "reorder", "bandwidth"}, doc: "Links get worse."},
-	{name: "reset_connections", lasts: never, target: required, kinds: []string{"zone", "nodes", "clients"},
-		doc: "Every connection of the target is reset once."},
-	{name: "hold_rpc", lasts: required, target: never, options: []string{"api", "from", "to"}, needs: []string{"api", "from", "to"},
-		doc: "Requests of one kind from one node to another are held back and delivered at the end."},
-	{name: "disk", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"latency", "full", "error", "bitflip", "truncate", "lose"},
-		oneOf: []string{"latency", "full", "error", "bitflip", "truncate", "lose"}, doc: "Disks are slow, full or faulty for a while, or damaged once."},
-	{name: "clock", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"bump", "strobe", "period", "drift"},
-		oneOf: []string{"bump", "strobe", "drift"}, doc: "The wall clock jumps, and monotonic time does not; or both run fast or slow."},
-	{name: "dns", lasts: optional, target: required, kinds: []string{"zone", "nodes", "clients"}, options: []string{"fail", "change_ip"},
-		oneOf: []string{"fail", "change_ip"}, doc: "Names cannot be looked up, or a name stands for another address."},
-	{name: "stress", lasts: required, target: required, kinds: []string{"zone", "nodes"}, options: []string{"cpu"}, needs: []string{"cpu"},
-		doc: "Something else uses the machines: their nodes are slower."},
-	{name: "poison_pill", lasts: never, target: never, options: []string{"partition"}, needs: []string{"partition"},
-		doc: "The next record of a partition is one that no consumer can deserialize: each group stands still there until its applications skip it (on_poison_pill) or an operator takes the group past it (reset_offsets). Share groups reject records instead (reject)."},
+// trait is a set of properties of an event. Code that is not about one verb tests these, and never the verb's name.
+type trait uint16
 
-	{name: "rolling_restart", operator: true, lasts: never, target: optional, kinds: []string{"zone", "nodes"}, options: []string{"gap"},
-		doc: "Nodes are stopped in order and started again one by one, each after all replicas are in sync; every broker unless a target says otherwise."},
-	{name: "restart", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"},
-		doc: "Nodes are stopped in the controlled way (SIGTERM) and started again at once, all together and whatever state they are in, as an orchestrator does that does not look. It lasts until all of them serve again."},
-	{name: "move_leader", operator: true, lasts: never, target: never, options: []string{"partition", "to"}, needs: []string{"partition", "to"},
-		doc: "A partition's leadership is moved to one of its replicas, by a reassignment to another order and a preferred election."},
-	{name: "reassign", operator: true, lasts: never, target: never, options: []string{"partition", "to", "throttle"}, needs: []string{"partition"},
-		doc: "A partition moves to other replicas, 'to' in their order; without 'to', a reassignment in progress is cancelled. It lasts until what it adds is in sync, and the whole target if it takes more away."},
-	{name: "add_brokers", operator: true, lasts: never, target: never, options: []string{"zones"}, needs: []string{"zones"},
-		doc: "A broker with an empty disk joins in each of the zones. It holds nothing until a reassignment or a new topic gives it replicas. It lasts until all of them serve."},
-	{name: "decommission", operator: true, lasts: never, target: required, kinds: []string{"nodes"},
-		doc: "A broker gives all its replicas to others, of its own zone where there is one, is shut down and unregistered. It lasts until it is gone."},
-	{name: "restore_backup", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"}, options: []string{"age"}, needs: []string{"age"},
-		doc: "The disk of a node that is down is replaced by the copy of it that was taken 'age' before. An earlier event must have taken the node down."},
-	{name: "alter_config", operator: true, lasts: never, target: never, options: []string{"topic", "config"}, needs: []string{"topic", "config"},
-		doc: "A topic's properties are changed, as kafka-configs --alter does it. Claims are made for the weakest that it has in the run. It lasts until the controllers have it; brokers follow with their next metadata."},
-	{name: "alter_quota", operator: true, lasts: never, target: never, options: []string{"quota"}, needs: []string{"quota"},
-		doc: "The quotas of a client.id are changed, as kafka-configs --alter --entity-type clients does it. It lasts until the controllers have it; brokers follow with their next metadata."},
-	{name: "add_partitions", operator: true, lasts: never, target: never, options: []string{"topic", "partitions"}, needs: []string{"topic", "partitions"},
-		doc: "A topic gets more partitions, as kafka-topics --alter --partitions does it. Clients learn of them with their next metadata (metadata.max.age.ms), and keys move to other partitions; a static member that returns as its group's leader overlooks what was added while it was away (KIP-814). It lasts until each new partition has a leader."},
-	{name: "recreate_topic", operator: true, lasts: never, target: never, options: []string{"topic", "partitions", "gap"}, needs: []string{"topic"},
-		doc: "A topic is deleted and, once the controllers do not know it any more and 'gap' is over, created again under its name, with the properties that it had at the start. Its records are gone, and nothing of them may be in the new one, which is another topic for brokers (KIP-516) and judges. Consumers that run meanwhile may do as Java's 4.4 were seen to do with Apache Kafka 4.4: commit for the new topic where they were in the old one and pass over what lies before, which the report counts; or wait there for a leader epoch that only the old topic had come to, also after a restart, until the new one has come to it and their metadata is refreshed (`metadata.max.age.ms`). Resetting the group's offsets ends that. A topic is recreated once, and nothing else is done to it by name. It lasts until every new partition has a leader."},
-	{name: "delete_records", operator: true, lasts: never, target: never, options: []string{"partition", "offset"}, needs: []string{"partition"},
-		doc: "The oldest records of a partition are deleted, as kafka-delete-records does it, whether or not they have been read. It lasts until the leader says that every replica which is alive has followed."},
-	{name: "reset_offsets", operator: true, lasts: never, target: never, options: []string{"group", "topic", "partition", "to_earliest", "to_latest", "by_duration", "shift_by"},
-		needs: []string{"group"}, oneOf: []string{"to_earliest", "to_latest", "by_duration", "shift_by"},
-		doc: "A group goes on elsewhere, as kafka-consumer-groups --reset-offsets has it: in all topics that it reads, in one, or in one partition. Its consumers must be stopped at that time, by their pauses, start_at or stop_at. What they are taken back over they are given again, and nothing of it may be missing; what they are taken past they are not given. It lasts until the group's coordinator has the offsets."},
-	{name: "upgrade", operator: true, lasts: never, target: never, options: []string{"software", "gap", "features", "release_version"}, oneOf: []string{"software", "features", "release_version"},
-		doc: "Nodes get newer software, controllers first: each is stopped and started again as one that passes for a release of Kafka (`windtunnel.kafka.release`), once all replicas are in sync; or features get higher levels, as kafka-features upgrade does it. It lasts until every node serves again, or the controllers have the levels, which they refuse while a broker cannot work with them."},
-	{name: "downgrade", operator: true, lasts: never, target: never, options: []string{"software", "gap", "features", "release_version"}, oneOf: []string{"software", "features", "release_version"},
-		doc: "The way back, of software or of levels. One that begins while nodes are still being upgraded ends that. Kafka has no way back to software that cannot work with the cluster's levels, nor behind a metadata.version with which its metadata changed: those who want one raise levels late."},
-	{name: "admin_storm", operator: true, lasts: required, target: never, options: []string{"rate", "partitions", "names"}, needs: []string{"rate", "partitions"},
-		doc: "Topics named admin-storm-N-M are created and deleted in turn, each name again and again, with three replicas or as many as there are brokers and a file.delete.delay.ms of 1 s. After 'for' those that are left are deleted. It lasts until none is known to the controllers or lies on a disk."},
+const (
+	takesDown     trait = 1 << iota // processes end for as long as it lasts
+	losesPower                      // and their unsynced data is gone
+	freezes                         // processes are paused
+	replacesDisk                    // by an empty one, or an old copy
+	hitsClients                     // a zone as its target includes the clients there
+	needsProcess                    // it has no effect on a node that is down
+	setsClock                       // timestamps and ages can be wrong
+	slowsCleaners                   // a pass of a log cleaner may last as long as the event
+	keepsReplicas                   // every replica goes on following its leader
+	permanent                       // a fault that lasts for good unless it has an end
+	instant                         // an operator's action that is over as it begins
+)
+
+func always(t trait) func(*Event) trait { return func(*Event) trait { return t } }
+
+func zoneOutageTraits(e *Event) trait {
+	switch e.Mode {
+	case "network":
+		return hitsClients
+	case "power_loss":
+		return takesDown | losesPower
+	}
+	return takesDown
+}
+
+func diskTraits(e *Event) (t trait) {
+	if e.Lose {
+		t |= replacesDisk
+	}
+	if e.For > 0 {
+		t |= needsProcess
+	}
+	return t
+}
+
+// has reports whether an event has any of some traits.
+func (e *Event) has(t trait) bool {
+	v, _ := findVerb(e.Verb())
+	return v.traits != nil && v.traits(e)&t != 0
+}
+
+// Verbs lists the names of all faults and operator's actions.
+func Verbs() []string { return append(vocabulary("@fault"), vocabulary("@operator")...) }
+
+// verbs is set by init, because its functions look verbs up.
+var verbs []verb
+
+func init() { verbs = verbTable() }
+
+func verbTable() []verb {
+	return []verb{
+		{name: "zone_outage", lasts: required, target: required, kinds: []string{"zone"}, options: []string{"mode"},
+			traits: zoneOutageTraits, misses: (*Scenario).missesPackets,
+			doc: "A zone fails and comes back."},
+		{name: "kill", lasts: optional, target: required, kinds: []string{"zone", "nodes", "clients"}, options: []string{"restart_after"},
+			traits: always(takesDown | permanent),
+			doc:    "Processes end at once; what they wrote survives in the page cache. A killed consumer does not leave its group, a killed producer takes with it what it has not sent, and never hears of what it has. Without 'for' or 'restart_after' they stay down."},
+		{name: "pause", lasts: required, target: required, kinds: []string{"zone", "nodes", "clients"},
+			traits: always(freezes | slowsCleaners),
+			doc:    "Processes stand still, as under SIGSTOP or a long garbage collection, and go on."},
+		{name: "power_loss", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"restart_after"},
+			traits: always(takesDown | losesPower | permanent),
+			doc:    "Machines lose power; unsynced data is gone. Without 'for' or 'restart_after' they stay down."},
+		{name: "partition", lasts: required, target: optional, kinds: []string{"zone", "nodes", "clients"}, options: []string{"between", "shape", "direction"},
+			oneOf:  []string{"between", "shape"},
+			traits: always(hitsClients), check: (*loader).checkPartition, misses: (*Scenario).missesPackets,
+			doc: "Packets between two sets are dropped."},
+		{name: "link", lasts: required, target: never, options: []string{"between", "zones", "latency", "jitter", "loss", "corrupt", "duplicate", "reorder", "bandwidth"},
+			oneOf:  []string{"latency", "jitter", "loss", "corrupt", "duplicate", "reorder", "bandwidth"},
+			traits: always(hitsClients), check: (*loader).checkLink, misses: (*Scenario).missesPackets,
+			doc: "Links get worse."},
+		{name: "reset_connections", lasts: never, target: required, kinds: []string{"zone", "nodes", "clients"},
+			traits: always(hitsClients | needsProcess),
+			doc:    "Every connection of the target is reset once."},
+		{name: "hold_rpc", lasts: required, target: never, options: []string{"api", "from", "to"}, needs: []string{"api", "from", "to"},
+			traits: always(hitsClients | needsProcess), check: (*loader).checkAPI, misses: (*Scenario).missesRequests,
+			doc: "Requests of one kind from one node to another are held back and delivered at the end."},
+		{name: "disk", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"latency", "full", "error", "bitflip", "truncate", "lose"},
+			oneOf: []string{"latency", "full", "error", "bitflip", "truncate", "lose"},
+			once:  []string{"bitflip", "truncate", "lose"}, traits: diskTraits, check: (*loader).checkDisk,
+			doc: "Disks are slow, full or faulty for a while, or damaged once."},
+		{name: "clock", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"bump", "strobe", "period", "drift"},
+			oneOf: []string{"bump", "strobe", "drift"},
+			once:  []string{"bump"}, traits: always(needsProcess | setsClock), check: (*loader).checkClock, misses: (*Scenario).missesClock,
+			doc: "The wall clock jumps, and monotonic time does not; or both run fast or slow."},
+		{name: "dns", lasts: optional, target: required, kinds: []string{"zone", "nodes", "clients"}, options: []string{"fail", "change_ip"},
+			oneOf: []string{"fail", "change_ip"},
+			once:  []string{"change_ip"}, traits: always(hitsClients | needsProcess), check: (*loader).checkNames,
+			doc: "Names cannot be looked up, or a name stands for another address."},
+		{name: "stress", lasts: required, target: required, kinds: []string{"zone", "nodes"}, options: []string{"cpu"}, needs: []string{"cpu"},
+			traits: always(needsProcess | slowsCleaners),
+			doc:    "Something else uses the machines: their nodes are slower."},
+		{name: "poison_pill", lasts: never, target: never, options: []string{"partition"}, needs: []string{"partition"},
+			check: (*loader).checkPill,
+			doc:   "The next record of a partition is one that no consumer can deserialize: each group stands still there until its applications skip it (on_poison_pill) or an operator takes the group past it (reset_offsets). Share groups reject records instead (reject)."},
+
+		{name: "rolling_restart", operator: true, lasts: never, target: optional, kinds: []string{"zone", "nodes"}, options: []string{"gap"},
+			doc: "Nodes are stopped in order and started again one by one, each after all replicas are in sync; every broker unless a target says otherwise."},
+		{name: "restart", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"},
+			doc: "Nodes are stopped in the controlled way (SIGTERM) and started again at once, all together and whatever state they are in, as an orchestrator does that does not look. It lasts until all of them serve again."},
+		{name: "move_leader", operator: true, lasts: never, target: never, options: []string{"partition", "to"}, needs: []string{"partition", "to"},
+			traits: always(keepsReplicas), check: (*loader).checkMove,
+			doc: "A partition's leadership is moved to one of its replicas, by a reassignment to another order and a preferred election."},
+		{name: "reassign", operator: true, lasts: never, target: never, options: []string{"partition", "to", "throttle"}, needs: []string{"partition"},
+			check: (*loader).checkMove,
+			doc:   "A partition moves to other replicas, 'to' in their order; without 'to', a reassignment in progress is cancelled. It lasts until what it adds is in sync, and the whole target if it takes more away."},
+		{name: "add_brokers", operator: true, lasts: never, target: never, options: []string{"zones"}, needs: []string{"zones"},
+			doc: "A broker with an empty disk joins in each of the zones. It holds nothing until a reassignment or a new topic gives it replicas. It lasts until all of them serve."},
+		{name: "decommission", operator: true, lasts: never, target: required, kinds: []string{"nodes"},
+			check: (*loader).checkDecommission,
+			doc:   "A broker gives all its replicas to others, of its own zone where there is one, is shut down and unregistered. It lasts until it is gone."},
+		{name: "restore_backup", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"}, options: []string{"age"}, needs: []string{"age"},
+			traits: always(replacesDisk | instant), check: (*loader).checkBackup,
+			doc: "The disk of a node that is down is replaced by the copy of it that was taken 'age' before. An earlier event must have taken the node down."},
+		{name: "alter_config", operator: true, lasts: never, target: never, options: []string{"topic", "config"}, needs: []string{"topic", "config"},
+			check: (*loader).checkAlteration, change: (*Event).topicChange,
+			doc: "A topic's properties are changed, as kafka-configs --alter does it. Claims are made for the weakest that it has in the run. It lasts until the controllers have it; brokers follow with their next metadata."},
+		{name: "alter_quota", operator: true, lasts: never, target: never, options: []string{"quota"}, needs: []string{"quota"},
+			check: (*loader).checkQuotaChange, change: func(e *Event) string { return e.Quota.String() },
+			doc: "The quotas of a client.id are changed, as kafka-configs --alter --entity-type clients does it. It lasts until the controllers have it; brokers follow with their next metadata."},
+		{name: "add_partitions", operator: true, lasts: never, target: never, options: []string{"topic", "partitions"}, needs: []string{"topic", "partitions"},
+			traits: always(keepsReplicas), check: (*loader).checkGrowth,
+			change: func(e *Event) string { return fmt.Sprintf("%s to %d", e.Topic, e.Partitions) },
+			doc:    "A topic gets more partitions, as kafka-topics --alter --partitions does it. Clients learn of them with their next metadata (metadata.max.age.ms), and keys move to other partitions; a static member that returns as its group's leader overlooks what was added while it was away (KIP-814). It lasts until each new partition has a leader."},
+		{name: "recreate_topic", operator: true, lasts: never, target: never, options: []string{"topic", "partitions", "gap"}, needs: []string{"topic"},
+			traits: always(keepsReplicas), change: (*Event).topicChange,
+			doc: "A topic is deleted and, once the controllers do not know it any more and 'gap' is over, created again under its name, with the properties that it had at the start. Its records are gone, and nothing of them may be in the new one, which is another topic for brokers (KIP-516) and judges. Consumers that run meanwhile may do as Java's 4.4 were seen to do with Apache Kafka 4.4: commit for the new topic where they were in the old one and pass over what lies before, which the report counts; or wait there for a leader epoch that only the old topic had come to, also after a restart, until the new one has come to it and their metadata is refreshed (`metadata.max.age.ms`). Resetting the group's offsets ends that. A topic is recreated once, and nothing else is done to it by name. It lasts until every new partition has a leader."},
+		{name: "delete_records", operator: true, lasts: never, target: never, options: []string{"partition", "offset"}, needs: []string{"partition"},
+			traits: always(keepsReplicas), check: (*loader).checkDeletion, change: (*Event).deletionChange,
+			doc: "The oldest records of a partition are deleted, as kafka-delete-records does it, whether or not they have been read. It lasts until the leader says that every replica which is alive has followed."},
+		{name: "reset_offsets", operator: true, lasts: never, target: never, options: []string{"group", "topic", "partition", "to_earliest", "to_latest", "by_duration", "shift_by"},
+			needs: []string{"group"}, oneOf: []string{"to_earliest", "to_latest", "by_duration", "shift_by"},
+			check: (*loader).checkReset, change: (*Event).resetChange,
+			doc: "A group goes on elsewhere, as kafka-consumer-groups --reset-offsets has it: in all topics that it reads, in one, or in one partition. Its consumers must be stopped at that time, by their pauses, start_at or stop_at. What they are taken back over they are given again, and nothing of it may be missing; what they are taken past they are not given. It lasts until the group's coordinator has the offsets."},
+		{name: "upgrade", operator: true, lasts: never, target: never, options: []string{"software", "gap", "features", "release_version"}, oneOf: []string{"software", "features", "release_version"},
+			change: func(e *Event) string { return e.Levels.String() },
+			doc:    "Nodes get newer software, controllers first: each is stopped and started again as one that passes for a release of Kafka (`windtunnel.kafka.release`), once all replicas are in sync; or features get higher levels, as kafka-features upgrade does it. It lasts until every node serves again, or the controllers have the levels, which they refuse while a broker cannot work with them."},
+		{name: "downgrade", operator: true, lasts: never, target: never, options: []string{"software", "gap", "features", "release_version"}, oneOf: []string{"software", "features", "release_version"},
+			change: func(e *Event) string { return e.Levels.String() },
+			doc:    "The way back, of software or of levels. One that begins while nodes are still being upgraded ends that. Kafka has no way back to software that cannot work with the cluster's levels, nor behind a metadata.version with which its metadata changed: those who want one raise levels late."},
+		{name: "admin_storm", operator: true, lasts: required, target: never, options: []string{"rate", "partitions", "names"}, needs: []string{"rate", "partitions"},
+			traits: always(keepsReplicas), check: (*loader).checkStorm,
+			change: func(e *Event) string { return fmt.Sprintf("%d topics of %d partitions", e.Names, e.Partitions) },
+			doc:    "Topics named admin-storm-N-M are created and deleted in turn, each name again and again, with three replicas or as many as there are brokers and a file.delete.delay.ms of 1 s. After 'for' those that are left are deleted. It lasts until none is known to the controllers or lies on a disk."},
+	}
 }
 
 // knownSwitches are the museum's switches that a scenario may turn on.
@@ -101,12 +197,14 @@ func knownSwitches() []string {
 	return names
 }
 
-func findVerb(name string) (verb, bool) {
-	i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name })
-	if i < 0 {
-		return verb{}, false
+// findVerb returns the verb of a name, or one without any key.
+func findVerb(name string) (*verb, bool) {
+	for i := range verbs {
+		if verbs[i].name == name {
+			return &verbs[i], true
+		}
 	}
-	return verbs[i], true
+	return &verb{}, false
 }
 
 // vocabulary resolves an enum tag: words, or the name of a table.

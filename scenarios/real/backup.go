@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
@@ -26,7 +27,9 @@ func (f *faults) backUp(ctx context.Context, e *scenarios.Event, index int) {
 	if err != nil {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.missed = append(f.missed, fmt.Sprintf("the disks for %s at %v were not copied: %v", e.Verb(), e.At, err))
+		f.missed = append(f.missed, reports.Reason{
+			Kind: reports.EventSkipped, Verb: e.Verb(), Text: fmt.Sprintf("the disks for %s at %v were not copied: %v", e.Verb(), e.At, err),
+		})
 	}
 }
 

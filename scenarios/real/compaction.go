@@ -6,20 +6,12 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // cleanerPass is how much longer than in the simulation one pass of a cleaner may
 // take here, where it shares two cores with everybody.
 const cleanerPass = 10 * time.Second
-
-// compactionOf is what the cleaners of a topic may do.
-func compactionOf(s *scenarios.Scenario, t *scenarios.Topic) lin.Compaction {
-	rules := s.CompactionOf(t)
-	rules.PassMillis += cleanerPass.Milliseconds()
-	return rules
-}
 
 // sighting is when and by whom a record was served, as its reader's client knows it.
 // It travels in the record's context.

@@ -8,6 +8,7 @@ import (
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -102,14 +103,14 @@ func (w *workload) copied(ctx context.Context, cl *kgo.Client) error {
 			for p := range int32(w.scenario.PartitionsAtEnd(&w.scenario.Topics[t])) {
 				o, _ := offsets.Lookup(topic, p)
 				at := max(0, o.At) // without a commit it stands at the start
-				stands[groupPartition{group.Group, t, p}] = at
+				stands[groupPartition{group.Group, history.At(t, p)}] = at
 				if group.StopAt == 0 {
 					left += w.ledger.behind(lin.Partition{Topic: t, Index: p}, at)
 				}
 			}
 		}
 	}
-	w.ledger.stand(stands)
+	w.ledger.copiersCommitted(stands)
 	if left > 0 {
 		return fmt.Errorf("groups have not copied %d records", left)
 	}

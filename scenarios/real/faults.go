@@ -29,12 +29,13 @@ type faults struct {
 
 	rolls sync.Mutex // held by who changes the software of nodes
 
-	mu     sync.Mutex
-	random *rand.Rand
-	orders orders
-	done   []reports.Fault
-	missed []string // what was not carried out, and why
-	notes  []string // what was carried out differently, each once
+	mu       sync.Mutex
+	random   *rand.Rand
+	orders   orders
+	done     []reports.Fault
+	injected int              // those of done that are faults, and no operator's actions
+	missed   []reports.Reason // events that did not run, or had no effect
+	notes    []string         // what was carried out differently, each once
 }
 
 // run lets every event happen at its time, and returns when the last has healed.
@@ -60,13 +61,13 @@ func (f *faults) run(ctx context.Context) {
 
 // miss says why an event did not happen, or made no difference.
 func (f *faults) miss(verb string, at time.Duration, err error) {
-	how := "was not carried out"
+	kind, how := reports.EventSkipped, "was not carried out"
 	if idle := metNothing(""); errors.As(err, &idle) {
-		how = "met nothing"
+		kind, how = reports.NoEffect, "met nothing"
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.missed = append(f.missed, fmt.Sprintf("%s at %v %s: %v", verb, at, how, err))
+	f.missed = append(f.missed, reports.Reason{Kind: kind, Verb: verb, Text: fmt.Sprintf("%s at %v %s: %v", verb, at, how, err)})
 }
 
 // carryOut makes one event happen and heals it.
@@ -85,6 +86,7 @@ func (f *faults) carryOut(ctx context.Context, e *scenarios.Event, index int) er
 type happening struct {
 	f      *faults
 	verb   string
+	fault  bool // and no operator's action
 	target string
 	from   time.Duration
 	over   func() // closes its window
@@ -98,7 +100,7 @@ func (f *faults) begin(ctx context.Context, e *scenarios.Event, index int) (*hap
 		return nil, err
 	}
 	// What an operator does has begun before it is done.
-	h := &happening{f: f, verb: e.Verb(), over: f.ledger.faultBegins(), from: f.ledger.now()}
+	h := &happening{f: f, verb: e.Verb(), fault: e.Fault != "", over: f.ledger.faultBegins(e), from: f.ledger.now()}
 	if h.target, h.heal, err = apply(ctx); err != nil {
 		h.over()
 		return nil, err
@@ -118,6 +120,9 @@ func (h *happening) end() error {
 	}
 	h.f.mu.Lock()
 	defer h.f.mu.Unlock()
+	if h.fault {
+		h.f.injected++
+	}
 	h.f.done = append(h.f.done, reports.Fault{Name: h.verb, Target: h.target, FromSeconds: h.from.Seconds(), ToSeconds: h.f.ledger.now().Seconds()})
 	return nil
 }

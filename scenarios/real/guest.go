@@ -11,6 +11,7 @@ import (
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -116,18 +117,14 @@ func (n *network) receive(name string) {
 	n.guest = name
 }
 
-// receive has the ledger expect records that are none of the load's, and transactions.
-func (l *ledger) receive() {
-	l.guest = true
-	for t := range l.topics {
-		l.topics[t].transactional = true
-	}
-}
-
 // foreign takes in that a reader has come upon a record of the guest's. One of the load's that
 // could not be read would be missing.
 func (l *ledger) foreign(r *reader, p lin.Partition, record *kgo.Record, from int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.steps(r, p, from, record.Offset, lin.Marker{ProducerID: record.ProducerID, Epoch: record.ProducerEpoch})
+	defer l.observe()()
+	if r.shares {
+		return // it has no position to keep up
+	}
+	l.arrives(r, p, from, record.Offset)
+	m := lin.Marker{ProducerID: record.ProducerID, Epoch: record.ProducerEpoch}
+	l.MarkerRead(history.Marker{Marker: m, Reader: r.number, Partition: p, Offset: record.Offset, Fetched: l.Now()})
 }

@@ -79,7 +79,7 @@ timeline:
 	if res.AnomaliesTotal > 0 || res.Records.Acked < 500 || res.Records.Acked > 5000 || res.FaultsInjected != 3 {
 		t.Errorf("%d acked, %d faults, %v", res.Records.Acked, res.FaultsInjected, res.Anomalies)
 	}
-	if said := strings.Join(res.Reasons, "; "); res.Verdict != reports.Fail || said != "I have seen enough; kill at 4m0s was not carried out: the program had ended" {
+	if said := strings.Join(res.Reasons, "; "); res.Verdict != reports.Fail || said != "I have seen enough; only 0 faults were injected, the scenario asks for 1: the run proves nothing; kill at 4m0s was not carried out: the program had ended" {
 		t.Errorf("%s: %s", res.Verdict, said)
 	}
 }
@@ -120,7 +120,7 @@ expect: { thresholds: { produce_latency: "p99<2us" } }
 	res, err := Run(t.Context(), s, Options{Brokerd: builtBrokerd(), Progress: func(text string) { said = text },
 		Guest: &Guest{Zone: "a", Run: func(context.Context, *Visit) error { return errors.New("no") }},
 	})
-	if err != nil || !strings.Contains(res.Description, "thresholds are not judged") {
+	if err != nil || !strings.Contains(strings.Join(res.NotChecked, "\n"), "the thresholds ") {
 		t.Fatalf("%+v, %v", res, err)
 	}
 	dir, found := strings.CutPrefix(said, "logs and data are in ")

@@ -2,13 +2,13 @@ package real
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// passage is what a reader of committed records was not given on its way.
+// passage is a range of offsets that a read_committed reader has moved over without receiving a record.
 type passage struct {
 	reader   int32
 	from, to int64
@@ -19,142 +19,81 @@ func markerOf(r *kgo.Record) lin.Marker {
 	return lin.Marker{ProducerID: r.ProducerID, Epoch: r.ProducerEpoch, Commit: len(r.Key) >= 4 && binary.BigEndian.Uint16(r.Key[2:]) == 1}
 }
 
-// arrives takes in that a reader is at an offset, coming from another one. franz-go does not
-// tell what it leaves out as aborted, but no other record may be missing on the way: the
-// auditor finds out what was there. A member of a group that has been assigned the partition
-// anew goes on where the group has committed, and so behind nothing that nobody was given.
+// arrives records that a reader is at an offset, coming from another. franz-go does not show what it drops as aborted,
+// but nothing else may be missing on the way: the final read finds out what was there. A member that has just been
+// assigned the partition continues at its group's commit, and so behind nothing that the group has not read.
 func (l *ledger) arrives(r *reader, p lin.Partition, from, offset int64) {
 	if r.shares {
-		l.checker.ReaderReset(r.number, p, offset, l.event)
-		return
+		return // it has no position
 	}
-	anew := from < 0
-	if anew && r.earliest {
-		from = max(l.frontier[groupPartition{r.group, p.Topic, p.Index}], l.topics[p.Topic].partitions[p.Index].logStart)
+	assigned := from < 0
+	if assigned && r.earliest {
+		from = max(l.GroupOf(r.number).Partition(p).Reached(), l.Partition(p).LogStart)
 	}
-	if r.committed && l.topics[p.Topic].transactional && from >= 0 && from < offset {
+	if assigned {
+		l.Positioned(r.number, p, offset, history.FromReset)
+	}
+	if r.committed && from >= 0 && from < offset && (l.guest || l.Scenario.Transactional(l.Topics[p.Topic].Name)) {
 		l.withheld[p] = append(l.withheld[p], passage{r.number, from, offset})
-		l.passes(r, p, from, offset)
-		anew = true
-	}
-	if anew {
-		l.checker.ReaderReset(r.number, p, offset, l.event)
+		l.Passed(r.number, p, history.Offsets{From: from, To: offset})
+		l.Positioned(r.number, p, offset, history.FromOther)
 	}
 }
 
-// witnessed takes in what a record says of the transaction that it belongs to, or what the
-// auditor has found where others were given nothing.
-func (l *ledger) witnessed(r *reader, d *delivery) {
-	switch {
-	case r.auditor:
-		if d.producer >= 0 {
-			l.transactions.Stored(d.at, d.producer, d.id, d.offset, 1, l.event)
-			l.copies.Stored(d.id)
+// checkWithheld checks a record of the final read against the readers that moved over it.
+func (l *ledger) checkWithheld(d *delivery) {
+	for _, w := range l.withheld[d.at] {
+		if w.from <= d.offset && d.offset < w.to {
+			l.Checkers.Transactions.Withheld(w.reader, d.at, d.id, d.offset, l.Event())
 		}
-		for _, w := range l.withheld[d.at] {
-			if w.from <= d.offset && d.offset < w.to {
-				l.transactions.Withheld(w.reader, d.at, d.id, d.offset, l.event)
-			}
-		}
-	case r.committed && d.producer >= 0:
-		l.transactions.Given(r.number, d.at, d.id, d.offset, l.event)
 	}
 }
 
-// marked takes in that a reader has come upon the end of a transaction.
+// marked records that a reader has reached the end of a transaction.
 func (l *ledger) marked(r *reader, p lin.Partition, offset, from int64, m lin.Marker) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.steps(r, p, from, offset, m)
-	if r.auditor {
-		l.transactions.Marked(p, m, offset, l.event)
-	}
-	l.passes(r, p, offset, offset+1)
-}
-
-// steps takes in that a reader has come across an offset that holds no record of the load.
-func (l *ledger) steps(r *reader, p lin.Partition, from, offset int64, m lin.Marker) {
-	event := l.tick()
+	defer l.observe()()
 	l.arrives(r, p, from, offset)
-	if !l.topics[p.Topic].compacted {
-		l.checker.ReadMarker(r.number, p, offset, m, event)
-	}
-	if key := (groupPartition{r.group, p.Topic, p.Index}); r.group != "" {
-		l.frontier[key] = max(l.frontier[key], offset+1)
-	}
+	l.MarkerRead(history.Marker{Marker: m, Reader: r.number, Partition: p, Offset: offset, Fetched: l.Now(), FinalRead: r.auditor})
 }
 
-// begun says that a producer begins a transaction with a record.
+func transactionOf(first lin.BatchID) history.Transaction {
+	return history.Transaction{Producer: producerOf(first), First: first}
+}
+
+// begun records that a producer begins a transaction with a record.
 func (l *ledger) begun(first lin.BatchID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.transactions.Begun(first)
+	defer l.observe()()
+	l.TransactionBegun(transactionOf(first))
 }
 
-// commitAsked says that a producer is about to ask for a commit.
+// commitAsked records that a producer is about to request a commit.
 func (l *ledger) commitAsked(first lin.BatchID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.transactions.CommitAsked(first, l.tick())
+	defer l.observe()()
+	l.TransactionEnding(transactionOf(first), true)
 }
 
-// ended says that a producer knows how its transaction has ended.
+// ended records that a producer knows the outcome of its transaction.
 func (l *ledger) ended(first lin.BatchID, commit bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.transactions.Ended(first, commit, l.tick())
+	defer l.observe()()
+	l.TransactionEnded(transactionOf(first), commit)
 }
 
-// passes takes in that a group that copies is not given what lies between two offsets.
-func (l *ledger) passes(r *reader, p lin.Partition, from, to int64) {
-	if r.copies {
-		l.copies.Passed(l.group(r.group), p, from, to)
-	}
-}
-
-func (l *ledger) group(name string) int32 {
-	if _, known := l.groups[name]; !known {
-		l.groups[name] = int32(len(l.groups))
-	}
-	return l.groups[name]
-}
-
-// copy says that a record is about to be sent that is the copy of another one.
+// copy records that a record is about to be sent that is the copy of another.
 func (l *ledger) copy(r *reader, id lin.BatchID, from lin.Partition, offset int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.copies.Sent(l.group(r.group), id, []lin.Copy{{From: from, Offset: offset, Count: 1}})
+	defer l.observe()()
+	l.Checkers.Copies.Sent(l.GroupOf(r.number).Number, id, []lin.Copy{{From: from, Offset: offset, Count: 1}})
 }
 
-// behind is how many acknowledged records there are from an offset on.
-func (l *ledger) behind(p lin.Partition, at int64) int64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	g := &l.topics[p.Topic].partitions[p.Index]
-	return max(0, g.ackedEnd-max(at, g.logStart))
+type groupPartition struct {
+	group string
+	at    lin.Partition
 }
 
-// stand takes in where groups that copy have committed.
-func (l *ledger) stand(at map[groupPartition]int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.stands = at
-}
-
-// copied holds each group that copies to what it has committed in the end.
-func (l *ledger) copied() (findings lin.Findings, reasons []string) {
-	if len(l.stands) == 0 {
-		return findings, []string{"nobody knows what the groups that copy have committed"}
+// copiersCommitted records the committed offsets of the groups that copy.
+func (l *ledger) copiersCommitted(offsets map[groupPartition]int64) {
+	defer l.observe()()
+	for key, offset := range offsets {
+		l.SetCommitted(l.Group(key.group).Key(key.at), offset)
 	}
-	l.copies.Settle(l.tick())
-	for key, end := range l.stands {
-		p := lin.Partition{Topic: key.topic, Index: key.partition}
-		if l.topics[key.topic].partitions[key.partition].logStart > 0 {
-			reasons = append(reasons, fmt.Sprintf("%s has lost records to retention before anybody looked for their copies", l.name(p)))
-			continue
-		}
-		l.copies.Stands(l.group(key.group), p, 0, end, l.tick())
-	}
-	findings, more := l.copies.Finish()
-	return findings, append(reasons, more...)
+	l.committedKnown = true
 }

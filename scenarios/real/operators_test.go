@@ -76,14 +76,14 @@ workload:
 				l.answered(at, i.id, due, int64(offset), nil, false, false)
 				all = append(all, i)
 			}
-			l.checker.ReaderReset(0, at, 0, l.tick())
+			l.Checkers.Log.ReaderReset(0, at, 0, l.moment())
 			for offset, i := range all {
 				if !slices.Contains(c.gone, int64(offset)) {
 					l.delivered(&reader{}, &delivery{identity: i, offset: int64(offset), producer: -1, seen: lin.Seen{FetchedMillis: c.fetchedAfter.Milliseconds(), Replica: 1}})
 				}
 			}
-			l.checker.Drained(0, at, int64(len(keys)), l.tick())
-			expectFound(t, l, s, c.want)
+			l.Checkers.Log.Drained(0, at, int64(len(keys)), l.moment())
+			expectFound(t, l, c.want)
 		})
 	}
 }
@@ -222,11 +222,15 @@ timeline:
 	for _, n := range s.Cluster.Nodes() {
 		c.nodes = append(c.nodes, &node{Node: n, boots: 1})
 	}
-	l := newLedger(s, nil)
+	l := newLedger(s)
 	l.origin = time.Now()
 	f := &faults{scenario: s, cluster: c, workload: &workload{}, ledger: l, loading: t.Context(), say: func(string) {}}
 	f.run(t.Context())
-	slices.Sort(f.missed)
+	var missed []string
+	for _, reason := range f.missed {
+		missed = append(missed, reason.Text)
+	}
+	slices.Sort(missed)
 	want := []string{
 		"dns at 0s met nothing: broker-2 had no connection",
 		"dns at 0s met nothing: broker-2 looked up no name",
@@ -236,7 +240,7 @@ timeline:
 		"partition at 0s met nothing: no packet came its way",
 		"reset_connections at 0s met nothing: broker-2 had no connection",
 	}
-	if diff := cmp.Diff(want, f.missed); diff != "" || len(f.done) > 0 {
+	if diff := cmp.Diff(want, missed); diff != "" || len(f.done) > 0 {
 		t.Errorf("%d were carried out (-want +got):\n%s", len(f.done), diff)
 	}
 }

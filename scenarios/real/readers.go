@@ -298,7 +298,7 @@ func (w *workload) hand(to *reader, fetches kgo.Fetches) (n int) {
 		if p.Topic < 0 {
 			return // an error of the client itself
 		}
-		if int(p.Index) >= len(w.ledger.topics[p.Topic].partitions) {
+		if int(p.Index) >= len(w.ledger.Topics[p.Topic].Partitions) {
 			return // a guest has added it, and only he writes to it
 		}
 		w.ledger.logStart(p, f.LogStartOffset)
@@ -313,7 +313,7 @@ func (w *workload) hand(to *reader, fetches kgo.Fetches) (n int) {
 				continue
 			}
 			if err != nil {
-				w.ledger.broken(p, r.Offset, err.Error())
+				w.ledger.broken(to, p, r.Offset, err.Error())
 				continue
 			}
 			d := &delivery{identity: i, offset: r.Offset, from: to.moves(p, r.Offset), producer: -1, seen: seenOf(r)}
@@ -351,9 +351,9 @@ func (w *workload) audit(ctx context.Context) error {
 	left := 0
 	for p, start := range starts {
 		w.ledger.logStart(p, start)
-		w.ledger.mu.Lock()
-		w.ledger.checker.ReaderReset(at.number, p, start, w.ledger.tick())
-		w.ledger.mu.Unlock()
+		unlock := w.ledger.observe()
+		w.ledger.Checkers.Log.ReaderReset(at.number, p, start, w.ledger.Event())
+		unlock()
 		at.at[p] = start
 		if ends[p] > start {
 			topic := w.scenario.Topics[p.Topic].Name
@@ -373,10 +373,9 @@ func (w *workload) audit(ctx context.Context) error {
 			return err
 		}
 	}
-	w.ledger.mu.Lock()
-	defer w.ledger.mu.Unlock()
+	defer w.ledger.observe()()
 	for p, end := range ends {
-		w.ledger.checker.Drained(at.number, p, end, w.ledger.tick())
+		w.ledger.Checkers.Log.Drained(at.number, p, end, w.ledger.Event())
 	}
 	return nil
 }
@@ -404,21 +403,20 @@ func (w *workload) readTo(ctx context.Context, cl *kgo.Client, at *reader, ends 
 // listStrictly asks for the ends, which must cover what was acknowledged before
 // (KIP-207).
 func (w *workload) listStrictly(ctx context.Context, cl *kgo.Client, reader int32) (map[lin.Partition]int64, error) {
-	w.ledger.mu.Lock()
+	unlock := w.ledger.observe()
 	for t := range w.scenario.Topics {
 		if w.scenario.HoldsLetters(w.scenario.Topics[t].Name) {
 			continue
 		}
 		for p := range int32(w.scenario.PartitionsAtEnd(&w.scenario.Topics[t])) {
-			w.ledger.checker.InvokeRead(reader, lin.Partition{Topic: int32(t), Index: p}, w.ledger.tick())
+			w.ledger.Checkers.Log.InvokeRead(reader, lin.Partition{Topic: int32(t), Index: p}, w.ledger.Event())
 		}
 	}
-	w.ledger.mu.Unlock()
+	unlock()
 	ends, err := w.list(ctx, cl, -1, uncommitted)
-	w.ledger.mu.Lock()
-	defer w.ledger.mu.Unlock()
+	defer w.ledger.observe()()
 	for p, end := range ends {
-		w.ledger.checker.HighWatermark(reader, p, end, -1, true, w.ledger.tick())
+		w.ledger.Checkers.Log.HighWatermark(reader, p, end, -1, true, w.ledger.Event())
 	}
 	return ends, err
 }

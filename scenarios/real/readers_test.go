@@ -81,7 +81,7 @@ workload:
 	}
 	cluster.ControlKey(int16(kmsg.JoinGroup), note("join"))
 	cluster.ControlKey(int16(kmsg.LeaveGroup), note("leave"))
-	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s, nil), lives: newLives(t.Context())}
+	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s), lives: newLives(t.Context())}
 	w.ledger.origin = time.Now()
 	defer w.close()
 	ctx, cancel := context.WithTimeout(t.Context(), s.Duration)
@@ -114,7 +114,7 @@ workload:
 		interrupt()
 		return nil, nil, true
 	})
-	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s, nil), lives: newLives(ctx)}
+	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s), lives: newLives(ctx)}
 	w.ledger.origin = time.Now()
 	defer w.close()
 	if err := w.startProducers(ctx); err != nil {
@@ -125,12 +125,12 @@ workload:
 
 // Three members tell of each generation; only the second one is a rebalance.
 func TestRebalancesAreGenerations(t *testing.T) {
-	l := &ledger{generations: map[string]int32{}}
+	l := listening(load(t, oneGroup))
 	for _, generation := range []int32{1, 1, 1, 3, 3, 3} {
 		l.rebalanced("billing", generation)
 	}
-	if l.rebalances != 1 {
-		t.Errorf("%d rebalances, want 1", l.rebalances)
+	if n := l.Groups[0].Rebalances.Total(); n != 1 {
+		t.Errorf("%d rebalances, want 1", n)
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -20,11 +22,11 @@ import (
 
 // Options are what a run needs besides its scenario.
 type Options struct {
-	Brokerd  string // the program
-	Dir      string // for data and logs; empty is a temporary folder, kept when the run fails
-	Seed     uint64 // of the load's random choices; processes have their own
-	Progress func(text string)
-	Guest    *Guest // nil: there is none
+	Brokerd  string            // the program
+	Dir      string            // for data and logs; empty is a temporary folder, kept when the run fails
+	Seed     uint64            // of the load's random choices; processes have their own
+	Progress func(text string) // may be nil
+	Guest    *Guest            // nil: there is none
 }
 
 const (
@@ -42,6 +44,9 @@ const (
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
 	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, errRecreated)
+	}
+	if o.Progress == nil {
+		o.Progress = func(string) {}
 	}
 	dir := o.Dir
 	if dir == "" {
@@ -97,10 +102,9 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	if err := c.startAll(); err != nil {
 		return nil, err
 	}
-	claims := s.Claims(cleanerPass)
 	loading, endLoad := context.WithCancel(ctx)
 	defer endLoad()
-	l := newLedger(s, claims)
+	l := newLedger(s)
 	w := &workload{scenario: s, seeds: c.seeds(), net: c.net, ledger: l, seed: o.Seed, lives: newLives(ctx)}
 	defer w.close()
 	admin, err := w.client("admin")
@@ -118,9 +122,10 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	if slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share }) {
 		w.consuming.Go(func() { f.watchTerms(reading) })
 	}
+	w.consuming.Go(func() { f.watchLeaders(reading) })
 	if o.Guest != nil {
 		n.receive(w.party(guestName, o.Guest.Zone))
-		l.receive()
+		l.guest = true
 	}
 	w.startConsumers(reading)
 	if err := w.startWitness(reading); err != nil {
@@ -145,12 +150,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	}
 	stopReading()
 	w.consuming.Wait()
-	res := l.result(s, claims)
-	f.finish(res, failures)
-	if refused != nil {
-		res.Verdict, res.Reasons = reports.Fail, append([]string{refused.Error()}, res.Reasons...)
-	}
-	return res, nil
+	return f.result(failures, refused), nil
 }
 
 // settle waits until everything has come to rest, and audits. It returns what
@@ -199,9 +199,9 @@ func watch(l *ledger, total time.Duration, progress func(string), loaded <-chan 
 		case <-loaded:
 			return
 		case <-ticker.C:
-			l.mu.Lock()
-			acked := l.acked
-			l.mu.Unlock()
+			unlock := l.observe()
+			acked := l.Counts.Acked
+			unlock()
 			if now := l.now().Round(time.Second); now < 0 {
 				progress(fmt.Sprintf("clients join, the load begins in %v", -now))
 			} else {
@@ -285,15 +285,12 @@ func (f *faults) identify(ctx context.Context) error {
 	return nil
 }
 
-// finish adds what the result needs to know of the cluster.
-func (f *faults) finish(res *reports.Result, failures []string) {
+// result collects what is known of the cluster, and gets the verdict. unsettled is what did not come to rest, and
+// guestErr the error of the guest, if there is one.
+func (f *faults) result(unsettled []string, guestErr error) *reports.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	res.Faults, res.FaultsInjected = append(res.Faults, f.done...), len(f.done)
-	res.Reasons = append(res.Reasons, append(failures, f.missed...)...)
-	if len(failures)+len(f.missed) > 0 && res.Verdict == reports.Pass {
-		res.Verdict = reports.Inconclusive
-	}
+	res := &reports.Result{Faults: append([]reports.Fault{}, f.done...), FaultsInjected: len(f.done)}
 	for _, n := range f.cluster.nodes {
 		role := "broker"
 		if n.Controller {
@@ -301,10 +298,14 @@ func (f *faults) finish(res *reports.Result, failures []string) {
 		}
 		res.Nodes = append(res.Nodes, reports.Node{Name: n.Name, Zone: n.Zone, Role: role, Boots: n.boots})
 	}
-	if x := f.scenario.Expect; len(x.DuringFault)+len(x.AfterHeal)+len(x.Thresholds) > 0 {
-		f.notes = append(f.notes, "The scenario's thresholds are not judged: here one machine stands for a cluster.")
+	run := verdict.Run{Measures: metric.Records, FaultsInjected: f.injected, Timeline: f.missed}
+	for _, text := range unsettled {
+		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.NotSettled, Text: text})
 	}
-	if len(f.notes) > 0 {
-		res.Description = strings.TrimSpace(res.Description + " " + strings.Join(f.notes, " "))
+	if guestErr != nil {
+		run.RootCauses = []reports.Reason{{Kind: reports.ProgramFailed, Text: guestErr.Error()}}
 	}
+	f.ledger.decide(run, res)
+	res.Description = strings.TrimSpace(res.Description + " " + strings.Join(f.notes, " "))
+	return res
 }

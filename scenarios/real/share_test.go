@@ -156,12 +156,12 @@ workload:
 				talk.members[i] = w.newSharer(&s.Workload.Consumers[0], w.readerOf(&s.Workload.Consumers[0], int32(i)))
 			}
 			c.talk(talk)
-			l.checker.ReaderReset(9, at, 0, l.tick())
+			l.Checkers.Log.ReaderReset(9, at, 0, l.moment())
 			for i := range 10 {
 				l.delivered(&reader{number: 9, auditor: true}, &delivery{identity: identity{id: lin.BatchID(1<<idShift | i + 1), at: at}, offset: int64(i), producer: -1})
 			}
-			l.checker.Drained(9, at, 10, l.tick())
-			expectFound(t, l, s, c.want)
+			l.Checkers.Log.Drained(9, at, 10, l.moment())
+			expectFound(t, l, c.want)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -18,15 +19,16 @@ func load(t *testing.T, text string) *scenarios.Scenario {
 
 // listening is a ledger to which a test tells what clients have seen.
 func listening(s *scenarios.Scenario) *ledger {
-	l := newLedger(s, s.Claims(cleanerPass))
+	l := newLedger(s)
 	l.origin = time.Now()
 	return l
 }
 
 // expectFound judges what a ledger has heard: a kind of finding, or none.
-func expectFound(t *testing.T, l *ledger, s *scenarios.Scenario, want string) {
+func expectFound(t *testing.T, l *ledger, want string) {
 	t.Helper()
-	res := l.result(s, s.Claims(cleanerPass))
+	res := &reports.Result{}
+	l.decide(verdict.Run{}, res)
 	got := ""
 	if len(res.Anomalies) > 0 {
 		got = res.Anomalies[0].Kind
@@ -65,8 +67,8 @@ workload:
 			}
 			member := (&workload{scenario: s}).readerOf(&s.Workload.Consumers[0], 0)
 			auditor := &reader{number: 1, auditor: true, at: map[lin.Partition]int64{from: 0, to: 0}}
-			l.checker.ReaderReset(1, from, 0, l.tick())
-			l.checker.ReaderReset(1, to, 0, l.tick())
+			l.Checkers.Log.ReaderReset(1, from, 0, l.moment())
+			l.Checkers.Log.ReaderReset(1, to, 0, l.moment())
 			for offset := range int64(2) {
 				id := lin.BatchID(1<<idShift | (offset + 1))
 				send(id, from, offset)
@@ -84,10 +86,10 @@ workload:
 				l.delivered(auditor, &delivery{identity: identity{id: id, at: to}, offset: at, from: auditor.moves(to, at), producer: 7})
 				l.marked(auditor, to, at+1, auditor.moves(to, at+1), lin.Marker{ProducerID: 7, Commit: true})
 			}
-			l.checker.Drained(1, from, 2, l.tick())
-			l.checker.Drained(1, to, int64(2*len(c.copies)), l.tick())
-			l.stand(map[groupPartition]int64{{"billers", 0, 0}: c.stands})
-			expectFound(t, l, s, c.want)
+			l.Checkers.Log.Drained(1, from, 2, l.moment())
+			l.Checkers.Log.Drained(1, to, int64(2*len(c.copies)), l.moment())
+			l.copiersCommitted(map[groupPartition]int64{{"billers", from}: c.stands})
+			expectFound(t, l, c.want)
 		})
 	}
 }
@@ -102,7 +104,7 @@ workload:
 `)
 	l := listening(s)
 	at, member, auditor := lin.Partition{}, (&workload{scenario: s}).readerOf(&s.Workload.Consumers[0], 0), &reader{number: 1, auditor: true, at: map[lin.Partition]int64{{}: 0}}
-	l.checker.ReaderReset(1, at, 0, l.tick())
+	l.Checkers.Log.ReaderReset(1, at, 0, l.moment())
 	for offset := range int64(3) {
 		i := identity{id: lin.BatchID(1<<idShift | (offset + 1)), at: at}
 		l.invoked(&i, true)
@@ -112,8 +114,8 @@ workload:
 			l.delivered(member, &delivery{identity: i, offset: offset, from: member.moves(at, offset), producer: -1})
 		}
 	}
-	l.checker.Drained(1, at, 3, l.tick())
-	expectFound(t, l, s, lin.SkippedRecords.String())
+	l.Checkers.Log.Drained(1, at, 3, l.moment())
+	expectFound(t, l, lin.SkippedRecords.String())
 }
 
 // Goal: what readers of committed records were given, and what they were not, is held against the
@@ -171,14 +173,14 @@ workload:
 				all = all[:5]
 			}
 			auditor := &reader{number: 1, auditor: true, at: map[lin.Partition]int64{at: 0}}
-			l.checker.ReaderReset(1, at, 0, l.tick())
+			l.Checkers.Log.ReaderReset(1, at, 0, l.moment())
 			read(auditor, all)
-			l.checker.Drained(1, at, int64(len(all)), l.tick())
+			l.Checkers.Log.Drained(1, at, int64(len(all)), l.moment())
 			want := ""
 			if c.want != 0 {
 				want = c.want.String()
 			}
-			expectFound(t, l, s, want)
+			expectFound(t, l, want)
 		})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/record"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -130,8 +131,6 @@ func (w *workload) startProducers(ctx context.Context) error {
 // asked of those that copy, and of share groups.
 func (w *workload) given(context.Context, *kgo.Client) error {
 	sum := int64(0)
-	w.ledger.mu.Lock()
-	defer w.ledger.mu.Unlock()
 	for g := range w.scenario.Workload.Consumers {
 		group := &w.scenario.Workload.Consumers[g]
 		if group.StopAt > 0 || group.CopyTo != "" || group.Share {
@@ -139,10 +138,9 @@ func (w *workload) given(context.Context, *kgo.Client) error {
 		}
 		for _, topic := range group.Topics {
 			t := w.topic(topic)
-			for p := range w.ledger.topics[t].partitions {
-				key := groupPartition{group.Group, t, int32(p)}
-				g := &w.ledger.topics[t].partitions[p]
-				sum += max(0, g.ackedEnd-max(w.ledger.frontier[key], g.logStart))
+			for i := range int32(len(w.ledger.Topics[t].Partitions)) {
+				p := history.At(t, i)
+				sum += w.ledger.behind(p, w.ledger.reached(group.Group, p))
 			}
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -28,14 +28,14 @@ func TestPartitionsWaitForTheirOwner(t *testing.T) {
 		s := load(t, safe, "[]", "{}")
 		s.Workload.Consumers[0].Count, s.Workload.Consumers[0].Settings.GroupProtocol = 2, c.protocol
 		r := prepare(t, s, 1)
-		l, its := r.ledger, []client.TopicPartition{{}}
-		l.keptAfter[0] = r.world.Now().Add(c.kept)
-		l.Assigned(0, 5, "", its)
+		l, its := r.History, []lin.Partition{{}}
+		l.Readers[0].KeptUntil = r.World.Now().Add(c.kept)
+		l.Assigned(0, 5, its)
 		if c.revoked {
-			l.Revoked(0, 5, "", its)
+			l.Released(0, its)
 		}
-		l.Assigned(1, 6, "", its)
-		if got := l.owners.Finish().Findings.Total; int64(got) != c.want {
+		l.Assigned(1, 6, its)
+		if got := l.Checkers.Owners.Finish().Findings.Total; int64(got) != c.want {
 			t.Errorf("%+v: %d findings, want %d", c, got, c.want)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 )
 
 // Goal: an operator's deletion reaches every replica though the leader dies that was asked for it, and takes no more than it says.
@@ -13,19 +15,19 @@ func TestRecordsAreDeleted(t *testing.T) {
 	s := load(t, safe, "[{ at: 10s, operator: delete_records, partition: orders/0, offset: 50 }, { at: 20s, for: 10s, fault: kill, target: { leader_of: orders/1 } }, "+
 		"{ at: 20s, operator: delete_records, partition: orders/1 }]", "{}")
 	r := prepare(t, s, 1)
-	r.carryOut()
+	r.drive()
 	res := r.outcome().Result
 	if res.Verdict != reports.Pass || len(res.Faults) != 3 || res.Faults[2].ToSeconds > 45 {
 		t.Errorf("%s", reports.Text(res, false))
 	}
 	for p, atLeast := range []int64{50, 300, 0} {
-		for h := range r.layout.hosts {
-			if r.layout.hosts[h].role != roleBroker {
+		for h := range r.Hosts {
+			if r.Hosts[h].Role != simcluster.RoleBroker {
 				continue
 			}
-			start := r.view.node(netsim.HostID(h)).Partitions().Get(r.leaderOf(0, p).Key()).StartOffset()
+			start := r.Node(netsim.HostID(h)).Partitions().Get(r.Leader(history.At(0, p)).Key()).StartOffset()
 			if start < atLeast || p != 1 && start > atLeast {
-				t.Errorf("%s has orders/%d from %d on, want %d", r.layout.hosts[h].name, p, start, atLeast)
+				t.Errorf("%s has orders/%d from %d on, want %d", r.Hosts[h].Name, p, start, atLeast)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim"
 )
@@ -48,7 +49,7 @@ func TestStoppedAsItCrashes(t *testing.T) {
 	r := prepare(t, loadText(t, text, safe, `[{ at: 8s, fault: poison_pill, partition: orders/1 },
   { at: 7s, for: 20s, fault: hold_rpc, api: LeaveGroup, from: { clients: reader }, to: { coordinator_of: readers } }]`, "{}"), 3)
 	for at := 16 * time.Second; at < 34*time.Second; at += time.Second {
-		r.until(r.origin.Add(at))
+		r.until(history.Origin.Add(at))
 		if g := (glimpse{t, r}); g.state("reader-1") != sim.Exited || g.state("reader-2") != sim.Exited {
 			t.Fatalf("at %v one is %v, the other %v", at, g.state("reader-1"), g.state("reader-2"))
 		}
@@ -61,10 +62,10 @@ func TestPausesLeaveTheGroup(t *testing.T) {
 	for how, members := range map[string]int{"pauses": 0, "stalls": 2} {
 		s := pausing(t, how, "log.initial.task.delay.ms: 30000")
 		r := prepare(t, s, 1)
-		r.until(r.origin.Add(90 * time.Second))
+		r.until(history.Origin.Add(90 * time.Second))
 		got := 0
-		for _, h := range r.layout.brokers {
-			if v, known := r.view.node(h).Groups().Group("billing"); known {
+		for _, h := range r.Brokers {
+			if v, known := r.Node(h).Groups().Group("billing"); known {
 				got = max(got, len(v.Members))
 			}
 		}

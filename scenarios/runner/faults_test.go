@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -19,17 +21,17 @@ type glimpse struct {
 }
 
 func (g glimpse) host(name string) netsim.HostID {
-	h, ok := g.world.Host(name)
+	h, ok := g.World.Host(name)
 	if !ok {
 		g.t.Fatalf("no host %s", name)
 	}
 	return h
 }
 
-func (g glimpse) state(name string) sim.State { return g.world.State(g.host(name)) }
+func (g glimpse) state(name string) sim.State { return g.World.State(g.host(name)) }
 
 // stat is a counter of the network or of broker-1's disk.
-func (g glimpse) stat(of func(netsim.Stats) int64) int64 { return of(g.world.Network().Stats()) }
+func (g glimpse) stat(of func(netsim.Stats) int64) int64 { return of(g.World.Network().Stats()) }
 
 // Goal: every verb of the timeline, with each of its keys, does what it says while
 // it lasts and not afterwards. Method: one short run each, looked into at 14 s
@@ -54,10 +56,10 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 	}
 	slow := func(least time.Duration) func(glimpse) bool {
 		return func(g glimpse) bool {
-			return time.Duration(g.ledger.produce.Sum(phase.During).Most()) >= least
+			return time.Duration(g.History.Produce.Sum(phase.During).Most()) >= least
 		}
 	}
-	ops := func(g glimpse) bool { return g.world.Disk(g.host("broker-1")).Stats().Errors > 0 }
+	ops := func(g glimpse) bool { return g.World.Disk(g.host("broker-1")).Stats().Errors > 0 }
 	for name, c := range map[string]struct {
 		timeline      string
 		during, later func(glimpse) bool
@@ -67,7 +69,7 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		"for good":      {"{ at: 10s, fault: kill, target: { node: broker-1 } }", is("broker-1", sim.Exited), is("broker-1", sim.Exited)},
 		"power loss":    {"{ at: 10s, for: 8s, fault: power_loss, target: { node: controller-1 } }", is("controller-1", sim.Off), up("controller-1")},
 		"restart": {"{ at: 10s, operator: restart, target: { zone: b } }", always, func(g glimpse) bool {
-			return g.world.Boots(g.host("broker-2")) == 2 && g.world.Boots(g.host("controller-2")) == 2 && up("broker-2", "controller-2")(g)
+			return g.World.Boots(g.host("broker-2")) == 2 && g.World.Boots(g.host("controller-2")) == 2 && up("broker-2", "controller-2")(g)
 		}},
 		"pause":       {"{ at: 10s, for: 8s, fault: pause, target: { node: broker-1 } }", is("broker-1", sim.Paused), up("broker-1")},
 		"zone":        {"{ at: 10s, for: 8s, fault: zone_outage, target: { zone: b } }", is("broker-2", sim.Off), up("broker-2", "controller-2")},
@@ -87,25 +89,25 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		"reorder":     {"{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 50ms, reorder: 100% }", slow(100 * time.Millisecond), always},
 		"bandwidth":   {"{ at: 10s, for: 8s, fault: link, between: [[broker-1], [broker-2, broker-3]], bandwidth: 20kbit }", slow(300 * time.Millisecond), always},
 		"poison pill": {"{ at: 10s, fault: poison_pill, partition: orders/1 }", func(g glimpse) bool {
-			n, _ := g.world.Halts(g.host("reader-1"))
-			m, _ := g.world.Halts(g.host("reader-2"))
+			n, _ := g.World.Halts(g.host("reader-1"))
+			m, _ := g.World.Halts(g.host("reader-2"))
 			return n+m > 0
 		}, always},
 		"resets": {"{ at: 10s, fault: reset_connections, target: brokers }", func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.Resets }) > 10 }, always},
 		"hold": {"{ at: 10s, for: 8s, fault: hold_rpc, api: Fetch, from: { node: broker-2 }, to: { node: broker-1 } }",
 			func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesHeld }) > 0 },
-			func(g glimpse) bool { return !strings.HasPrefix(g.faults.done[0].damage[0], "0 ") }},
+			func(g glimpse) bool { return !strings.HasPrefix(g.faults.Begun[0].Notes[0], "0 ") }},
 		"slow disk": {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, latency: 250ms }", slow(250 * time.Millisecond), always},
 		"full disk": {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, full: true }", ops, up("broker-1")},
 		"bad disk":  {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, error: 50% }", ops, up("broker-1")},
 		"bit flip": {"{ at: 10s, fault: disk, target: { node: broker-1 }, bitflip: 5 }", func(g glimpse) bool {
-			return g.world.Disk(g.host("broker-1")).Stats().BitsFlipped == 5 && g.faults.done[0].damage[flipsNamedMax] == "broker-1: 2 more"
+			return g.World.Disk(g.host("broker-1")).Stats().BitsFlipped == 5 && g.faults.Begun[0].Notes[simfault.FlipsNamedMax] == "broker-1: 2 more"
 		}, always},
 		"truncate": {"{ at: 10s, fault: disk, target: { node: broker-1 }, truncate: 7B }", func(g glimpse) bool {
-			return g.world.Disk(g.host("broker-1")).Stats().FilesTruncated == 1 && len(g.faults.done[0].damage) == 1
+			return g.World.Disk(g.host("broker-1")).Stats().FilesTruncated == 1 && len(g.faults.Begun[0].Notes) == 1
 		}, always},
 		"lost disk": {"{ at: 9s, for: 9s, fault: kill, target: { node: broker-1 } }, { at: 10s, fault: disk, target: { node: broker-1 }, lose: true }", func(g glimpse) bool {
-			_, there := g.world.Disk(g.host("broker-1")).Contents("orders-0/00000000000000000000.log")
+			_, there := g.World.Disk(g.host("broker-1")).Contents("orders-0/00000000000000000000.log")
 			return !there
 		}, up("broker-1")},
 		"restored disk": {"{ at: 9s, for: 9s, fault: kill, target: { node: broker-1 } }, { at: 12s, operator: restore_backup, target: { node: broker-1 }, age: 10s }", func(g glimpse) bool {
@@ -123,28 +125,28 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		"corrupt": {"{ at: 10s, for: 8s, fault: link, zones: [a, b], corrupt: 20% }",
 			func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesLost }) > 0 }, always},
 		"added": {"{ at: 10s, operator: add_brokers, zones: [b, b] }", up("broker-4", "broker-5"), func(g glimpse) bool {
-			return g.faults.done[0].over(g.world.Now()) && g.view.image().Broker(5) != nil
+			return g.faults.Begun[0].Over(g.World.Now()) && g.Image().Broker(5) != nil
 		}},
 		"all replaced": {"{ at: 9s, operator: add_brokers, zones: [a, b, c] }, { at: 10s, operator: decommission, target: { node: broker-1 } }, { at: 11s, operator: decommission, target: { node: broker-2 } }, { at: 12s, operator: decommission, target: { node: broker-3 } }",
 			always, func(g glimpse) bool {
-				return is("broker-1", sim.Exited)(g) && is("broker-2", sim.Exited)(g) && is("broker-3", sim.Exited)(g) && len(g.view.image().Brokers) == 3
+				return is("broker-1", sim.Exited)(g) && is("broker-2", sim.Exited)(g) && is("broker-3", sim.Exited)(g) && len(g.Image().Brokers) == 3
 			}},
 		"not added yet": {"{ at: 10s, for: 8s, fault: kill, target: brokers }, { at: 22s, operator: add_brokers, zones: [b] }",
 			is("broker-4", sim.Exited), up("broker-1", "broker-2", "broker-3", "broker-4")},
 		"decommissioned": {"{ at: 9s, operator: add_brokers, zones: [c] }, { at: 10s, operator: decommission, target: { node: broker-3 } }, { at: 20s, fault: kill, target: brokers, restart_after: 1s }",
-			func(g glimpse) bool { return !g.faults.done[1].over(g.world.Now()) || g.view.image().Broker(3) == nil },
+			func(g glimpse) bool { return !g.faults.Begun[1].Over(g.World.Now()) || g.Image().Broker(3) == nil },
 			func(g glimpse) bool {
 				return is("broker-3", sim.Exited)(g) && up("broker-1", "broker-2", "broker-4")(g)
 			}},
 		"quota": {"{ at: 10s, operator: alter_quota, quota: { client: writer, producer_byte_rate: 500B } }, { at: 15s, operator: alter_quota, quota: { client: writer } }",
-			func(g glimpse) bool { return g.ledger.producers[0].throttled.total() > 0 }, func(g glimpse) bool { return len(g.view.image().ClientQuotas) == 0 }},
+			func(g glimpse) bool { return g.History.Producers[0].Throttled.Total() > 0 }, func(g glimpse) bool { return len(g.Image().ClientQuotas) == 0 }},
 		"recreated": {"{ at: 10s, operator: recreate_topic, topic: orders, partitions: 5, gap: 6s }",
-			func(g glimpse) bool { return g.view.image().Topic("orders") == nil },
+			func(g glimpse) bool { return g.Image().Topic("orders") == nil },
 			func(g glimpse) bool {
-				return len(g.view.image().Topic("orders").Partitions) == 5 && g.faults.done[0].over(g.world.Now())
+				return len(g.Image().Topic("orders").Partitions) == 5 && g.faults.Begun[0].Over(g.World.Now())
 			}},
 		"levels": {"{ at: 10s, operator: downgrade, features: { transaction.version: 1 } }", always, func(g glimpse) bool {
-			return g.view.image().FeatureLevel("transaction.version") == 1
+			return g.Image().FeatureLevel("transaction.version") == 1
 		}},
 		"rolling restart": {"{ at: 10s, operator: rolling_restart, target: { zone: a } }", func(g glimpse) bool {
 			return g.state("broker-1") != sim.Running
@@ -154,17 +156,17 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 			t.Parallel()
 			r := prepare(t, load(t, safe, "["+c.timeline+"]", "{}"), 3)
 			g := glimpse{t, r}
-			r.until(r.origin.Add(14 * time.Second))
+			r.until(history.Origin.Add(14 * time.Second))
 			if !c.during(g) {
 				t.Error("nothing of it is to be seen while it lasts")
 			}
-			r.until(r.origin.Add(25 * time.Second))
+			r.until(history.Origin.Add(25 * time.Second))
 			if !c.later(g) {
 				t.Error("it is still to be seen afterwards")
 			}
-			r.faults.weigh(r.world)
-			if len(r.faults.missed) > 0 || len(r.faults.done) == 0 {
-				t.Errorf("%d done, missed: %q", len(r.faults.done), r.faults.missed)
+			r.faults.CheckEffects()
+			if len(r.faults.Missed) > 0 || len(r.faults.Begun) == 0 {
+				t.Errorf("%d done, missed: %q", len(r.faults.Begun), r.faults.Missed)
 			}
 		})
 	}
@@ -172,7 +174,7 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 
 // logBytes is what the segments of a broker hold.
 func logBytes(g glimpse, name string) (sum int64) {
-	g.world.Disk(g.host(name)).Walk(func(f disk.FileInfo) {
+	g.World.Disk(g.host(name)).Walk(func(f disk.FileInfo) {
 		if strings.HasSuffix(f.Path, ".log") && strings.HasPrefix(f.Path, "orders-") {
 			sum += f.Size
 		}
@@ -183,8 +185,8 @@ func logBytes(g glimpse, name string) (sum int64) {
 // wallOff tells whether broker-1's wall clock is off by about d, either way.
 func wallOff(d time.Duration) func(glimpse) bool {
 	return func(g glimpse) bool {
-		own := g.world.Clock(g.host("broker-1")).Wall(g.world.Now())
-		other := g.world.Clock(g.host("broker-2")).Wall(g.world.Now())
+		own := g.World.Clock(g.host("broker-1")).Wall(g.World.Now())
+		other := g.World.Clock(g.host("broker-2")).Wall(g.World.Now())
 		off := time.Duration(own-other) * time.Millisecond
 		return off.Abs() > d/2
 	}
@@ -197,18 +199,18 @@ func TestOverlappingFaults(t *testing.T) {
   { at: 3s, for: 5s, fault: disk, target: { node: broker-1 }, latency: 50ms },
   { at: 4s, for: 20s, fault: kill, target: { follower_of: orders/0 } },
   { at: 5s, for: 5s, fault: disk, target: brokers, latency: 1ms }]`, "{}"), 3)
-	r.until(r.origin.Add(12 * time.Second))
+	r.until(history.Origin.Add(12 * time.Second))
 	latency := time.Duration(0)
-	for i := range r.faults.done {
-		if s := &r.faults.done[i]; !s.over(r.world.Now()) && r.faults.events[s.event].Fault == "disk" {
-			latency = max(latency, r.faults.events[s.event].Latency)
+	for i := range r.faults.Begun {
+		if s := r.faults.Begun[i]; !s.Over(r.World.Now()) && s.Event.Fault == "disk" {
+			latency = max(latency, s.Event.Latency)
 		}
 	}
 	if latency != 5*time.Millisecond {
 		t.Errorf("the slow disk that goes on adds %s", latency)
 	}
-	for _, s := range r.faults.done {
-		if r.faults.events[s.event].Fault == "kill" && r.world.State(s.hosts[0]) != sim.Exited {
+	for _, s := range r.faults.Begun {
+		if s.Event.Fault == "kill" && r.World.State(s.Hosts[0]) != sim.Exited {
 			t.Error("the end of a slow disk has started a killed broker")
 		}
 	}
@@ -233,20 +235,20 @@ func TestFaultsLast(t *testing.T) {
 		"killed in a rolling restart": {"{ at: 2s, operator: rolling_restart, target: { node: broker-1 } }, { at: 5s, for: 15s, fault: zone_outage, mode: kill, target: { zone: a } }",
 			down("broker-1", "controller-1")},
 		"killed in a zone without power": {"{ at: 2s, fault: kill, target: { leader_of: orders/0 } }, { at: 5s, for: 5s, fault: power_loss, target: brokers }",
-			func(g glimpse) bool { return g.world.State(g.faults.done[0].hosts[0]) == sim.Exited }},
+			func(g glimpse) bool { return g.World.State(g.faults.Begun[0].Hosts[0]) == sim.Exited }},
 		"killed after a crash": {"{ at: 8s, fault: poison_pill, partition: orders/1 }, { at: 12s, fault: kill, target: { clients: reader } }",
 			func(g glimpse) bool {
-				return down("reader-1", "reader-2")(g) && g.ledger.groups[0].presence.over(g.world.Now())
+				return down("reader-1", "reader-2")(g) && g.History.Groups[0].Presence.Over(g.World.Now())
 			}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := prepare(t, load(t, safe, "["+c.timeline+"]", "{}"), 3)
-			r.until(r.origin.Add(18 * time.Second))
+			r.until(history.Origin.Add(18 * time.Second))
 			if !c.lasts(glimpse{t, r}) {
 				t.Error("it is over before its end")
 			}
-			if last := &r.faults.done[1]; last.disturbed(r.world, &r.faults.events[last.event]) == 0 {
+			if r.faults.Effects(r.faults.Begun[1]) == 0 {
 				t.Error("it is said to have met nothing")
 			}
 		})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
@@ -15,16 +16,16 @@ func TestForgottenTopicsStayOnDisk(t *testing.T) {
 	controllers := "{ nodes: [controller-1, controller-2, controller-3] }"
 	s := load(t, "{ acks: all }", "[{ at: 5s, for: 5s, fault: kill, target: "+controllers+" }, { at: 7s, fault: disk, lose: true, target: "+controllers+" }]", "{}")
 	r := prepare(t, s, 1)
-	r.until(r.origin.Add(2 * time.Minute))
-	for _, h := range r.layout.brokers {
+	r.until(history.Origin.Add(2 * time.Minute))
+	for _, h := range r.Brokers {
 		logs := 0
-		r.world.Disk(h).Walk(func(file disk.FileInfo) {
+		r.World.Disk(h).Walk(func(file disk.FileInfo) {
 			if strings.HasPrefix(file.Path, "orders-") && strings.Contains(file.Path, "-stray/") && strings.HasSuffix(file.Path, ".log") && file.Size > 0 {
 				logs++
 			}
 		})
 		if logs != 3 {
-			t.Errorf("%s has %d of its 3 logs", r.layout.hosts[h].name, logs)
+			t.Errorf("%s has %d of its 3 logs", r.Hosts[h].Name, logs)
 		}
 	}
 }

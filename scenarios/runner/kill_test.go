@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -87,12 +88,12 @@ func TestKilledConsumer(t *testing.T) {
 func TestDeadBrokersAreCollected(t *testing.T) {
 	r := prepare(t, load(t, safe, `[{ at: 6s, for: 1s, fault: kill, target: { node: broker-1 } },
   { at: 8s, for: 1s, fault: power_loss, target: { node: broker-2 } }, { at: 10s, operator: restart, target: { node: broker-3 } }]`, "{}"), 1)
-	r.until(r.origin.Add(5 * time.Second))
+	r.until(history.Origin.Add(5 * time.Second))
 	var dead []weak.Pointer[broker.Node]
-	for _, h := range r.layout.brokers {
-		dead = append(dead, weak.Make(r.view.node(h)))
+	for _, h := range r.Brokers {
+		dead = append(dead, weak.Make(r.Node(h)))
 	}
-	r.until(r.origin.Add(40 * time.Second))
+	r.until(history.Origin.Add(40 * time.Second))
 	runtime.GC()
 	for i, node := range dead {
 		if node.Value() != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 )
 
 // Goal: every metric of the vocabulary is measured, in every statistic, series and
@@ -133,13 +134,13 @@ func TestPresence(t *testing.T) {
 	c.Pauses = []scenarios.Window{{At: 10 * time.Second, For: 5 * time.Second}}
 	s.Workload.Consumers = append(s.Workload.Consumers, *c)
 	s.Workload.Consumers[1].Pauses, s.Workload.Consumers[1].StopAt = nil, 8*time.Second
-	p := newPresence(s, "readers", 0)
+	p := history.NewPresence(s, "readers", 0)
 	for _, c := range []struct {
 		now, from time.Duration
 		running   bool
 	}{{4 * time.Second, 0, false}, {6 * time.Second, 5 * time.Second, true}, {11 * time.Second, 5 * time.Second, false},
 		{16 * time.Second, 15 * time.Second, true}, {31 * time.Second, 15 * time.Second, false}} {
-		if from, running := p.since(clock.Instant(c.now)); from != clock.Instant(c.from) || running != c.running {
+		if from, running := p.Since(clock.Instant(c.now)); from != clock.Instant(c.from) || running != c.running {
 			t.Errorf("at %s: since %s, running %v", c.now, time.Duration(from), running)
 		}
 	}
@@ -168,13 +169,5 @@ func TestHangingApplicationIsUnavailable(t *testing.T) {
 	s.Workload.Consumers[0].Stalls = []scenarios.Window{{At: 10 * time.Second, For: 20 * time.Second}}
 	if h := runSeed(t, s, 1).Thresholds[0]; h.Held || !strings.HasPrefix(h.Measured, "20") && !strings.HasPrefix(h.Measured, "19") {
 		t.Errorf("%+v", h)
-	}
-}
-
-// One record in ten million that was delivered again is not none.
-func TestShareOfOneIsNotNone(t *testing.T) {
-	res := &reports.Result{Records: reports.Records{Acked: 10_000_000, Redelivered: 1}}
-	if n := (&run{}).countOf(&scenarios.Assertion{Metric: "duplicate_ratio"}, partWhole, res); n != 1 {
-		t.Errorf("%d millionths", n)
 	}
 }

@@ -2,13 +2,14 @@ package runner
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -63,9 +64,9 @@ func TestUnavailableWithoutASend(t *testing.T) {
 func TestDroppedRecordsCountWhenDue(t *testing.T) {
 	s := onPaper(t, "%TIMELINE%", "{ at: 10s, for: 10s, fault: pause, target: { node: broker-1 } }")
 	r := prepare(t, s, 1)
-	r.until(r.origin.Add(30 * time.Second))
-	r.ledger.Dropped(client.TopicPartition{Partition: -1}, []client.Due{{At: r.origin.Add(15 * time.Second), Count: 3}}, "max.block.ms")
-	if got := r.ledger.errors; got[phase.During] != 3 || got.total() != 3 {
+	r.until(history.Origin.Add(30 * time.Second))
+	r.Observer.Dropped(client.TopicPartition{Partition: -1}, []client.Due{{At: history.Origin.Add(15 * time.Second), Count: 3}}, "max.block.ms")
+	if got := r.History.Counts.ProduceErrors; got[phase.During] != 3 || got.Total() != 3 {
 		t.Errorf("%v errors before, during and after", got)
 	}
 }
@@ -83,33 +84,17 @@ func TestLimitsThatAreHitExactly(t *testing.T) {
 	}
 }
 
-// What is told of a limit that was missed by little shows that it was.
-func TestMissedByLittle(t *testing.T) {
-	for _, c := range []struct {
-		unit  scenarios.UnitKind
-		value int64
-		want  string
-	}{
-		{scenarios.UnitDuration, 15_000_400_000, "15.0004s"}, {scenarios.UnitDuration, 15_034_000_000, "15.03s"}, {scenarios.UnitDuration, 14_999_900_000, "15s"},
-		{scenarios.UnitBytes, 15_000_000_001, "15000000001 B"}, {scenarios.UnitBytes, 15_000_000_000, "15.0 GB"}, {scenarios.UnitBytes, 16_000_000_000, "16.0 GB"},
-	} {
-		if got := measuredText(&scenarios.Assertion{Unit: c.unit, Compare: scenarios.LessOrEqual, Limit: 15_000_000_000}, c.value); got != c.want {
-			t.Errorf("%d at a limit of 15,000,000,000 is told as %s, want %s", c.value, got, c.want)
-		}
-	}
-}
-
 // The seconds of the series are those of the histogram log: a record counts in the second
 // in which it is acknowledged, the last one too if the run ends within it.
 func TestSecondsOfTheSeries(t *testing.T) {
 	r := prepare(t, onPaper(t), 1)
-	r.until(r.origin.Add(10500 * time.Millisecond))
+	r.until(history.Origin.Add(10500 * time.Millisecond))
 	res := r.outcome().Result
 	if len(res.Series) != 11 || res.Series[0].Second != 0 || res.Series[10].Second != 10 {
 		t.Fatalf("%+v", res.Series)
 	}
 	logged := 0
-	for h := range r.ledger.produce.seconds.intervals() {
+	for h := range res.Histograms[slices.IndexFunc(res.Histograms, func(h reports.NamedHistogram) bool { return h.Name == "produce" })].Intervals {
 		if h.TotalCount() != 1 || h.StartTimeMs() != int64(1000*logged) {
 			t.Errorf("%d records from %d ms", h.TotalCount(), h.StartTimeMs())
 		}
@@ -159,8 +144,8 @@ func TestNothingIsProvedByNothing(t *testing.T) {
 func TestWaitingIsUnavailability(t *testing.T) {
 	const down, killed = "{ at: 20s, for: 35s, fault: pause, target: { node: broker-1 } }", "{ at: 50s, for: 8s, fault: kill, target: { clients: writer } }"
 	r := prepare(t, onPaper(t, "%TIMELINE%", down), 1)
-	r.until(r.origin.Add(50 * time.Second))
-	r.partial = true
+	r.until(history.Origin.Add(50 * time.Second))
+	r.evidence.Partial = true
 	if res := r.outcome().Result; res.Unavailability[0].FromSeconds != 20 || res.Unavailability[0].LongestSeconds != 30 || res.RTOSeconds != -1 || res.LagRecoverySeconds != -1 {
 		t.Errorf("interrupted at 50 s: %+v, RTO %v s, lag back after %v s", res.Unavailability[0], res.RTOSeconds, res.LagRecoverySeconds)
 	}
@@ -236,18 +221,18 @@ func TestNothingCountsBeforeTheScenario(t *testing.T) {
 		t.Errorf("%+v, of a group that forms before", x)
 	}
 	r := prepare(t, onPaper(t), 1)
-	r.until(r.origin.Add(-5 * time.Second))
-	var moved tally
-	var short stall
-	r.ledger.count(&moved)
-	r.watch.short(&short, r.world.Now(), true)
-	if moved.total() != 0 || !r.until(r.origin.Add(3*time.Second)) {
-		t.Errorf("%d events before the scenario", moved.total())
+	r.until(history.Origin.Add(-5 * time.Second))
+	var moved history.Tally
+	var short history.Stall
+	r.History.Count(&moved)
+	short.Set(true, r.World.Now(), r.History.Faults)
+	if moved.Total() != 0 || !r.until(history.Origin.Add(3*time.Second)) {
+		t.Errorf("%d events before the scenario", moved.Total())
 	}
-	r.ledger.count(&moved)
-	r.watch.short(&short, r.world.Now(), false)
-	if moved.total() != 1 || short.longest != 3*time.Second || short.from != r.origin {
-		t.Errorf("%d events, short for %v", moved.total(), short.longest)
+	r.History.Count(&moved)
+	short.Set(false, r.World.Now(), r.History.Faults)
+	if moved.Total() != 1 || short.Longest != 3*time.Second || short.From != history.Origin {
+		t.Errorf("%d events, short for %v", moved.Total(), short.Longest)
 	}
 }
 
@@ -307,35 +292,6 @@ func TestWhatHeldUpAnOutage(t *testing.T) {
 		if u := runSeed(t, c.scenario, 1).Unavailability[0]; u.HeldUpBy != c.heldUpBy || u.LongestSeconds < c.longest {
 			t.Errorf("%s: %+v, want it to be held up by %q", name, u, c.heldUpBy)
 		}
-	}
-}
-
-// Records of two producers are due at 10 s and at 20 s, and the later one is acknowledged first:
-// the partition has taken nothing for 20 s by then. The other one waits for 5 s more.
-func TestWhoWaitsLongest(t *testing.T) {
-	r := prepare(t, onPaper(t), 1)
-	p, at := r.ledger.part(0, 0), func(second int64) clock.Instant { return clock.Instant(second * int64(time.Second)) }
-	for _, due := range []int64{10, 20} {
-		p.wants(at(due))
-		p.waiting++
-	}
-	p.wants(at(20))
-	p.took(&client.Batch{Now: at(30)}, r)
-	if p.produce.longest != 20*time.Second || p.produce.from != at(10) {
-		t.Errorf("%v from %v on", p.produce.longest, p.produce.from)
-	}
-	if p.took(&client.Batch{Now: at(35)}, r); p.produce.last != at(35) || p.produce.wanting || p.produce.outside != 20*time.Second {
-		t.Errorf("%+v", p.produce)
-	}
-	// One is given up at 50 s, and another one that was due before that is sent behind a third.
-	p.missed(at(40), phase.Before, at(50), r)
-	for _, due := range []int64{70, 45} {
-		p.wants(at(due))
-		p.waiting++
-	}
-	p.wants(at(70))
-	if p.took(&client.Batch{Now: at(80)}, r); p.produce.longest != 40*time.Second || p.produce.from != at(40) {
-		t.Errorf("%v from %v on", p.produce.longest, p.produce.from)
 	}
 }
 
@@ -415,18 +371,5 @@ func TestPhasesAndSeconds(t *testing.T) {
 	res = runSeed(t, onPaper(t, "%CONFIG%", "linger.ms: 0, acks: 0, enable.idempotence: false"), 1)
 	if p := res.Series[10]; p.ProduceP99 > 1 || p.E2EP99 < 200 || p.E2EP99 > 201 {
 		t.Errorf("%+v", p)
-	}
-}
-
-// A leader that is cut off acknowledges more batches than are remembered: all of them must be lost.
-func TestMoreIsLostThanIsRemembered(t *testing.T) {
-	r := prepare(t, onPaper(t), 1)
-	p := &r.watch.predictor
-	p.parts[0][0].epochs = []epochBegin{{epoch: 0, before: -1}, {epoch: 1, before: 0}}
-	for i := range int64(2 * ackedMax) {
-		p.ackedBy(&client.Batch{Count: 1}, i, 0)
-	}
-	if lost := p.parts[0][0].lost(); lost != 2*ackedMax {
-		t.Errorf("%d records, want %d", lost, 2*ackedMax)
 	}
 }

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,17 +44,5 @@ func TestAllReadKnowsNoExcuse(t *testing.T) {
 				t.Errorf("%+v, and %d passed over", n, res.PassedOver[0].Records)
 			}
 		})
-	}
-}
-
-// Who has lost a partition hands out what it had fetched, after its successor began at latest.
-func TestPassedOverAndDeliveredAfterAll(t *testing.T) {
-	s := skipped{to: 100}
-	s.given(100, 110, 20)
-	s.given(40, 60, 110)
-	s.given(15, 30, 110)
-	s.cut(90)
-	if want := []offsets{{30, 40}, {60, 90}}; !slices.Equal(s.spans, want) {
-		t.Errorf("%v, want %v", s.spans, want)
 	}
 }

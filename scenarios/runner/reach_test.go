@@ -10,6 +10,9 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/netsim/reach"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim"
 )
@@ -26,10 +29,9 @@ const (
 // bare is a scenario's network and timeline without any process: the hosts do
 // nothing but measure whom they reach.
 type bare struct {
-	t      *testing.T
-	layout *layout
-	world  *sim.World
-	faults *faults
+	t *testing.T
+	*simcluster.Cluster
+	faults *simfault.Injector
 	mesh   *reach.Mesh
 	round  int // the next one that is quiet
 }
@@ -44,17 +46,17 @@ func newBare(t *testing.T, seed uint64, zones, timeline string) *bare {
 	}
 	text := strings.NewReplacer(threeZones, zones, "per_zone: 1, config", brokers, "per_zone: 1 }", "count: 3 }", "%CONFIG%", safe, "%TIMELINE%", "["+timeline+"]", "%EXPECT%", "{}").Replace(small)
 	s := scenariotest.Parse(t, text)
-	b := &bare{t: t, layout: newLayout(s)}
-	topology := b.layout.topology(s)
+	b := &bare{t: t, Cluster: simcluster.New(s)}
+	topology := b.Topology(s)
 	for i := range topology.Hosts {
 		topology.Hosts[i].Ports = reach.Ports(2 * reachRounds)
 	}
-	b.world = sim.New(sim.Config{Seed: seed, Topology: topology, Hosts: make([]sim.HostConfig, len(topology.Hosts))})
-	b.faults = newFaults(&view{layout: b.layout, world: b.world}, s, sim.Streams(seed).New("faults", 0), clock.Instant(warmUp))
+	b.Attach(sim.New(sim.Config{Seed: seed, Topology: topology, Hosts: make([]sim.HostConfig, len(topology.Hosts))}))
+	b.faults = simfault.New(b.Cluster, seed)
 	for h := range topology.Hosts {
-		b.world.Network().SetListening(netsim.HostID(h), true)
+		b.World.Network().SetListening(netsim.HostID(h), true)
 	}
-	b.mesh = reach.New(b.world.Network(), 0, len(topology.Hosts), 2*reachRounds)
+	b.mesh = reach.New(b.World.Network(), 0, len(topology.Hosts), 2*reachRounds)
 	for round := range reachRounds {
 		b.mesh.Dial(round)
 	}
@@ -63,15 +65,15 @@ func newBare(t *testing.T, seed uint64, zones, timeline string) *bare {
 
 // at carries the timeline out up to a time of the scenario.
 func (b *bare) at(when time.Duration) {
-	until := clock.Instant(warmUp).Add(when)
+	until := history.Origin.Add(when)
 	for b.faults.Next() <= until {
 		now := b.faults.Next()
 		b.run(now)
-		b.faults.Act(now, b.world)
+		b.faults.Act(now, b.World)
 	}
 	b.run(until)
-	if len(b.faults.missed) > 0 {
-		b.t.Fatal(b.faults.missed)
+	if len(b.faults.Missed) > 0 {
+		b.t.Fatal(b.faults.Missed)
 	}
 }
 
@@ -83,13 +85,13 @@ func (b *bare) run(until clock.Instant) {
 }
 
 // passes is a rule for frames from one host to another.
-type passes func(from, to *hostInfo) bool
+type passes func(from, to *simcluster.Host) bool
 
-func everything(*hostInfo, *hostInfo) bool { return true }
+func everything(*simcluster.Host, *simcluster.Host) bool { return true }
 
 func (b *bare) matrix(rule passes) reach.Matrix {
-	return reach.Pairs(len(b.layout.hosts), func(from, to netsim.HostID) bool {
-		return from == to || rule(&b.layout.hosts[from], &b.layout.hosts[to])
+	return reach.Pairs(len(b.Hosts), func(from, to netsim.HostID) bool {
+		return from == to || rule(&b.Hosts[from], &b.Hosts[to])
 	})
 }
 
@@ -97,8 +99,8 @@ func (b *bare) want(what string, got, want reach.Matrix) {
 	b.t.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
 		var names []string
-		for _, h := range b.layout.hosts {
-			names = append(names, h.name+"/"+h.zone)
+		for _, h := range b.Hosts {
+			names = append(names, h.Name+"/"+h.Zone)
 		}
 		b.t.Errorf("%s: is\n%sand must be\n%s", what, got.Text(names), want.Text(names))
 	}
@@ -115,8 +117,8 @@ func (b *bare) probe(what string, rule passes, fresh passes) {
 	b.run(b.mesh.Now().Add(50 * time.Millisecond))
 	b.want(what+", requests", b.mesh.Requests(quiet), b.matrix(rule))
 	b.want(what+", answers", b.mesh.Answers(quiet), b.matrix(rule))
-	b.want(what+", connects", b.mesh.Dialled(made), b.matrix(func(x, y *hostInfo) bool { return fresh(x, y) && fresh(y, x) }))
-	b.want(what+", is connected to", b.mesh.Open(made), b.matrix(func(x, y *hostInfo) bool { return fresh(x, y) && fresh(y, x) }))
+	b.want(what+", connects", b.mesh.Dialled(made), b.matrix(func(x, y *simcluster.Host) bool { return fresh(x, y) && fresh(y, x) }))
+	b.want(what+", is connected to", b.mesh.Open(made), b.matrix(func(x, y *simcluster.Host) bool { return fresh(x, y) && fresh(y, x) }))
 }
 
 // whole asks that every connection of the rounds so far stands, and has lost
@@ -137,32 +139,32 @@ func (b *bare) whole() {
 
 // in tells whether a host is one of a set: of its zone, its name, or that of its
 // clients, which are numbered.
-func in(names ...string) func(*hostInfo) bool {
-	return func(h *hostInfo) bool {
-		client := h.name[:max(0, strings.LastIndexByte(h.name, '-'))]
-		return slices.Contains(names, h.zone) || slices.Contains(names, h.name) || slices.Contains(names, client)
+func in(names ...string) func(*simcluster.Host) bool {
+	return func(h *simcluster.Host) bool {
+		client := h.Name[:max(0, strings.LastIndexByte(h.Name, '-'))]
+		return slices.Contains(names, h.Zone) || slices.Contains(names, h.Name) || slices.Contains(names, client)
 	}
 }
 
 // vanish is the meaning of a cut: frames from one set to another do not arrive.
-func vanish(from, to func(*hostInfo) bool) passes {
-	return func(x, y *hostInfo) bool { return !from(x) || !to(y) }
+func vanish(from, to func(*simcluster.Host) bool) passes {
+	return func(x, y *simcluster.Host) bool { return !from(x) || !to(y) }
 }
 
-func outside(set func(*hostInfo) bool) func(*hostInfo) bool {
-	return func(h *hostInfo) bool { return !set(h) }
+func outside(set func(*simcluster.Host) bool) func(*simcluster.Host) bool {
+	return func(h *simcluster.Host) bool { return !set(h) }
 }
 
 func together(rules ...passes) passes {
-	return func(x, y *hostInfo) bool {
+	return func(x, y *simcluster.Host) bool {
 		return !slices.ContainsFunc(rules, func(rule passes) bool { return !rule(x, y) })
 	}
 }
 
 // apart is a cut between two sets, both ways; alone is one between a set and all
 // others.
-func apart(a, b func(*hostInfo) bool) passes { return together(vanish(a, b), vanish(b, a)) }
-func alone(set func(*hostInfo) bool) passes  { return apart(set, outside(set)) }
+func apart(a, b func(*simcluster.Host) bool) passes { return together(vanish(a, b), vanish(b, a)) }
+func alone(set func(*simcluster.Host) bool) passes  { return apart(set, outside(set)) }
 
 // Goal: each way to cut the network cuts between those whom the file names, in the
 // direction that it names, with the clients of a zone, and nobody else: while it
@@ -286,13 +288,13 @@ func TestWhoReachesWhomInAShape(t *testing.T) {
 // one. Hosts that stand at one point must reach the same ones, and each other; hosts
 // that stand at none must reach everybody.
 func (b *bare) points(m reach.Matrix) reach.Matrix {
-	severalZones := slices.ContainsFunc(b.layout.hosts, func(h hostInfo) bool { return h.zone != b.layout.hosts[0].zone })
+	severalZones := slices.ContainsFunc(b.Hosts, func(h simcluster.Host) bool { return h.Zone != b.Hosts[0].Zone })
 	var names []string
 	point := func(h netsim.HostID) int {
-		info := &b.layout.hosts[h]
-		name := info.zone
+		info := &b.Hosts[h]
+		name := info.Zone
 		if !severalZones {
-			if name = info.name; info.role != roleBroker {
+			if name = info.Name; info.Role != simcluster.RoleBroker {
 				return -1
 			}
 		}
@@ -317,11 +319,11 @@ func (b *bare) points(m reach.Matrix) reach.Matrix {
 // Goal: the faults of connections hit those of their target with anybody, and no
 // other; what is made later is sound.
 func TestWhoseConnectionsAreHit(t *testing.T) {
-	for target, set := range map[string]func(*hostInfo) bool{
+	for target, set := range map[string]func(*simcluster.Host) bool{
 		"{ zone: b }": in("b"), "{ nodes: [broker-1, broker-2] }": in("broker-1", "broker-2"), "{ clients: [reader] }": in("reader"),
 	} {
-		touches := func(x, y *hostInfo) bool { return set(x) || set(y) }
-		spares := func(x, y *hostInfo) bool { return !touches(x, y) }
+		touches := func(x, y *simcluster.Host) bool { return set(x) || set(y) }
+		spares := func(x, y *simcluster.Host) bool { return !touches(x, y) }
 		t.Run("reset "+target, func(t *testing.T) {
 			s := newBare(t, 1, threeZones, "{ at: 10s, fault: reset_connections, target: "+target+" }")
 			s.at(10*time.Second + time.Millisecond)

@@ -6,6 +6,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -18,15 +19,15 @@ func recreates(t *testing.T) *scenarios.Scenario {
 func TestTopicIsRecreated(t *testing.T) {
 	for seed := uint64(1); seed <= 3; seed++ {
 		r := prepare(t, recreates(t), seed)
-		r.carryOut()
+		r.drive()
 		res := r.outcome().Result
 		if n := res.Records; res.Verdict != reports.Pass || n.Acked != 2000 || n.Lost+n.Unverified > 0 || len(res.Faults) != 1 {
 			t.Errorf("seed %d: %s", seed, reports.Text(res, false))
 		}
 		for topic, least := range []int64{700, 1100} {
 			written, read := int64(0), int64(0)
-			for p := range r.ledger.topics[topic].partitions {
-				written, read = written+r.ledger.topics[topic].partitions[p].ackedEnd, read+r.ledger.groups[0].frontier[topic][p]
+			for p := range r.History.Topics[topic].Partitions {
+				written, read = written+r.History.Topics[topic].Partitions[p].AckedEnd, read+r.History.Groups[0].Partitions[topic][p].Frontier
 			}
 			if written < least || read < least {
 				t.Errorf("seed %d: topic %d was written up to %d and read up to %d, want %d", seed, topic, written, read, least)
@@ -40,14 +41,14 @@ func TestTopicIsRecreated(t *testing.T) {
 func TestRecreatedTopicIsJudged(t *testing.T) {
 	at := lin.Partition{Topic: 1}
 	tell := func(r *run, token uint64) {
-		r.ledger.FetchInvoked(0, client.TopicPartition{Topic: 1})
-		r.ledger.FetchAnswered(0, client.TopicPartition{Topic: 1}, 5, token, true)
+		r.Observer.FetchInvoked(0, client.TopicPartition{Topic: 1})
+		r.Observer.FetchAnswered(0, client.TopicPartition{Topic: 1}, 5, token, true)
 	}
 	offset := func(r *run, late bool) uint64 { // the group is told what it had committed for the first topic
-		for token, told := range r.ledger.former {
-			if told < r.ledger.topics[1].created {
+		for token, told := range r.History.OldTopicCommits() {
+			if told < r.History.Topics[1].Created {
 				if late {
-					r.ledger.former[token] = r.world.Now()
+					r.History.OldTopicCommits()[token] = r.World.Now()
 				}
 				tell(r, token)
 				return token
@@ -62,29 +63,29 @@ func TestRecreatedTopicIsJudged(t *testing.T) {
 	}{
 		"nothing": {func(*run) {}, ""},
 		"a record of the first topic": {func(r *run) {
-			end := r.audited[1][0].end
-			r.ledger.checker.ReaderReset(1000, at, end, r.ledger.event())
-			r.ledger.checker.ReadBatch(1000, at, end, 1, lin.NewBatchID(0, 1), 0, r.ledger.event())
+			end := r.FinalRead.Partitions[1][0].End
+			r.History.Checkers.Log.ReaderReset(1000, at, end, r.History.Event())
+			r.History.Checkers.Log.ReadBatch(1000, at, end, 1, lin.NewBatchID(0, 1), 0, r.History.Event())
 		}, "phantom-record"},
 		"an acknowledged record is nowhere": {func(r *run) {
-			r.ledger.checker.Invoke(at, lin.NewBatchID(99, 1), 1, true, r.ledger.event())
-			r.ledger.checker.Acked(at, lin.NewBatchID(99, 1), -1, r.ledger.event())
+			r.History.Checkers.Log.Invoke(at, lin.NewBatchID(99, 1), 1, true, r.History.Event())
+			r.History.Checkers.Log.Acked(at, lin.NewBatchID(99, 1), -1, r.History.Event())
 		}, "lost-ack"},
-		"the group begins late":                            {func(r *run) { r.ledger.passedOver(r.ledger.groups[0], 0, at, r.ledger.groups[0].frontier[1][0]+3, 0) }, "skipped-by-group"},
+		"the group begins late":                            {func(r *run) { r.History.CheckNoGap(0, at, r.History.Groups[0].Partitions[1][0].Frontier+3) }, "skipped-by-group"},
 		"the group begins where it was in the first topic": {func(r *run) { offset(r, false) }, "offset-of-a-deleted-topic"},
 		"a commit that was under way":                      {func(r *run) { offset(r, true) }, ""},
 		"and is found twice":                               {func(r *run) { tell(r, offset(r, true)) }, ""},
 		"and is forgotten in time": {func(r *run) {
 			offset(r, true)
-			key := r.ledger.groups[0].key(1, 0)
+			key := r.History.Groups[0].Key(history.At(1, 0))
 			for token := range lin.OffsetToken(10_000) {
-				r.ledger.offsets.CommitInvoked(key, token+1, 5, r.ledger.event())
-				r.ledger.offsets.CommitReturned(key, token+1, lin.Ok, r.ledger.event())
+				r.History.Checkers.Offsets.CommitInvoked(key, token+1, 5, r.History.Event())
+				r.History.Checkers.Offsets.CommitReturned(key, token+1, lin.Ok, r.History.Event())
 			}
 		}, ""},
-		"a commit behind the end": {func(r *run) { r.inside.GroupCommitted(r.ledger.inCluster(1, 0), 1<<40, r.world.Now()) },
+		"a commit behind the end": {func(r *run) { r.Invariants.GroupCommitted(r.InvariantName(history.At(1, 0)), 1<<40, r.World.Now()) },
 			"a committed group offset is below the committed end"},
-		"the same for the first topic": {func(r *run) { r.inside.GroupCommitted(r.ledger.inCluster(0, 0), 1<<40, r.world.Now()) }, ""},
+		"the same for the first topic": {func(r *run) { r.Invariants.GroupCommitted(r.InvariantName(history.At(0, 0)), 1<<40, r.World.Now()) }, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -23,12 +23,12 @@ func TestWhoSendsWhat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	go func() { r.carryOut(); _ = write.Close() }()
+	go func() { r.drive(); _ = write.Close() }()
 	accepted := regexp.MustCompile(`^\S+ (\S+) accepted conn (\d+) .* from (\S+)$`)
 	request := regexp.MustCompile(`^\S+ (\S+) frame conn (\d+), .* request (\S+) v`)
 	role := func(name string) string {
-		h, _ := r.world.Host(name)
-		return r.layout.hosts[h].role.String()
+		h, _ := r.World.Host(name)
+		return r.Hosts[h].Role.String()
 	}
 	peers, seen := map[[2]string]string{}, map[[3]string]bool{}
 	for lines := bufio.NewScanner(read); lines.Scan(); {

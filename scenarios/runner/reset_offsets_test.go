@@ -1,13 +1,14 @@
 package runner
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -46,29 +47,17 @@ func TestResetOffsets(t *testing.T) {
 	}
 }
 
-// Who has been taken back is done when all of it has been given again, by a member that has begun there: others may
-// still hand out what they had fetched before.
-func TestRewound(t *testing.T) {
-	b := rewound{on: true, at: 10, reader: 1}
-	if b.reads(2, 30, 50) || !b.reads(1, 20, 50) || !b.on || b.at != 20 {
-		t.Errorf("half way: %+v", b)
-	}
-	if !b.reads(1, 50, 50) || b.on {
-		t.Errorf("at the end: %+v", b)
-	}
-}
-
 // Of a reset whose answer was lost nobody knows whether it has come about: the group may go on where it was.
 func TestResetWithoutAnAnswer(t *testing.T) {
 	for code, found := range map[int16]int64{kerr.NetworkException.Code: 0, 0: 1} {
 		r := prepare(t, load(t, safe, "[]", "{}"), 1)
 		r.until(clock.Instant(time.Second))
-		a, m := (*adminObserver)(r), &client.Commit{Token: 7, Offset: 5}
+		a, m := r.AdminObserver(), &client.Commit{Token: 7, Offset: 5}
 		a.Resetting("readers", m)
 		a.Reset(m, code)
-		r.ledger.FetchInvoked(0, client.TopicPartition{})
-		r.ledger.FetchAnswered(0, client.TopicPartition{}, -1, 0, true)
-		if got := r.ledger.offsets.Finish(1).Findings.Total; int64(got) != found {
+		r.Observer.FetchInvoked(0, client.TopicPartition{})
+		r.Observer.FetchAnswered(0, client.TopicPartition{}, -1, 0, true)
+		if got := r.History.Checkers.Offsets.Finish(1).Findings.Total; int64(got) != found {
 			t.Errorf("error %d: %d findings, want %d", code, got, found)
 		}
 	}
@@ -78,20 +67,24 @@ func TestResetWithoutAnAnswer(t *testing.T) {
 // time 4 s ago, and others.
 func TestResetToATime(t *testing.T) {
 	r := prepare(t, load(t, safe, "[]", "{}"), 1)
-	r.until(r.origin.Add(10 * time.Second))
-	now := r.world.Now()
+	r.until(history.Origin.Add(10 * time.Second))
+	now := r.World.Now()
 	since := now.Add(-4 * time.Second)
-	batches := r.watch.predictor.parts[0][0].acked
-	first := batches[slices.IndexFunc(batches, func(b ackedBatch) bool { return b.due >= since })].base
+	first := int64(-1)
+	r.Invariants.Stored(r.World.Disk, "orders", 0, func(b record.Batch) {
+		if first < 0 && b.MaxTimestamp() >= int64(r.World.Clock(r.Brokers[0]).Wall(since)) {
+			first = b.BaseOffset()
+		}
+	})
 	for _, c := range []struct {
 		offset int64
 		wrong  int
 	}{{first, 0}, {first + 1, 1}, {first - 1, 1}} {
-		before := r.ledger.findingsTotal
-		a, m := (*adminObserver)(r), &client.Commit{Token: uint64(c.offset), Offset: c.offset, Since: since, Asked: now}
+		before := r.History.Findings.Total
+		a, m := r.AdminObserver(), &client.Commit{Token: uint64(c.offset), Offset: c.offset, Since: since, Asked: now}
 		a.Resetting("readers", m)
 		a.Reset(m, 0)
-		if got := r.ledger.findingsTotal - before; got != c.wrong {
+		if got := r.History.Findings.Total - before; got != c.wrong {
 			t.Errorf("offset %d, where %d is the first: %d findings, want %d", c.offset, first, got, c.wrong)
 		}
 	}

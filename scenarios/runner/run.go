@@ -1,11 +1,20 @@
+// Package runner runs a scenario in the simulator: it builds the cluster and its clients, runs the timeline, waits until
+// everything has settled, and returns the verdict. It owns no rule of Kafka and no rule of checking.
 package runner
 
 import (
+	"fmt"
 	"io"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -41,13 +50,86 @@ type Outcome struct {
 	Checkpoints []sim.Checkpoint
 }
 
-// Run carries out a scenario with one seed. An error means that the scenario
+// Run runs a scenario with one seed. An error means that the scenario
 // cannot be built; everything that happens within the run is in the result.
 func Run(s *scenarios.Scenario, o Options) (*Outcome, error) {
 	r, err := newRun(s, o)
 	if err != nil {
 		return nil, err
 	}
-	r.carryOut()
+	r.drive()
 	return r.outcome(), nil
+}
+
+// RestartAfterExit is systemd's RestartSec of a Kafka unit: a process that halts or stops by itself comes back, a
+// killed one only as the scenario says.
+const RestartAfterExit = simcluster.RestartAfterExit
+
+// RefusedAcknowledgement reports whether an error means that a share group's acknowledgement was refused before
+// anything was written.
+func RefusedAcknowledgement(code int16) bool { return simcluster.RefusedAcknowledgement(code) }
+
+// run is one run of a scenario.
+type run struct {
+	*simcluster.Cluster
+	options    Options
+	faults     *simfault.Injector
+	sampler    *metric.Sampler
+	nextSample clock.Instant
+	evidence   verdict.Run // what the driver has noticed so far
+}
+
+func newRun(s *scenarios.Scenario, o Options) (*run, error) {
+	r := &run{Cluster: simcluster.New(s), options: o, nextSample: history.Origin}
+	r.faults = simfault.New(r.Cluster, o.Seed)
+	err := r.Start(simcluster.Options{Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults})
+	if err != nil {
+		return nil, err
+	}
+	r.sampler = metric.NewSampler(r.History)
+	r.evidence = verdict.Run{History: r.History, Sampler: r.sampler, Inside: r.Cluster, Measures: metric.Inside}
+	return r, nil
+}
+
+// Next implements sim.Timeline.
+func (r *run) Next() clock.Instant { return r.nextSample }
+
+// Act implements sim.Timeline: it samples the run once a second.
+func (r *run) Act(now clock.Instant, _ *sim.World) {
+	r.nextSample = now.Add(time.Second)
+	r.Poll()
+	health := r.CommittedHealth()
+	if r.sampler.NeedsOnline() {
+		health.Online = r.Online()
+	}
+	health.LoadOver = now > history.Origin.Add(r.Scenario.Duration.Truncate(time.Second)) && r.ProducersIdle()
+	r.sampler.Sample(now, health)
+}
+
+// outcome collects what the simulator knows about the run, and gets the verdict.
+func (r *run) outcome() *Outcome {
+	s, trace, e := r.Scenario, r.World.Trace(), &r.evidence
+	r.Finish()
+	r.sampler.Close(r.CommittedHealth())
+	r.faults.CheckEffects()
+	faults, actions := r.faults.Injected()
+	res := &reports.Result{
+		KnownBugs: s.KnownBugs, File: s.File, Seed: r.options.Seed, Replay: fmt.Sprintf("simrun %s --seed 0x%x", s.File, r.options.Seed),
+		TraceHash: fmt.Sprintf("%016x", trace.Hash()), Events: trace.Events(), VirtualSeconds: float64(r.World.Now()) / float64(time.Second),
+		Faults: r.faults.Report(), FaultsInjected: faults + actions,
+	}
+	r.Describe(res)
+	e.FaultsInjected = faults
+	e.Unhealed = e.Partial && (!r.faults.Done() || r.History.Faults.LastHeal() > r.World.Now())
+	e.Doubts, e.Timeline = append(e.Doubts, r.Observer.Refusals()...), r.faults.Missed
+	if !e.Partial {
+		e.Timeline = append(e.Timeline, r.faults.Unfinished()...)
+	}
+	if r.MetadataLost() {
+		e.RootCauses = append(e.RootCauses, reports.Reason{
+			Kind: reports.MetadataLost,
+			Text: "committed metadata is gone: most controllers have lost their disks, or were given older copies, and no configuration survives that",
+		})
+	}
+	return &Outcome{Result: res, Files: verdict.Decide(e, res), Checkpoints: trace.Checkpoints()}
 }

@@ -10,6 +10,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -37,9 +38,9 @@ func sharingText(timeline string, committed bool) string {
 // short run for each mistake, planted when it is over.
 func TestShareGroupsAreJudged(t *testing.T) {
 	acquired := func(r *run, reader int32, offset int64) {
-		now := r.world.Now()
-		r.ledger.Acquired(&client.Acquired{Reader: reader, First: offset, Last: offset, DeliveryCount: 1,
-			FetchAnswer: client.FetchAnswer{Asked: now, Fetched: now, Broker: r.leaderOf(0, 0).LeaderID()}})
+		now := r.World.Now()
+		r.Observer.Acquired(&client.Acquired{Reader: reader, First: offset, Last: offset, DeliveryCount: 1,
+			FetchAnswer: client.FetchAnswer{Asked: now, Fetched: now, Broker: r.Leader(history.At(0, 0)).LeaderID()}})
 	}
 	for name, flaw := range map[string]struct {
 		plant func(r *run)
@@ -50,17 +51,19 @@ func TestShareGroupsAreJudged(t *testing.T) {
 		"given to two": {func(r *run) {
 			acquired(r, 0, 1<<40)
 			acquired(r, 1, 1<<40)
-			r.ledger.Continued(0, r.leaderOf(0, 0).LeaderID(), 0, r.world.Now()+1)
+			r.Observer.Continued(0, r.Leader(history.At(0, 0)).LeaderID(), 0, r.World.Now()+1)
 		}, "the claim single_holder was violated"},
 		"delivered without end": {func(r *run) {
-			r.ledger.Acquired(&client.Acquired{First: 1 << 40, Last: 1 << 40, DeliveryCount: 6})
+			r.Observer.Acquired(&client.Acquired{First: 1 << 40, Last: 1 << 40, DeliveryCount: 6})
 		}, "the claim delivery_counts was violated"},
 		"never given to anybody": {func(r *run) {
-			part := r.ledger.part(0, 0)
-			part.ackedEnd = part.seenEnd + 3
-			r.ledger.groups[0].frontier[0][0] = part.ackedEnd
+			part := r.History.Partition(history.At(0, 0))
+			part.AckedEnd = part.SeenEnd + 3
+			r.History.Groups[0].Partitions[0][0].Frontier = part.AckedEnd
 		}, "skipped-by-group"},
-		"not done with": {func(r *run) { r.ledger.part(0, 0).ackedEnd = r.ledger.part(0, 0).seenEnd + 1 }, "the claim all_read was violated"},
+		"not done with": {func(r *run) {
+			r.History.Partition(history.At(0, 0)).AckedEnd = r.History.Partition(history.At(0, 0)).SeenEnd + 1
+		}, "the claim all_read was violated"},
 	} {
 		for _, committed := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/%v", name, committed), func(t *testing.T) {
@@ -81,9 +84,11 @@ func TestDeadLettersAreJudged(t *testing.T) {
 		plant func(r *run)
 		said  string
 	}{
-		"none":         {func(*run) {}, ""},
-		"no letter":    {func(r *run) { r.ledger.letters.Due(firstKey, 0, r.ledger.part(0, 0).ackedEnd) }, "no-letter"},
-		"wrong letter": {func(r *run) { r.ledger.letters = new(lin.LetterChecker) }, "wrong-letter"},
+		"none": {func(*run) {}, ""},
+		"no letter": {func(r *run) {
+			r.History.Checkers.DeadLetters.Due(firstKey, 0, r.History.Partition(history.At(0, 0)).AckedEnd)
+		}, "no-letter"},
+		"wrong letter": {func(r *run) { r.History.Checkers.DeadLetters = new(lin.LetterChecker) }, "wrong-letter"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -144,10 +149,10 @@ func TestShareGroupStandsStill(t *testing.T) {
 		s := sharing(t, timeline, false)
 		s.Duration = 10 * time.Second
 		r := prepare(t, s, 1)
-		r.carryOut()
-		r.ledger.part(0, 0).ackedEnd++
-		r.audited[0][0].end++
-		if said, _ := r.behind(); strings.Contains(said, "to be done with") != stuck {
+		r.drive()
+		r.History.Partition(history.At(0, 0)).AckedEnd++
+		r.FinalRead.Partitions[0][0].End++
+		if said, _ := r.groupBehind(); strings.Contains(said, "to be done with") != stuck {
 			t.Errorf("%s: %q", timeline, said)
 		}
 	}

@@ -3,6 +3,7 @@ package runner
 import (
 	"testing"
 
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -13,13 +14,13 @@ func TestTopicsLieInAllZones(t *testing.T) {
 	s := scenariotest.Open(t, "../zone-failure-quick.yaml")
 	for _, seed := range []uint64{232, 1, 2, 3} {
 		r := prepare(t, s, seed)
-		r.until(r.origin)
-		for _, topic := range r.view.image().Topics {
+		r.until(history.Origin)
+		for _, topic := range r.Image().Topics {
 			for index, p := range topic.Partitions {
 				zones := map[string]bool{}
 				for _, id := range p.Replicas {
-					host, _ := r.layout.broker(id)
-					zones[r.layout.hosts[host].zone] = true
+					host, _ := r.Broker(id)
+					zones[r.Hosts[host].Zone] = true
 				}
 				if len(zones) != len(p.Replicas) {
 					t.Errorf("seed %d: %s-%d lies on brokers %v, in %d zones", seed, topic.Name, index, p.Replicas, len(zones))

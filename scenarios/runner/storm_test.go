@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 )
 
 // Goal: a storm of topics passes with two brokers and the active controller killed in
@@ -20,8 +21,8 @@ func TestStormLeavesNothing(t *testing.T) {
 			t.Errorf("seed %d: %s", seed, reports.Text(res, false))
 		}
 		r := prepare(t, s, seed)
-		r.until(r.origin.Add(40 * time.Second))
-		if _, created, deleted := r.admin.Calm(0); created < 50 || deleted < 40 {
+		r.until(history.Origin.Add(40 * time.Second))
+		if _, created, deleted := r.Admin.Calm(0); created < 50 || deleted < 40 {
 			t.Errorf("seed %d: %d topics created, %d deleted", seed, created, deleted)
 		}
 	}
@@ -33,21 +34,20 @@ func TestLeftoversOfAStormAreSeen(t *testing.T) {
 	s := load(t, "{ acks: all }", "[{ at: 5s, for: 5s, operator: admin_storm, rate: 10/s, partitions: 3, names: 8 }]", "{}")
 	r := prepare(t, s, 1)
 	var seen []string
-	r.until(r.origin.Add(5 * time.Second))
+	r.until(history.Origin.Add(5 * time.Second))
 	for at := 5100 * time.Millisecond; at < 15*time.Second; at += 100 * time.Millisecond {
-		r.until(r.origin.Add(at))
-		o := &r.faults.operate
-		if len(o.storms) == 0 {
+		r.until(history.Origin.Add(at))
+		if len(r.faults.Unfinished()) == 0 {
 			break
 		}
-		rest := o.storms[0].rest(r.world, r.view, o)
+		rest := r.faults.StormLeftovers()
 		for _, kind := range []string{"was still there", "known to be gone", "on its disk"} {
 			if strings.Contains(rest, kind) && (len(seen) == 0 || seen[len(seen)-1] != kind) {
 				seen = append(seen, kind)
 			}
 		}
 	}
-	if len(r.faults.operate.storms) > 0 {
+	if len(r.faults.Unfinished()) > 0 {
 		t.Error("the storm was not over after 15 s")
 	}
 	got := strings.Join(seen, ", ")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -17,20 +18,20 @@ func TestThrottledMove(t *testing.T) {
 	s := load(t, safe, "[{ at: 8s, operator: add_brokers, zones: [a] }, { at: 10s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-3, broker-4] }, throttle: 2MB }]", "{}")
 	s.Workload.Producers[0].MessageSize, s.Workload.Producers[0].For = 50<<10, 10*time.Second
 	r := prepare(t, s, 3)
-	throttle := scenarios.KV{Name: "follower.replication.throttled.rate", Value: "2000000"}
-	r.until(r.origin.Add(14 * time.Second))
-	if !slices.Contains(r.view.image().BrokerConfig("4"), throttle) || r.faults.done[1].over(r.world.Now()) {
-		t.Errorf("after 4 s: %v, %+v", r.view.image().BrokerConfig("4"), r.faults.done[1])
+	throttle := scenarios.KV{Name: "follower.replication.Throttled.rate", Value: "2000000"}
+	r.until(history.Origin.Add(14 * time.Second))
+	if !slices.Contains(r.Image().BrokerConfig("4"), throttle) || r.faults.Begun[1].Over(r.World.Now()) {
+		t.Errorf("after 4 s: %v, %+v", r.Image().BrokerConfig("4"), r.faults.Begun[1])
 	}
-	if h := r.view.health(r.watch.minISROf); h.underReplicated > 0 || h.inSync == h.replicas {
-		t.Errorf("the replica that is added makes %d partitions under-replicated", h.underReplicated)
+	if h := r.Health(); h.UnderReplicated > 0 || h.InSync == h.Replicas {
+		t.Errorf("the replica that is added makes %d partitions under-replicated", h.UnderReplicated)
 	}
-	r.until(r.origin.Add(25 * time.Second))
-	if !r.faults.done[1].over(r.world.Now()) || len(r.view.image().BrokerConfig("4")) > 0 || len(r.view.image().TopicConfig("orders")) != 1 {
-		t.Errorf("after 15 s: %v, %v, %+v", r.view.image().BrokerConfig("4"), r.view.image().TopicConfig("orders"), r.faults.done[1])
+	r.until(history.Origin.Add(25 * time.Second))
+	if !r.faults.Begun[1].Over(r.World.Now()) || len(r.Image().BrokerConfig("4")) > 0 || len(r.Image().TopicConfig("orders")) != 1 {
+		t.Errorf("after 15 s: %v, %v, %+v", r.Image().BrokerConfig("4"), r.Image().TopicConfig("orders"), r.faults.Begun[1])
 	}
-	if len(r.faults.missed) > 0 {
-		t.Error(r.faults.missed)
+	if len(r.faults.Missed) > 0 {
+		t.Error(r.faults.Missed)
 	}
 }
 

@@ -6,21 +6,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim/client"
-	"github.com/windtunnel/windtunnel/sim/disk"
 )
-
-// Goal: a disk is as fast as the file says, not to the next lower megabyte.
-func TestDiskBandwidth(t *testing.T) {
-	d := disk.New(*diskConfig(&scenarios.Disks{Bandwidth: 1_900_000}), 1)
-	d.Submit(0, &edge.DiskOp{Kind: edge.OpReplaceFile, Path: "f", Data: []edge.Slice{edge.NewBuffer(make([]byte, 1_900_000)).All()}})
-	if took := d.Next().Sub(0).Round(10 * time.Millisecond); took != time.Second {
-		t.Errorf("1.9 MB at 1.9 MB/s take %v", took)
-	}
-}
 
 // Goal: each way to describe a network becomes the distribution and the rates that
 // it says, in both directions.
@@ -36,7 +26,7 @@ func TestTopology(t *testing.T) {
 		},
 		Interface: 80_000,
 	}
-	got := newLayout(s).topology(s)
+	got := simcluster.New(s).Topology(s)
 	far := netsim.Link{Latency: netsim.Measured([]time.Duration{40 * ms, 41 * ms})}
 	want := netsim.Topology{
 		Loopback:  got.Loopback,
@@ -69,15 +59,15 @@ func TestTopology(t *testing.T) {
 func TestRacks(t *testing.T) {
 	s := load(t, safe, "[]", "{}")
 	r := prepare(t, s, 1)
-	for i := range r.layout.hosts {
-		h := &r.layout.hosts[i]
-		if h.role != roleConsumer {
+	for i := range r.Hosts {
+		h := &r.Hosts[i]
+		if h.Role != simcluster.RoleConsumer {
 			continue
 		}
-		for racks, want := range map[bool]string{false: "", true: h.zone} {
+		for racks, want := range map[bool]string{false: "", true: h.Zone} {
 			s.Workload.Consumers[0].Racks = racks
-			if got := r.consumerConfig(h, client.Identity{}).Settings.ClientRack; got != want {
-				t.Errorf("%s with racks %v: client.rack is %q, want %q", h.name, racks, got, want)
+			if got := r.ConsumerConfig(h, client.Identity{}).Settings.ClientRack; got != want {
+				t.Errorf("%s with racks %v: client.rack is %q, want %q", h.Name, racks, got, want)
 			}
 		}
 	}

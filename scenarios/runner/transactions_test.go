@@ -47,24 +47,24 @@ func TestTransactionsAreJudged(t *testing.T) {
 	}{
 		"none": {func(*run) {}, ""},
 		"given before its end": {func(r *run) {
-			r.ledger.transactions.Begun(first)
-			r.ledger.transactions.Given(0, firstKey.Partition, id, 1<<40, r.ledger.event())
+			r.History.Checkers.Transactions.Begun(first)
+			r.History.Checkers.Transactions.Given(0, firstKey.Partition, id, 1<<40, r.History.Event())
 		}, "uncommitted-read"},
 		"withheld for nothing": {func(r *run) {
-			r.ledger.transactions.Withheld(0, firstKey.Partition, id, 1<<40, r.ledger.event())
+			r.History.Checkers.Transactions.Withheld(0, firstKey.Partition, id, 1<<40, r.History.Event())
 		}, "lost-transaction"},
 		"never ended": {func(r *run) {
-			r.ledger.transactions.Begun(first)
-			r.ledger.transactions.Stored(firstKey.Partition, 1<<40, id, 1<<40, 1, r.ledger.event())
+			r.History.Checkers.Transactions.Begun(first)
+			r.History.Checkers.Transactions.Stored(firstKey.Partition, 1<<40, id, 1<<40, 1, r.History.Event())
 		}, "hanging-transaction"},
-		"not copied": {func(r *run) { r.ledger.kept[firstKey] += 1000 }, "not-copied"},
+		"not copied": {func(r *run) { r.History.SetCommitted(firstKey, r.History.Committed(firstKey)+1000) }, "not-copied"},
 		"copied twice": {func(r *run) {
-			e := r.ledger.event()
-			r.ledger.transactions.Begun(first)
-			r.ledger.transactions.CommitAsked(first, e)
-			r.ledger.copies.Sent(0, id, []lin.Copy{{From: firstKey.Partition, Offset: 0, Count: 1}})
-			r.ledger.copies.Stored(id)
-			r.ledger.transactions.Given(0, invoices, id, 1<<40, e)
+			e := r.History.Event()
+			r.History.Checkers.Transactions.Begun(first)
+			r.History.Checkers.Transactions.CommitAsked(first, e)
+			r.History.Checkers.Copies.Sent(0, id, []lin.Copy{{From: firstKey.Partition, Offset: 0, Count: 1}})
+			r.History.Checkers.Copies.Stored(id)
+			r.History.Checkers.Transactions.Given(0, invoices, id, 1<<40, e)
 		}, "copied-twice"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -20,14 +22,14 @@ func TestUpgrade(t *testing.T) {
   { at: 33s, operator: upgrade, release_version: 4.4 }]`, "{}")
 	r := prepare(t, s, 3)
 	of := func(release string) (n int) {
-		for _, h := range r.layout.hosts {
-			if h.role <= roleBroker && h.software.String() == release {
+		for _, h := range r.Hosts {
+			if h.Role <= simcluster.RoleBroker && h.Software.String() == release {
 				n++
 			}
 		}
 		return n
 	}
-	level := func() int16 { return r.faults.view.image().FeatureLevel(config.TransactionVersion) }
+	level := func() int16 { return r.Image().FeatureLevel(config.TransactionVersion) }
 	for _, c := range []struct {
 		at        time.Duration
 		new       func(int) bool
@@ -40,23 +42,23 @@ func TestUpgrade(t *testing.T) {
 		{36 * time.Second, func(n int) bool { return n > 0 && n < 6 }, 0, 2, 4},
 		{60 * time.Second, func(n int) bool { return n == 6 }, 2, 4, 4},
 	} {
-		r.until(r.origin.Add(c.at))
+		r.until(history.Origin.Add(c.at))
 		done := 0
-		for i := range r.faults.done {
-			if r.faults.done[i].over(r.world.Now()) {
+		for i := range r.faults.Begun {
+			if r.faults.Begun[i].Over(r.World.Now()) {
 				done++
 			}
 		}
-		if !c.new(of("4.4")) || level() != c.level || done != c.done || len(r.faults.done) != c.all {
-			t.Errorf("at %v: %d nodes of 4.4, transaction.version %d, %d of %d events done", c.at, of("4.4"), level(), done, len(r.faults.done))
+		if !c.new(of("4.4")) || level() != c.level || done != c.done || len(r.faults.Begun) != c.all {
+			t.Errorf("at %v: %d nodes of 4.4, transaction.version %d, %d of %d events done", c.at, of("4.4"), level(), done, len(r.faults.Begun))
 		}
 	}
-	for _, h := range r.layout.brokers {
-		if r.world.State(h) != sim.Running {
-			t.Errorf("%s does not run", r.world.Name(h))
+	for _, h := range r.Brokers {
+		if r.World.State(h) != sim.Running {
+			t.Errorf("%s does not run", r.World.Name(h))
 		}
 	}
-	if missed := append(r.faults.missed, r.faults.unfinished()...); len(missed) > 0 {
+	if missed := append(r.faults.Missed, r.faults.Unfinished()...); len(missed) > 0 {
 		t.Errorf("missed: %q", missed)
 	}
 }

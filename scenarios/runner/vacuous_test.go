@@ -6,8 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 // Goal: nothing is said to hold that was never put to the test. Method: runs in which
@@ -21,16 +25,16 @@ func TestLatencyIsNotBackBecauseTheLoadEnds(t *testing.T) {
 		"{ after_heal: { produce_latency: { reach: baseline, within: 50s } } }")
 	s.Cluster.Network.CrossZone.Jitter = 0
 	r := prepare(t, s, 1)
-	if !r.until(r.lastHeal().Add(s.Timeline[0].At + s.Timeline[0].For)) {
+	if !r.until(r.History.Faults.LastHeal().Add(s.Timeline[0].At + s.Timeline[0].For)) {
 		t.Fatal("interrupted")
 	}
-	for i := range r.layout.hosts {
-		if h := &r.layout.hosts[i]; h.role == roleBroker {
-			host, _ := r.world.Host(h.name)
-			r.world.Disk(host).SetLatency(everyOp, s.Duration/100)
+	for i := range r.Hosts {
+		if h := &r.Hosts[i]; h.Role == simcluster.RoleBroker {
+			host, _ := r.World.Host(h.Name)
+			r.World.Disk(host).SetLatency(disk.KindsOf(edge.OpWrite, edge.OpSync, edge.OpRead), s.Duration/100)
 		}
 	}
-	r.carryOut()
+	r.drive()
 	h := r.outcome().Result.Thresholds[0]
 	if h.Held || h.Measured != "never" {
 		t.Errorf("%+v", h)
@@ -97,7 +101,7 @@ func TestWhatAnInterruptedRunKnows(t *testing.T) {
 func TestInterruptedBeforeAllWasRead(t *testing.T) {
 	s := onPaper(t, "%CONSUMER%", "stalls: [{ at: 5s, for: 20s }]", "%EXPECT%", "safety: [all_read]")
 	for second, want := range map[time.Duration]reports.Verdict{20: reports.Inconclusive, 1000: reports.Pass} {
-		out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < warmUp+second*time.Second }})
+		out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < scenarios.WarmUp+second*time.Second }})
 		if err != nil || out.Result.Verdict != want {
 			t.Errorf("at %d s: %v\n%s", second, err, reports.Text(out.Result, false))
 		}
@@ -111,7 +115,7 @@ func TestWhatAnInterruptedRunHasDecided(t *testing.T) {
 		"%EXPECT%", `during_fault: { produce_unavailability: ["max<=29s", "max<=40s", "max>=40s"], produce_errors: ">=1" },
   thresholds: { e2e_latency: ["max<1s", "max>9s", "min>30m", "p50<2us"], consumer_lag: { total: ["max==1", "max==9"] }, recovery_time: max<1s },
   after_heal: { online_partitions: { reach: 100%, within: 1s } }`)
-	out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < warmUp+50*time.Second }})
+	out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < scenarios.WarmUp+50*time.Second }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,8 +154,8 @@ func TestTheLivingAreAskedFor(t *testing.T) {
   { at: 20s, for: 12s, fault: kill, target: { leader_of: orders/0 } }]`, "{}"), 1)
 	var said []string
 	for at := time.Duration(0); at < 40*time.Second; at += time.Second / 2 {
-		r.until(r.origin.Add(at))
-		lacks := strings.TrimLeft(r.sick(), "0123456789 ")
+		r.until(history.Origin.Add(at))
+		lacks := strings.TrimLeft(r.unhealthy(), "0123456789 ")
 		if n := len(said); n == 0 || said[n-1] != lacks {
 			said = append(said, lacks)
 		}

@@ -11,6 +11,9 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/invariant"
 )
@@ -24,7 +27,7 @@ import (
 func judgedWith(t *testing.T, s *scenarios.Scenario, plant func(*run)) (res *reports.Result, said string) {
 	t.Helper()
 	r := prepare(t, s, 1)
-	r.carryOut()
+	r.drive()
 	plant(r)
 	res = r.outcome().Result
 	said = strings.Join(res.Reasons, "\n")
@@ -48,15 +51,15 @@ var firstKey = lin.OffsetKey{Group: 0, Partition: lin.Partition{Topic: 0, Index:
 
 // sendUnseen is a batch that was acknowledged at a place where nothing is.
 func sendUnseen(r *run) {
-	c, p, id := r.ledger.checker, firstKey.Partition, lin.NewBatchID(99, 1)
-	c.Invoke(p, id, 1, true, r.ledger.event())
-	c.Acked(p, id, -1, r.ledger.event())
+	c, p, id := r.History.Checkers.Log, firstKey.Partition, lin.NewBatchID(99, 1)
+	c.Invoke(p, id, 1, true, r.History.Event())
+	c.Acked(p, id, -1, r.History.Event())
 }
 
 // readOther gives the auditor another batch where it has read one before.
 func readOther(r *run) {
-	c, p, e := r.ledger.checker, firstKey.Partition, r.ledger.event()
-	end := r.audited[0][0].end
+	c, p, e := r.History.Checkers.Log, firstKey.Partition, r.History.Event()
+	end := r.FinalRead.Partitions[0][0].End
 	for i, reader := range []int32{1000, 1001} {
 		id := lin.NewBatchID(99, uint64(i+1))
 		c.Invoke(p, id, 1, true, e)
@@ -69,23 +72,34 @@ func readOther(r *run) {
 
 // moveLogStart takes a partition's first record away, which nothing permits.
 func moveLogStart(r *run) {
-	leader := r.leaderOf(0, 0)
+	leader := r.Leader(history.At(0, 0))
 	leader.Log().AdvanceStart(&step.Context{Out: &edge.Effects{}, Buffers: &edge.Pool{}}, 1)
-	r.watch.predictor.leads(leader)
+	r.Invariants.Sweep()
 }
 
 // passOver gives a group a batch that lies so many records behind what it has been
 // given so far.
 func passOver(r *run, records int64) {
-	g := r.ledger.groups[0]
-	at := g.frontier[0][0]
-	r.ledger.passedOver(g, 0, firstKey.Partition, at+records, at)
+	r.History.CheckNoGap(0, firstKey.Partition, r.History.Groups[0].Partitions[0][0].Frontier+records)
 }
 
 // cutDelivered announces that the last records of a partition, which were
 // delivered, are gone.
 func cutDelivered(r *run) {
-	r.ledger.checker.Truncated(firstKey.Partition, r.audited[0][0].end-1, 0, r.ledger.event())
+	r.History.Checkers.Log.Truncated(firstKey.Partition, r.FinalRead.Partitions[0][0].End-1, 0, r.History.Event())
+}
+
+// predictedLoss is a cluster whose elections explain the loss of some records of the first partition.
+type predictedLoss struct {
+	*simcluster.Cluster
+	records int64
+}
+
+func (l predictedLoss) PredictedLoss(p lin.Partition) int64 {
+	if p == firstKey.Partition {
+		return l.records
+	}
+	return 0
 }
 
 var flaws = []struct {
@@ -97,38 +111,38 @@ var flaws = []struct {
 }{
 	{"none", "{ safety: [no_lost_acks, no_phantom_reads, all_read, single_owner] }", func(*run) {}, reports.Pass, ""},
 	{"two owners", "", func(r *run) {
-		r.ledger.owners.Assigned(firstKey, 1, 77, 1)
-		r.ledger.owners.Assigned(firstKey, 2, 77, 2)
+		r.History.Checkers.Owners.Assigned(firstKey, 1, 77, 1)
+		r.History.Checkers.Owners.Assigned(firstKey, 2, 77, 2)
 	}, reports.Fail, "two-owners"},
 	{"a commit is forgotten", "", func(r *run) {
 		key := lin.OffsetKey{Group: 5, Partition: firstKey.Partition}
 		for token := lin.OffsetToken(1 << 40); token < 1<<40+2; token++ {
-			r.ledger.offsets.CommitInvoked(key, token, int64(token), 1)
-			r.ledger.offsets.CommitReturned(key, token, lin.Ok, 2)
+			r.History.Checkers.Offsets.CommitInvoked(key, token, int64(token), 1)
+			r.History.Checkers.Offsets.CommitReturned(key, token, lin.Ok, 2)
 		}
-		r.ledger.offsets.FetchReturned(key, r.ledger.offsets.FetchInvoked(key), 1<<40, 1<<40, 3)
+		r.History.Checkers.Offsets.FetchReturned(key, r.History.Checkers.Offsets.FetchInvoked(key), 1<<40, 1<<40, 3)
 	}, reports.Fail, "offset-rewind"},
 	{"a producer id twice", "", func(r *run) {
-		r.ledger.ids.Granted(-1, 1<<40, 0, 1, 1)
-		r.ledger.ids.Granted(-1, 1<<40, 0, 2, 2)
+		r.History.Checkers.ProducerIDs.Granted(-1, 1<<40, 0, 1, 1)
+		r.History.Checkers.ProducerIDs.Granted(-1, 1<<40, 0, 2, 2)
 	}, reports.Fail, "producer-id-reused"},
 	{"metadata forks", "", func(r *run) {
 		for value := range uint64(2) {
-			r.watch.versions.Observed(int32(1000+value), firstKey.Partition, lin.MetadataVersion{LeaderEpoch: 1000}, value, 1)
+			r.History.Checkers.Metadata.Observed(int32(1000+value), firstKey.Partition, lin.MetadataVersion{LeaderEpoch: 1000}, value, 1)
 		}
 	}, reports.Fail, "metadata-fork"},
 	{"a corrupt record", "", func(r *run) {
-		r.ledger.Corrupt(0, client.TopicPartition{}, 7, "a wrong CRC")
+		r.Observer.Corrupt(0, client.TopicPartition{}, 7, "a wrong CRC")
 	}, reports.Fail, "corrupt-record"},
-	{"a consumer gave up", "", func(r *run) { r.ledger.Stopped(0, 82, "fenced") }, reports.Fail, "consumer-stopped"},
+	{"a consumer gave up", "", func(r *run) { r.Observer.Stopped(0, 82, "fenced") }, reports.Fail, "consumer-stopped"},
 	{"an invariant", "", func(r *run) {
-		r.inside.GroupCommitted(invariant.Partition{Topic: "orders"}, 1<<40, r.world.Now())
+		r.Invariants.GroupCommitted(invariant.Partition{Topic: "orders"}, 1<<40, r.World.Now())
 	}, reports.Fail, "a committed group offset is below the committed end"},
-	{"an invariant that only the last sweep sees", "", func(r *run) { r.leaderOf(0, 0).Log().SetHighWatermark(0) }, reports.Fail,
+	{"an invariant that only the last sweep sees", "", func(r *run) { r.Leader(history.At(0, 0)).Log().SetHighWatermark(0) }, reports.Fail,
 		"the high watermark never falls within a leader's term"},
 	{"a replica with another byte", "", func(r *run) {
-		host, _ := r.world.Host("broker-1")
-		r.world.Disk(host).FlipBit("orders-0/*0.log")
+		host, _ := r.World.Host("broker-1")
+		r.World.Disk(host).FlipBit("orders-0/*0.log")
 	}, reports.Fail, "replicas are identical below the high watermark"},
 	{"a log start that moves for no reason", "", moveLogStart, reports.Fail, "log-start-invalid"},
 	{"a group is not given what lies before", "", func(r *run) { passOver(r, 3) }, reports.Fail, "skipped-by-group"},
@@ -136,55 +150,54 @@ var flaws = []struct {
 	{"an acknowledged record is nowhere", "", sendUnseen, reports.Fail, "lost-ack"},
 	{"two records at one place", "", readOther, reports.Fail, "inconsistent-offset"},
 	{"phantoms", "{ safety: [no_phantom_reads] }", cutDelivered, reports.Fail, "the claim no_phantom_reads was violated"},
-	{"a phantom handed out late", "{ safety: [no_phantom_reads] }", func(r *run) { r.ledger.phantoms = 1 }, reports.Fail,
+	{"a phantom handed out late", "{ safety: [no_phantom_reads] }", func(r *run) { r.History.Counts.Phantoms = 1 }, reports.Fail,
 		"the claim no_phantom_reads was violated"},
-	{"not all read", "{ safety: [all_read] }", func(r *run) { r.ledger.groups[0].frontier[0][0]-- }, reports.Fail,
+	{"not all read", "{ safety: [all_read] }", func(r *run) { r.History.Groups[0].Partitions[0][0].Frontier-- }, reports.Fail,
 		"the claim all_read was violated"},
 	{"loss that no election explains", "{ loss: predicted }", sendUnseen, reports.Fail, "0 acknowledged records must have been lost by the elections, and 1 were"},
 	{"predicted loss that is not there", "{ loss: predicted }", func(r *run) {
-		p := &r.watch.predictor.parts[0][0]
-		p.missing = append(p.missing, ackedBatch{base: 0, count: 3})
+		r.evidence.Inside = predictedLoss{r.Cluster, 3}
 	}, reports.Fail, "3 acknowledged records must have been lost by the elections, and 0 were"},
 	{"permitted and predicted loss where none is expected", "", func(r *run) {
 		sendUnseen(r)
-		r.watch.predictor.parts[0][0].missing = []ackedBatch{{count: 1}}
-		r.claims[0].Made = false // no_lost_acks
+		r.evidence.Inside = predictedLoss{r.Cluster, 1}
+		r.History.Guarantees[0].Made = false // no_lost_acks
 	}, reports.Fail, "1 acknowledged records were lost, the scenario expects none"},
 	{"no loss where some is meant", "{ loss: some }", func(*run) {}, reports.Inconclusive, "no acknowledged record was lost"},
-	{"a claim that is not to be had", "{ safety: [no_lost_acks] }", func(r *run) { r.claims[0].Made = false }, reports.Inconclusive, "does not allow to claim"},
+	{"a claim that is not to be had", "{ safety: [no_lost_acks] }", func(r *run) { r.History.Guarantees[0].Made = false }, reports.Inconclusive, "does not allow to claim"},
 	{"too few delivered", "{ minimums: { delivered: 1000000 } }", func(*run) {}, reports.Inconclusive, "records were delivered, the scenario asks for 1000000"},
 	{"too few elections", "{ minimums: { elections: 9 } }", func(*run) {}, reports.Inconclusive, "leaders were elected"},
 	{"too few rebalances", "{ minimums: { rebalances: 1000 } }", func(*run) {}, reports.Inconclusive, "rebalances were completed"},
-	{"nothing compacted", "", func(r *run) { r.scenario.Expect.Minimums.Compacted = 1 }, reports.Inconclusive, "records were compacted away"},
-	{"too few faults", "", func(r *run) { r.scenario.Expect.Minimums.Faults = 2 }, reports.Inconclusive, "faults were injected"},
-	{"a fault that missed", "", func(r *run) { r.faults.missed = append(r.faults.missed, "kill did nothing") }, reports.Inconclusive, "kill did nothing"},
-	{"a stuck cluster", "", func(r *run) { r.stuck = append(r.stuck, "no controller is active") }, reports.Fail, "no controller is active"},
+	{"nothing compacted", "", func(r *run) { r.Scenario.Expect.Minimums.Compacted = 1 }, reports.Inconclusive, "records were compacted away"},
+	{"too few faults", "", func(r *run) { r.Scenario.Expect.Minimums.Faults = 2 }, reports.Inconclusive, "faults were injected"},
+	{"a fault that missed", "", func(r *run) { r.faults.Missed = append(r.faults.Missed, reports.Reason{Text: "kill did nothing"}) }, reports.Inconclusive, "kill did nothing"},
+	{"a stuck cluster", "", func(r *run) { r.fail(reports.NoProgress, "no controller is active") }, reports.Fail, "no controller is active"},
 	{"a state that does not last", "", func(r *run) {
-		r.sampler.recoveries = append(r.sampler.recoveries, recovery{
-			want: scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Minute}, reached: clock.Never, missed: clock.Never})
+		r.sampler.Recoveries = append(r.sampler.Recoveries, metric.Recovery{
+			Want: scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Minute}, Reached: clock.Never, Lapsed: clock.Never})
 	}, reports.Fail, "in_sync_replicas reaches 100% within 1m0s (after) was never"},
 	{"a state that comes too late", "", func(r *run) {
-		r.sampler.recoveries = append(r.sampler.recoveries, recovery{
-			want:    scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Second},
-			reached: r.lastHeal().Add(2 * time.Second), missed: clock.Never})
+		r.sampler.Recoveries = append(r.sampler.Recoveries, metric.Recovery{
+			Want:    scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Second},
+			Reached: r.History.Faults.LastHeal().Add(2 * time.Second), Lapsed: clock.Never})
 	}, reports.Fail, "was after 2s"},
-	{"nothing was measured", `{ thresholds: { e2e_latency: ["p99<1h"] } }`, func(r *run) { r.ledger.e2e = newLatency() }, reports.Fail, "was nothing"},
+	{"nothing was measured", `{ thresholds: { e2e_latency: ["p99<1h"] } }`, func(r *run) { r.History.EndToEnd = history.NewLatency() }, reports.Fail, "was nothing"},
 	{"porcupine alone finds it", "", func(r *run) {
-		e := r.ledger.event()
-		r.windows[0].ReaderReset(1000, 0, e)
-		r.windows[0].ReadBatch(1000, 0, 1, lin.NewBatchID(99, 1), 0, e)
+		e := r.History.Event()
+		r.History.Checkers.Windows[0].ReaderReset(1000, 0, e)
+		r.History.Checkers.Windows[0].ReadBatch(1000, 0, 1, lin.NewBatchID(99, 1), 0, e)
 	}, reports.Fail, "porcupine-0.html"},
 	{"porcupine cannot decide", "", func(r *run) {
-		r.windows = append(r.windows, lin.NewRecorder(firstKey.Partition, lin.WindowConfig{}))
+		r.History.Checkers.Windows = append(r.History.Checkers.Windows, lin.NewRecorder(firstKey.Partition, lin.WindowConfig{}))
 	}, reports.Inconclusive, "porcupine could not decide"},
 	{"a partition was not read to its end", "", func(r *run) {
-		r.ledger.checker.Invoke(lin.Partition{Topic: 0, Index: 99}, lin.NewBatchID(99, 1), 1, true, r.ledger.event())
+		r.History.Checkers.Log.Invoke(lin.Partition{Topic: 0, Index: 99}, lin.NewBatchID(99, 1), 1, true, r.History.Event())
 	}, reports.Inconclusive, "orders-99 was not drained"},
 	{"nobody was looked at from inside", "", func(r *run) {
-		r.inside = (&run{scenario: r.scenario, layout: r.layout, view: r.view, ledger: r.ledger, watch: r.watch, world: r.world}).newInside()
+		r.Invariants = r.NewInvariants()
 	},
 		reports.Inconclusive, "no replica was ever looked at"},
-	{"a run that was cut short", "", func(r *run) { r.partial = true }, reports.Inconclusive, "the run was interrupted"},
+	{"a run that was cut short", "", func(r *run) { r.evidence.Partial = true }, reports.Inconclusive, "the run was interrupted"},
 }
 
 func TestEveryFlawReachesTheVerdict(t *testing.T) {
@@ -213,8 +226,8 @@ func TestFindingsAreInTheTimeOfTheScenario(t *testing.T) {
 	s := load(t, safe, "[]", "{}")
 	s.Duration, s.Settle = 5*time.Second, 5*time.Second
 	r := prepare(t, s, 1)
-	r.until(r.origin.Add(3 * time.Second))
-	r.ledger.Corrupt(0, client.TopicPartition{}, 7, "a wrong CRC")
+	r.until(history.Origin.Add(3 * time.Second))
+	r.Observer.Corrupt(0, client.TopicPartition{}, 7, "a wrong CRC")
 	if a := r.outcome().Result.Anomalies; len(a) != 1 || a[0].AtSeconds != 3 {
 		t.Errorf("%+v, want one at 3 s", a)
 	}
@@ -223,15 +236,13 @@ func TestFindingsAreInTheTimeOfTheScenario(t *testing.T) {
 // A leader that does not know of its successor yet, since the network is overloaded, tells an old
 // end. Kafka knows no lease; of the newest leader it would be a finding.
 func TestOnlyTheNewestLeaderIsHeldToItsEnd(t *testing.T) {
-	for epoch, want := range map[int32]reports.Verdict{3: reports.Inconclusive, 4: reports.Fail} {
+	for epoch, want := range map[int32]reports.Verdict{-1: reports.Inconclusive, 0: reports.Fail} {
 		r := prepare(t, load(t, safe, "[]", "{}"), 1)
-		r.until(r.origin.Add(5 * time.Second))
-		tp, now := client.TopicPartition{}, r.world.Now()
-		r.ledger.epochOf = func(int32, int32) int32 { return 4 }
-		r.ledger.part(0, 0).strict = question{} // whatever the auditor has asked
-		r.ledger.ListInvoked(r.auditor, tp, now)
-		r.ledger.ListedEnd(&client.ListedEnd{Reader: r.auditor, Epoch: epoch, Invoked: now})
-		r.partial = true
+		r.until(history.Origin.Add(5500 * time.Millisecond)) // between two requests of the auditor
+		tp, now := client.TopicPartition{}, r.World.Now()
+		r.Observer.ListInvoked(r.FinalRead.Auditor, tp, now)
+		r.Observer.ListedEnd(&client.ListedEnd{Reader: r.FinalRead.Auditor, Epoch: epoch, Invoked: now})
+		r.evidence.Partial = true
 		if res := r.outcome().Result; res.Verdict != want {
 			t.Errorf("epoch %d:\n%s", epoch, reports.Text(res, false))
 		}

@@ -9,8 +9,10 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // eventsPerRunMax bounds one run: the longest honest ones need a tenth of it. A
@@ -27,61 +29,68 @@ type Judgement struct {
 	Result    *reports.Result
 }
 
-// explanations are the reasons for which a run may prove nothing without anybody
-// being at fault. Everything else that is inconclusive is a failure: in these
-// small runs nothing outgrows the checkers' memory, and every log can be read to
-// its end once everything has settled.
-var explanations = append(misses, explanation{
-	"was still waiting for", "a rolling restart goes on when a broker is in sync again, which other faults may put off beyond the end; that it gets there is asked for by itself",
-}, explanation{
-	"grade: the controllers did not have", "levels wait for the software of the last broker",
-}, explanation{
-	": INVALID_UPDATE_VERSION", "the same, until the operator gives up",
-}, explanation{
-	"had not taken the new offsets", "a group is empty between two processes for as long as was drawn, and its coordinator may be gone just then",
-}, explanation{
-	"was still copying", "with a transaction for each poll, small fetches and far zones that takes as long as it takes",
-}, explanation{
-	"records when the duration was over", "so does sending with memory for few batches and a long linger.ms",
-})
+// excuse says when an inconclusive reason is no bug. Any other reason is a failure: in these small runs nothing outgrows
+// the checkers' memory, and every log can be read to its end once everything has settled.
+type excuse uint8
 
-// misses are those of faults that came to nothing by chance. All else that such a run
-// has shown counts.
-var misses = []explanation{
-	{"was nobody", "the target is found at run time: there may be no leader, follower, coordinator or active controller just then"},
-	{" was down", "the same of a restart: the node that it meant may be down just then"},
-	{" met nothing: ", "nobody may send just then what a fault would hold back, look up a name, have written to a segment or run at all"},
-	{"was no replica of", "partitions wander, and the broker that shall lead one may have none of it by then"},
-	{"was already as it asks", "so do leaders, and a move may be drawn to where the partition lies"},
-	{": OFFSET_OUT_OF_RANGE", "and more records shall be deleted than there are"},
-	{": NO_REASSIGNMENT_IN_PROGRESS", "and a move that shall be cancelled may be over"},
-	{": INVALID_REPLICA_ASSIGNMENT", "or nobody would be in sync without those that it adds"},
-	{": PREFERRED_LEADER_NOT_AVAILABLE", "the broker that shall lead may be down or out of sync just then; it is asked for once"},
-	{"move_leader of", "the same, if nothing has made it the leader later"},
-	{"faults were injected, the scenario asks for", "follows from both"},
+const (
+	inexcusable excuse = iota
+	// missedByChance: a fault or an operation came to nothing. Everything else that the run has shown counts.
+	missedByChance
+	// tookTooLong: other faults, or a slow load, have delayed something beyond the end.
+	tookTooLong
+	// leftUnavailable: excusable only if the timeline leaves nodes down or destroys data, so that a partition may have no
+	// leader for ever, or too few in-sync replicas.
+	leftUnavailable
+	// hitDamage: excusable only if the timeline damages stored data, at which a reader stops.
+	hitDamage
+	// notFullyRead: what the checkers say in turn of a partition that one of the last two has kept from being read.
+	notFullyRead
+)
+
+var kindExcuses = map[reports.ReasonKind]excuse{
+	reports.TargetMissing:        missedByChance, // there may be no leader, follower, coordinator or active controller just then
+	reports.NoEffect:             missedByChance, // nothing may be sent just then, and partitions may already be where they are moved
+	reports.TooFewFaults:         missedByChance, // follows from both
+	reports.LoadUnfinished:       tookTooLong,    // with small buffers, small fetches and far zones
+	reports.PartitionUnavailable: leftUnavailable,
+	reports.FinalReadStalled:     hitDamage,
+	reports.NotFullyRead:         notFullyRead,
 }
 
-type explanation struct{ text, why string }
-
-// of tells whether it explains a reason.
-func (e explanation) of(reason string) bool { return strings.Contains(reason, e.text) }
-
-// unreadable are reasons that count as explained only when the schedule leaves
-// nodes down or data destroyed, so that a partition may have no leader for ever,
-// or too few in-sync replicas. The runner has looked at the cluster for them.
-var unreadable = []string{
-	"was not read to its end: there is no active controller", "was not read to its end: it has no leader",
-	"was not read to its end: fewer than min.insync.replicas are in sync", "partitions with a leader each at the end",
-	": LEADER_NOT_AVAILABLE", "was not over at the end", "was not complete at the end", "replicas at the end", "was not unregistered at the end",
+// refusalExcuses are those of operations that the cluster refused, by Kafka's error.
+var refusalExcuses = map[string]excuse{
+	kerr.OffsetOutOfRange.Message:            missedByChance, // more records were to be deleted than there are
+	kerr.NoReassignmentInProgress.Message:    missedByChance, // the move to cancel was over
+	kerr.InvalidReplicaAssignment.Message:    missedByChance, // or no replica would be in sync without it
+	kerr.PreferredLeaderNotAvailable.Message: missedByChance, // the election is requested once
+	kerr.InvalidUpdateVersion.Message:        tookTooLong,    // levels wait for the software of the last broker
+	kerr.LeaderNotAvailable.Message:          leftUnavailable,
 }
 
-// consequences are what the checkers say in turn of a partition that was not read
-// to its end.
-var consequences = []string{"was not drained", "porcupine could not decide: the partition was not drained"}
+// unfinishedExcuses are those of operations that were not complete at the end, by verb. Liveness checks by itself that
+// every replica gets in sync again.
+var unfinishedExcuses = map[string]excuse{
+	"move_leader":     missedByChance, // its broker was out of sync just then
+	"rolling_restart": tookTooLong,
+	"upgrade":         tookTooLong,
+	"downgrade":       tookTooLong,
+	"reset_offsets":   tookTooLong, // the group's coordinator may be down for all of its pause
+	"add_partitions":  leftUnavailable,
+	"restart":         leftUnavailable,
+	"reassign":        leftUnavailable,
+	"decommission":    leftUnavailable,
+}
 
-// neverCame is how the runner ends the reason of a run in which a cluster that nothing
-// disturbs has not come to life: that fails whatever the scenario expects.
-const neverCame = "after everything had settled"
+func excuseOf(r reports.Reason) excuse {
+	switch r.Kind {
+	case reports.OperationRefused:
+		return refusalExcuses[r.Error]
+	case reports.OperationUnfinished:
+		return unfinishedExcuses[r.Verb]
+	}
+	return kindExcuses[r.Kind]
+}
 
 // Try runs a scenario once and judges it. It never panics: an assertion of the
 // simulated system is a finding like any other.
@@ -119,8 +128,10 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 			fail(a.Kind, a.Partition+": "+a.Text)
 		}
 	}
+	afterHeal := len(res.Thresholds) - len(s.Expect.AfterHeal) // they come last
 	for i := range res.Thresholds {
-		if t := &res.Thresholds[i]; !t.Held && !(stopped(res) && strings.HasPrefix(t.Name, "stable_groups")) {
+		ofGroups := afterHeal >= 0 && i >= afterHeal && s.Expect.AfterHeal[i-afterHeal].Name == "stable_groups"
+		if t := &res.Thresholds[i]; !t.Held && !(stopped(res) && ofGroups) {
 			fail("missed: "+shrink.Kind(t.Name), t.Name+" was "+t.Measured)
 		}
 	}
@@ -129,9 +140,9 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 			fail("missed: all_read", c.Why)
 		}
 	}
-	for _, reason := range res.Reasons {
-		if strings.Contains(reason, neverCame) && !damaged(s) { // nobody reads past a hole in the only copy
-			fail("stuck: "+shrink.Kind(reason), reason)
+	for _, reason := range res.TypedReasons {
+		if (reason.Kind == reports.NoProgress || reason.Kind == reports.BatchesUndecided) && !damaged(s) { // no reader gets past a hole in the only copy
+			fail("stuck: "+shrink.Kind(reason.Text), reason.Text)
 		}
 	}
 	if l := res.PermittedLoss; l != nil && l.Predicted != l.Observed && !(l.Predicted < l.Observed && l.Unpredictable) && !damaged(s) {
@@ -141,12 +152,16 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		return j
 	}
 	j.Explained, j.Missed = true, true
-	for _, reason := range res.Reasons {
-		j.Missed = j.Missed && slices.ContainsFunc(misses, func(e explanation) bool { return e.of(reason) })
-		if !explained(s, reason, res.Reasons) {
+	for _, reason := range res.TypedReasons {
+		j.Missed = j.Missed && excuseOf(reason) == missedByChance
+		if !excused(s, reason, res.TypedReasons) {
 			j.Explained = false
-			fail("inconclusive: "+shrink.Kind(reason), reason)
+			fail("inconclusive: "+shrink.Kind(reason.Text), reason.Text)
 		}
+	}
+	if len(res.TypedReasons) < len(res.Reasons) {
+		j.Explained = false
+		fail("inconclusive: a reason without a kind", strings.Join(res.Reasons, "\n"))
 	}
 	return j
 }
@@ -171,14 +186,14 @@ func stopped(res *reports.Result) bool { return res.FencedMembers > 0 || lost(re
 // lost tells whether a group has lost the cluster: a draw may decommission every broker
 // that it bootstraps from.
 func lost(res *reports.Result) bool {
-	return slices.ContainsFunc(res.Reasons, func(reason string) bool { return strings.Contains(reason, "has lost the cluster") })
+	return slices.ContainsFunc(res.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.BootstrapLost })
 }
 
 // ofDamage is what is found where readers meet a batch that its disk has damaged. In a
 // compacted log it is missed like one that the cleaner should have kept. A leader that comes
 // back with a shorter log has its followers cut theirs.
 var ofDamage = []string{
-	"corrupt-record", "skipped-records", "skipped-by-group",
+	history.CorruptRecord, lin.SkippedRecords.String(), history.SkippedByGroup,
 	lin.NewestRemoved.String(), lin.TombstoneRemoved.String(), lin.Resurrected.String(), lin.CompactedTooYoung.String(),
 	"invariant: an elected leader holds the committed prefix", "invariant: an in-sync replica holds the committed prefix",
 }
@@ -190,27 +205,22 @@ func damaged(s *scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Damages() })
 }
 
-// explained tells whether one of a run's reasons is nobody's fault.
-func explained(s *scenarios.Scenario, reason string, all []string) bool {
-	if slices.ContainsFunc(explanations, func(e explanation) bool { return e.of(reason) }) {
+// excused reports whether one of a run's reasons is no bug.
+func excused(s *scenarios.Scenario, reason reports.Reason, all []reports.Reason) bool {
+	switch excuseOf(reason) {
+	case missedByChance, tookTooLong:
 		return true
+	case leftUnavailable:
+		return !Calm(s)
+	case hitDamage:
+		return damaged(s)
+	case notFullyRead:
+		return slices.ContainsFunc(all, func(other reports.Reason) bool {
+			e := excuseOf(other)
+			return (e == leftUnavailable || e == hitDamage) && excused(s, other, nil)
+		})
 	}
-	if Calm(s) {
-		return false
-	}
-	for _, text := range consequences {
-		if strings.HasSuffix(reason, text) {
-			return slices.ContainsFunc(all, func(other string) bool { return isUnreadable(s, other) })
-		}
-	}
-	return isUnreadable(s, reason)
-}
-
-func isUnreadable(s *scenarios.Scenario, reason string) bool {
-	if strings.Contains(reason, "the auditor stands at") {
-		return damaged(s) // at a batch whose CRC is wrong, on every replica that leads
-	}
-	return slices.ContainsFunc(unreadable, func(text string) bool { return strings.Contains(reason, text) })
+	return false
 }
 
 // Calm tells whether the timeline leaves every node up and no data destroyed at

@@ -1,0 +1,52 @@
+package reports
+
+// Reason is one cause of a verdict other than pass, in a form that programs can act on.
+type Reason struct {
+	Kind  ReasonKind `json:"kind"`
+	Verb  string     `json:"verb,omitempty"`  // of the timeline's event that it is about
+	Error string     `json:"error,omitempty"` // Kafka's name of the error with which an operation was refused
+	Text  string     `json:"text"`            // as in Result.Reasons
+}
+
+// ReasonKind classifies a Reason.
+type ReasonKind string
+
+// The kinds of reason that fail a run.
+const (
+	GuaranteeViolated ReasonKind = "guarantee_violated"
+	ThresholdMissed   ReasonKind = "threshold_missed"
+	InvariantViolated ReasonKind = "invariant_violated" // a finding that no configuration permits
+	RecordsLost       ReasonKind = "records_lost"       // and expect.loss is none
+	LossMispredicted  ReasonKind = "loss_mispredicted"  // the elections explain more or less loss than there is
+	MetadataLost      ReasonKind = "metadata_lost"
+	NoProgress        ReasonKind = "no_progress"    // the cluster or a group did not recover after the last heal
+	BootstrapLost     ReasonKind = "bootstrap_lost" // all of a group's bootstrap servers were decommissioned
+	ProgramFailed     ReasonKind = "program_failed" // the program of simrun exec
+)
+
+// The kinds of reason that make a run inconclusive.
+const (
+	NotStarted           ReasonKind = "not_started"
+	Interrupted          ReasonKind = "interrupted"
+	MinimumNotReached    ReasonKind = "minimum_not_reached"
+	TooFewFaults         ReasonKind = "too_few_faults"
+	GuaranteeUnavailable ReasonKind = "guarantee_unavailable" // expect.safety names one that does not apply
+	TargetMissing        ReasonKind = "target_missing"        // an event's target did not exist, or was down
+	NoEffect             ReasonKind = "no_effect"             // an event changed nothing
+	EventSkipped         ReasonKind = "event_skipped"         // an event could not be run
+	OperationRefused     ReasonKind = "operation_refused"
+	OperationUnfinished  ReasonKind = "operation_unfinished"
+	LoadUnfinished       ReasonKind = "load_unfinished" // producers or copiers had more to send at the end
+	BatchesUndecided     ReasonKind = "batches_undecided"
+	ConsumerStopped      ReasonKind = "consumer_stopped"      // as its configuration demands
+	PartitionUnavailable ReasonKind = "partition_unavailable" // to the final read
+	FinalReadStalled     ReasonKind = "final_read_stalled"    // although the partition was available
+	NotFullyRead         ReasonKind = "not_fully_read"        // a checker's consequence of either
+	CheckerUndecided     ReasonKind = "checker_undecided"
+	NotSettled           ReasonKind = "not_settled" // a real cluster or its clients did not come to rest in time
+)
+
+// AddReason appends a reason to Reasons and TypedReasons. It does not change the verdict.
+func (r *Result) AddReason(reason Reason) {
+	r.Reasons, r.TypedReasons = append(r.Reasons, reason.Text), append(r.TypedReasons, reason)
+}

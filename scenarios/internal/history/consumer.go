@@ -1,0 +1,223 @@
+package history
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+)
+
+// Delivery is a run of consecutive records of one batch that a reader has fetched. The History keeps no reference
+// to it.
+type Delivery struct {
+	Reader     int32
+	Partition  lin.Partition
+	Offset     int64
+	Count      int32
+	Batch      lin.BatchID
+	FirstIndex int32 // of the first record, within its batch
+	ProducerID int64 // of a transactional batch; otherwise -1
+	Due        []Due
+	Fetched    clock.Instant // when the response arrived; the application may get the records later
+	// Keys and Seen are needed for compacted topics only.
+	Keys []lin.Keyed
+	Seen lin.Seen
+	// FinalRead is set for the reader that reads every record once, whatever became of its transaction.
+	FinalRead bool
+	// Replaces is set if the batch is a retry that stands where an acknowledged attempt was lost.
+	Replaces bool
+}
+
+func (d *Delivery) end() int64 { return d.Offset + int64(d.Count) }
+
+// Delivered records that an application has received records.
+func (h *History) Delivered(d *Delivery) {
+	g := h.GroupOf(d.Reader)
+	if g != nil {
+		h.Counts.Delivered += int64(d.Count)
+		h.Counts.Second.Delivered += int64(d.Count)
+		r := &h.Readers[d.Reader]
+		r.work.add(h.Now(), time.Duration(d.Count)*r.Consumer.ProcessingTime)
+	}
+	if !h.check(d) {
+		return
+	}
+	h.checkTransaction(d)
+	switch {
+	case g == nil:
+	case g.Share:
+		h.deliveredToShareGroup(g, d)
+	default:
+		again := h.advance(d.Reader, d.Partition, Offsets{d.Offset, d.end()})
+		if g.Redelivered += again; again == int64(d.Count) {
+			g.Repeats += again
+			return
+		}
+		h.recordEndToEnd(d, again)
+	}
+}
+
+// Unreadable records that an application could not deserialize a record, and has skipped it.
+func (h *History) Unreadable(d *Delivery) {
+	if !h.check(d) {
+		return
+	}
+	h.checkTransaction(d)
+	if h.Passed(d.Reader, d.Partition, Offsets{d.Offset, d.end()}) == 0 {
+		h.GroupOf(d.Reader).Unreadable += int64(d.Count)
+	}
+}
+
+// check gives records to the log checker. It returns false if they were lost after their fetch.
+func (h *History) check(d *Delivery) bool {
+	p, log := h.Partition(d.Partition), h.Checkers.Log
+	if p.truncatedSince(d.Fetched, d.end()) {
+		h.Counts.Phantoms += int64(d.Count)
+		return false
+	}
+	if g := h.GroupOf(d.Reader); g != nil && g.Share { // whose members have no position
+		log.ReaderReset(d.Reader, d.Partition, d.Offset, h.Event())
+	}
+	if d.Replaces {
+		log.AnotherAttempt(d.Partition, d.Batch)
+	}
+	if h.Topics[d.Partition.Topic].Compacted {
+		log.ReadCompacted(d.Reader, d.Partition, d.Offset, d.Batch, d.FirstIndex, d.Keys, d.Seen, h.Event())
+	} else {
+		log.ReadBatch(d.Reader, d.Partition, d.Offset, d.Count, d.Batch, d.FirstIndex, h.Event())
+	}
+	p.SeenEnd = max(p.SeenEnd, d.end())
+	return true
+}
+
+// recordEndToEnd records the latency of a delivery, without its first records, which were delivered before.
+func (h *History) recordEndToEnd(d *Delivery, again int64) {
+	p, now := h.Partition(d.Partition), h.Now()
+	for _, due := range d.Due {
+		skip := min(again, int64(due.Count))
+		if again -= skip; skip == int64(due.Count) {
+			continue
+		}
+		in, age, count := h.Faults.PhaseOf(due.At), now.Sub(due.At), due.Count-int32(skip)
+		h.EndToEnd.record(in, age, count)
+		if p.EndToEndLatency != nil {
+			p.EndToEndLatency.Record(in, age, count)
+		}
+		if own := h.Readers[d.Reader].Clients.Latency; own != nil {
+			own.Record(in, age, count)
+		}
+	}
+}
+
+// CompactedAway records that a reader's position has moved over offsets without records. Only compaction leaves such
+// offsets; in other topics the checker notices what is missing at the next record, or at the end.
+func (h *History) CompactedAway(reader int32, p lin.Partition, to int64, seen lin.Seen) {
+	if h.Topics[p.Topic].Compacted {
+		h.Checkers.Log.PassedOver(reader, p, to, seen, h.Event())
+	}
+}
+
+// PositionReason is why a reader's position was set.
+type PositionReason uint8
+
+// The reasons.
+const (
+	FromCommit     PositionReason = iota // the group's committed offset
+	FromReset                            // auto.offset.reset
+	FromTruncation                       // the reader has detected a truncation (KIP-320)
+	FromOldTopic                         // its position in a deleted topic of the same name
+	FromOther
+)
+
+// Positioned records that a reader continues at an offset; -1 if it has no position.
+func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why PositionReason) {
+	if h.trackCarried(reader, p, offset, why); offset < 0 {
+		return
+	}
+	if g := h.GroupOf(reader); g != nil && why == FromReset {
+		g.Partition(p).skips.to = offset
+		h.endWaitIfCaughtUp(g, p)
+	}
+	h.Checkers.Log.ReaderReset(reader, p, offset, h.Event())
+}
+
+// advance records that a member of a group has read on. It returns how many of the offsets the group had read before.
+func (h *History) advance(reader int32, p lin.Partition, read Offsets) (again int64) {
+	g := h.GroupOf(reader)
+	x := g.Partition(p)
+	x.skips.read(read, x.Frontier)
+	if x.rewound.read(reader, read.To, x.Frontier) {
+		h.progressed(g, p)
+	}
+	if read.To <= x.Frontier {
+		return read.To - read.From
+	}
+	h.CheckNoGap(reader, p, read.From)
+	again = max(x.Frontier-read.From, 0)
+	x.Frontier, g.Repeats = read.To, 0
+	h.progressed(g, p)
+	return again
+}
+
+// Passed records that a reader has moved over offsets that no application receives. It returns how many of them its
+// group had read before.
+func (h *History) Passed(reader int32, p lin.Partition, over Offsets) (again int64) {
+	g := h.GroupOf(reader)
+	if g == nil {
+		return 0
+	}
+	if g.Copies {
+		h.Checkers.Copies.Passed(g.Number, p, over.From, over.To)
+	}
+	return h.advance(reader, p, over)
+}
+
+// startWait starts a group's fetch stall: there are records for it.
+func (h *History) startWait(g *Group, p lin.Partition) {
+	x := g.Partition(p)
+	if x.Fetch.waiting || h.Topics[p.Topic].Deleted > 0 {
+		return
+	}
+	x.Fetch.Wait(h.Now())
+	if g.Share {
+		x.owner.worked = h.meanWork(g)
+	} else if x.owner.reader != noOwner {
+		x.owner.worked = h.Readers[x.owner.reader].work.done(h.Now())
+	}
+}
+
+// endWait ends a group's fetch stall.
+func (h *History) endWait(g *Group, p lin.Partition) {
+	s, now := &g.Partition(p).Fetch, h.Now()
+	s.own = h.ownWait(g, p)
+	g.excludeAbsence(s, now, h.Faults)
+	s.Done(now, h.Faults)
+}
+
+func (h *History) endWaitIfCaughtUp(g *Group, p lin.Partition) {
+	if x := g.Partition(p); x.Fetch.waiting && h.Partition(p).AckedEnd <= x.position() {
+		h.endWait(g, p)
+	}
+}
+
+// progressed ends a group's fetch stall, and starts the next if there are more records.
+func (h *History) progressed(g *Group, p lin.Partition) {
+	h.endWait(g, p)
+	if g.Partition(p).position() < h.Partition(p).AckedEnd {
+		h.startWait(g, p)
+	}
+}
+
+// ownWait is how much of a group's wait is due to its application's work, or may be due to an open transaction.
+func (h *History) ownWait(g *Group, p lin.Partition) (d time.Duration) {
+	if g.ReadCommitted {
+		d = h.Topics[p.Topic].transaction
+	}
+	switch o := &g.Partition(p).owner; {
+	case g.Share:
+		d += h.meanWork(g) - o.worked
+	case o.reader != noOwner:
+		d += h.Readers[o.reader].work.done(h.Now()) - o.worked
+	}
+	return d
+}

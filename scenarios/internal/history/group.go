@@ -1,0 +1,285 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+)
+
+// Group is what has been observed of a consumer group or a share group.
+type Group struct {
+	Name       string
+	Number     int32
+	Members    []int32            // reader numbers
+	Subscribed []bool             // by topic
+	Partitions [][]GroupPartition // by topic and partition
+	Presence   Presence
+	GroupKind
+	membership
+
+	Redelivered int64 // records
+	Repeats     int64 // records redelivered since the last new one
+	Unreadable  int64 // records that its applications could not deserialize, and skipped
+	LatePolls   int64 // times that a member left because max.poll.interval.ms had passed
+	LateAcks    int64 // records that members of a share group acknowledged after their locks had expired
+	Fenced      bool  // static members have stopped, as the configuration permits
+}
+
+// GroupKind is how a group reads.
+type GroupKind struct {
+	Earliest      bool // every member starts at the first record
+	Copies        bool // it writes what it reads to another topic, in transactions
+	ReadCommitted bool
+	Share         bool // KIP-932
+	DeadLetters   bool // it has a dead-letter queue (KIP-1191)
+}
+
+// membership tracks a group's rebalances.
+type membership struct {
+	Unowned    int           // partitions without a living owner
+	Paused     time.Duration // the time without an owner, summed over partitions
+	Rebalances Tally
+	Unstable   Stall // some partition has no owner
+
+	pausedAt   clock.Instant // Paused covers the time up to then
+	generation int32         // of the last assignment
+	newest     int32         // the highest generation; a higher one is a rebalance
+	formed     bool          // the group has been stable once
+	leftAt     clock.Instant // until when members that own nothing any more were in the group
+	// expiredBefore: offsets that were committed by then may have expired while the group was empty.
+	expiredBefore clock.Instant
+	// renewed is set if the coordinator may have forgotten the group before an operator committed offsets for it.
+	renewed bool
+}
+
+// GroupPartition is a group's progress in one partition.
+type GroupPartition struct {
+	Frontier int64 // the end of what the group has read at least once
+	Fetch    Stall
+	skips    skips
+	rewound  rewound
+	owner    owner
+	assigned []int32 // in a share group: the living members that are assigned the partition
+}
+
+const noOwner = -1
+
+// owner is the member that owns a partition.
+type owner struct {
+	reader     int32
+	generation int32
+	killed     bool
+	worked     time.Duration // the owner's work.done when the current fetch stall began
+}
+
+// Partition is the group's progress in a partition.
+func (g *Group) Partition(p lin.Partition) *GroupPartition { return &g.Partitions[p.Topic][p.Index] }
+
+// Key is the checkers' name for the group's state in a partition.
+func (g *Group) Key(p lin.Partition) lin.OffsetKey {
+	return lin.OffsetKey{Group: g.Number, Partition: p}
+}
+
+// Assigned records a member's new partitions. A new generation ends every older ownership of a partition, whatever
+// its owner believes, because the coordinator fences older generations. With the consumer protocol (KIP-848) a
+// partition waits for its owner instead.
+func (h *History) Assigned(reader, generation int32, partitions []lin.Partition) {
+	g, now := h.GroupOf(reader), h.Now()
+	if g.Share {
+		h.assignShared(reader, partitions)
+		return
+	}
+	if since := h.emptySince(g); since >= 0 {
+		if now.Sub(since) >= h.commits.retention {
+			g.expiredBefore = since
+		}
+		if before := g.generation; generation <= before && h.mayBeForgotten(g) {
+			h.Checkers.Owners.Forgotten(g.Number) // it may have reached the same generation again
+			if generation < before {
+				g.newest = 0
+			}
+		}
+	}
+	g.renewed = false
+	g.addPausedTime(now)
+	h.countGeneration(g, generation)
+	for _, p := range partitions {
+		o := &g.Partition(p).owner
+		if o.reader == reader || o.reader != noOwner && o.generation < generation && !h.mustRevoke(o.reader, reader) {
+			h.Checkers.Owners.Released(g.Key(p), o.reader, h.Event())
+		}
+		h.Checkers.Owners.Assigned(g.Key(p), reader, generation, h.Event())
+		if (o.reader == noOwner || o.killed) && h.Topics[p.Topic].Deleted == 0 {
+			g.Unowned--
+		}
+		*o = owner{reader: reader, generation: generation, worked: h.Readers[reader].work.done(now)}
+	}
+	g.ownersChanged(now, h.Faults)
+}
+
+// Rebalanced records a generation of a group whose assignments are unknown. Each after the first is a rebalance.
+func (h *History) Rebalanced(g *Group, generation int32) {
+	h.countGeneration(g, generation)
+	g.formed = true
+}
+
+func (h *History) countGeneration(g *Group, generation int32) {
+	if g.generation = generation; generation > g.newest {
+		if g.formed {
+			h.Count(&g.Rebalances)
+		}
+		g.newest = generation
+	}
+}
+
+// mustRevoke reports whether the owner has to revoke a partition before the other reader may have it.
+func (h *History) mustRevoke(owner, other int32) bool {
+	return h.Readers[owner].consumerProtocol() && h.Readers[other].consumerProtocol() && h.Readers[owner].KeptUntil > h.Now()
+}
+
+// emptySince is since when a group may have been empty; -1 if it has a member. Members may not know: they keep their
+// partitions until they reach the coordinator.
+func (h *History) emptySince(g *Group) clock.Instant {
+	since := g.leftAt
+	for _, partitions := range g.Partitions {
+		for i := range partitions {
+			if reader := partitions[i].owner.reader; reader != noOwner {
+				since = max(since, h.Readers[reader].KeptUntil)
+			}
+		}
+	}
+	if since > h.Now() {
+		return -1
+	}
+	return since
+}
+
+// mayBeForgotten reports whether the coordinator may have dropped a group that was empty: it had no offsets, or
+// changed its protocol. A new group of the same name starts with the first generation.
+func (h *History) mayBeForgotten(g *Group) bool {
+	speaks := func(consumerProtocol bool) bool {
+		return slices.ContainsFunc(g.Members, func(reader int32) bool { return h.Readers[reader].consumerProtocol() == consumerProtocol })
+	}
+	if speaks(true) && speaks(false) || g.renewed {
+		return true
+	}
+	for t := range g.Partitions {
+		if h.Topics[t].Deleted > 0 {
+			continue // with its offsets
+		}
+		for p := range g.Partitions[t] {
+			key := g.Key(At(t, p))
+			if _, kept := h.commits.offsets[key]; kept && !h.mayHaveExpired(key) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// Released records that a member has revoked or lost partitions.
+func (h *History) Released(reader int32, partitions []lin.Partition) {
+	g, now := h.GroupOf(reader), h.Now()
+	if g.Share {
+		h.releaseShared(reader, partitions)
+		return
+	}
+	g.addPausedTime(now)
+	for _, p := range partitions {
+		x := g.Partition(p)
+		x.skips.dropCarried(reader)
+		x.skips.heirs = slices.DeleteFunc(x.skips.heirs, func(heir int32) bool { return heir == reader })
+		if x.owner.reader != reader {
+			continue // a member of a later generation has it already
+		}
+		g.leftAt = max(g.leftAt, min(now, h.Readers[reader].KeptUntil))
+		h.Checkers.Owners.Released(g.Key(p), reader, h.Event())
+		if !x.owner.killed && h.Topics[p.Topic].Deleted == 0 {
+			g.Unowned++
+		}
+		x.owner.reader, x.owner.killed = noOwner, false
+	}
+	g.ownersChanged(now, h.Faults)
+}
+
+// ReaderKilled records that a consumer's process was killed. Its partitions have no living owner, though the
+// coordinator does not know yet.
+func (h *History) ReaderKilled(reader int32) {
+	g, now := h.GroupOf(reader), h.Now()
+	h.Readers[reader].work.stop(now)
+	if g.Share {
+		h.Checkers.Shares.Unanswered(g.Number, g.sharedWith(reader), 0)
+		h.releaseShared(reader, nil)
+	}
+	g.addPausedTime(now)
+	for _, p := range g.ownedBy(reader) {
+		if o := &g.Partition(p).owner; !o.killed && h.Topics[p.Topic].Deleted == 0 {
+			o.killed = true
+			g.Unowned++
+		}
+	}
+	g.ownersChanged(now, h.Faults)
+}
+
+// ReaderRestarted records that a consumer has a new process. The old one's partitions and requests are over.
+func (h *History) ReaderRestarted(reader int32) {
+	g := h.GroupOf(reader)
+	h.Released(reader, g.ownedBy(reader)) // in a share group none, which means all
+	h.commits.fetches = slices.DeleteFunc(h.commits.fetches, func(f offsetFetch) bool {
+		if f.reader == reader {
+			h.Checkers.Offsets.FetchFailed(g.Key(f.partition), f.handle)
+		}
+		return f.reader == reader
+	})
+}
+
+func (g *Group) ownedBy(reader int32) (out []lin.Partition) {
+	for t := range g.Partitions {
+		for p := range g.Partitions[t] {
+			if g.Partitions[t][p].owner.reader == reader {
+				out = append(out, At(t, p))
+			}
+		}
+	}
+	return out
+}
+
+// addPausedTime adds the time up to now in which partitions had no owner while the group was meant to run.
+func (g *Group) addPausedTime(now clock.Instant) {
+	for _, ran := range g.Presence {
+		from, to := max(ran.From, g.pausedAt, Origin), min(ran.To, now)
+		g.Paused += time.Duration(g.Unowned) * max(0, to.Sub(from))
+	}
+	g.pausedAt = now
+}
+
+// ownersChanged starts or ends the time in which the group is not stable.
+func (g *Group) ownersChanged(now clock.Instant, f *Faults) {
+	if g.Unowned > 0 {
+		g.Unstable.Wait(max(now, Origin)) // forming before the scenario does not count
+		return
+	}
+	g.formed = true
+	g.excludeAbsence(&g.Unstable, now, f)
+	g.Unstable.Done(now, f)
+}
+
+// excludeAbsence removes from a stall the time in which the scenario had the group stopped. The wait before that
+// is a stall of its own.
+func (g *Group) excludeAbsence(s *Stall, now clock.Instant, f *Faults) {
+	if !s.waiting {
+		return
+	}
+	from, running := g.Presence.Since(now)
+	if !running {
+		from = now
+	}
+	for _, ran := range g.Presence {
+		if since := max(s.since, s.last, ran.From); ran.To <= from && since < ran.To {
+			s.record(since, ran.To, f)
+		}
+	}
+	s.since = max(s.since, from)
+}

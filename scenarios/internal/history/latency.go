@@ -1,0 +1,30 @@
+package history
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/phase"
+)
+
+// Latency is one kind of latency over a run, by phase and by second.
+type Latency struct {
+	phase.Latency
+	seconds everySecond
+}
+
+// NewLatency returns an empty Latency.
+func NewLatency() *Latency { return &Latency{seconds: newSeconds()} }
+
+func (l *Latency) record(p phase.Phase, d time.Duration, records int32) {
+	l.Record(p, d, records)
+	l.seconds.record(phase.Bounded(d), int64(records))
+}
+
+// EndSecond closes a second and returns its quantiles in milliseconds, zero if nothing was recorded.
+func (l *Latency) EndSecond(second int64) (p50, p99, most float64) { return l.seconds.end(second) }
+
+// Histograms are the histograms of a report: one for each phase, and one for the whole run.
+func (l *Latency) Histograms(name string) []reports.NamedHistogram {
+	return append(l.Named(name), reports.NamedHistogram{Name: name, Hist: l.Whole().Histogram, Intervals: l.seconds.intervals()})
+}

@@ -1,0 +1,138 @@
+package history
+
+import (
+	"math"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/phase"
+)
+
+// Partition is what the clients have observed of one partition.
+type Partition struct {
+	LogStart int64 // of its leader
+	Deleted  int64 // operators have deleted no record at or above this offset
+	AckedEnd int64 // the end of the acknowledged records whose offsets are known
+	SeenEnd  int64 // the end of what any reader has received
+	// ReportedAt is when a broker first reported the highest end since the last truncation. For ListOffsets it is
+	// the time of the request.
+	ReportedAt  clock.Instant
+	reportedEnd int64
+	strict      endRequest
+	Truncation  Truncation
+	availability
+	// The latencies of this partition; nil unless a threshold needs them.
+	ProduceLatency, EndToEndLatency *phase.Latency
+}
+
+// Truncation is the last time that a partition lost committed records. At is 0 if it never did.
+type Truncation struct {
+	At   clock.Instant
+	From int64 // the first offset that was lost
+	End  int64 // the highest end that the log had before any truncation
+}
+
+// endRequest is a request for the end of a partition. Several may be in flight; one at a time is checked strictly.
+type endRequest struct {
+	open   bool
+	reader int32
+	at     clock.Instant
+}
+
+// truncatedSince reports whether records up to end were lost between their fetch and their delivery.
+func (p *Partition) truncatedSince(fetched clock.Instant, end int64) bool {
+	return fetched < p.Truncation.At && end > p.Truncation.From
+}
+
+func (p *Partition) reported(end int64, at clock.Instant) {
+	if end > p.reportedEnd {
+		p.reportedEnd, p.ReportedAt = end, at
+	}
+}
+
+// HighWatermark records the high watermark of a fetch response. leaderEpoch is -1 if a follower sent it.
+func (h *History) HighWatermark(reader int32, p lin.Partition, offset int64, leaderEpoch int32) {
+	h.Partition(p).reported(offset, h.Now())
+	h.Checkers.Log.HighWatermark(reader, p, offset, leaderEpoch, false, h.Event())
+}
+
+// EndRequested records that a reader is about to send ListOffsets for the end of a partition.
+func (h *History) EndRequested(reader int32, p lin.Partition) {
+	if part := h.Partition(p); !part.strict.open && h.Faults.quiet(h.Now()) {
+		part.strict = endRequest{open: true, reader: reader, at: h.Now()}
+		h.Checkers.Log.InvokeRead(reader, p, h.Event())
+	}
+}
+
+// ListedEnd is the response to that request.
+type ListedEnd struct {
+	Reader    int32
+	Partition lin.Partition
+	Offset    int64
+	Requested clock.Instant
+	// Newest is set if the partition's newest leader responded. A leader that is cut off or overloaded responds
+	// until it learns of its successor, because Kafka has no leases; KIP-207 binds the successor only.
+	Newest bool
+}
+
+// EndListed records the end of a partition. While no fault has been active for a while, the newest leader's end must
+// cover everything that was acknowledged before the request.
+func (h *History) EndListed(e ListedEnd) {
+	part := h.Partition(e.Partition)
+	strict := part.strict == endRequest{open: true, reader: e.Reader, at: e.Requested} && h.Faults.quiet(h.Now()) && e.Newest
+	part.reported(e.Offset, e.Requested)
+	if e.Requested >= part.strict.at {
+		part.strict.open = false // answered, or overtaken because its response was lost or an error
+	}
+	h.Checkers.Log.HighWatermark(e.Reader, e.Partition, e.Offset, -1, strict, h.Event())
+}
+
+// LogStarts records that the leader's log starts at a later offset now. A reason of 0 means that nothing permits it.
+func (h *History) LogStarts(p lin.Partition, offset int64, reason lin.LogStartReason) {
+	if part := h.Partition(p); offset > part.LogStart {
+		part.LogStart = offset
+		h.Checkers.Log.LogStart(p, offset, reason, h.Event())
+	}
+}
+
+// DeletionRequested records that an operator deletes the records below an offset, or with -1 all. The limit
+// stays for the rest of the run: a request whose connection was lost may arrive after all others.
+func (h *History) DeletionRequested(p lin.Partition, offset int64) {
+	if offset < 0 {
+		offset = math.MaxInt64
+	}
+	h.Partition(p).Deleted = max(h.Partition(p).Deleted, offset)
+}
+
+// Diverged records that a new leader's log differs from what was acknowledged, from an offset on.
+func (h *History) Diverged(at lin.Partition, offset int64) {
+	p := h.Partition(at)
+	if offset >= max(p.AckedEnd, p.SeenEnd, p.LogStart) {
+		return
+	}
+	h.Checkers.Log.Truncated(at, offset, 0, h.Event())
+	p.Truncation = Truncation{At: h.Now(), From: offset, End: max(p.Truncation.End, p.AckedEnd, p.SeenEnd)}
+	p.SeenEnd, p.AckedEnd, p.LogStart, p.reportedEnd = min(p.SeenEnd, offset), min(p.AckedEnd, offset), min(p.LogStart, offset), min(p.reportedEnd, offset)
+	h.Checkers.Transactions.Truncated(at, offset)
+	h.Checkers.Shares.Truncated(at, offset)
+	for _, g := range h.Groups {
+		x := g.Partition(at)
+		x.Frontier, x.rewound.at = min(x.Frontier, offset), min(x.rewound.at, offset)
+		x.skips.truncate(offset)
+		h.endWaitIfCaughtUp(g, at)
+	}
+}
+
+// Offsets are the offsets from From up to, but without, To.
+type Offsets struct{ From, To int64 }
+
+// Returned records that batches which an election had lost are back, because a replica that kept them leads again.
+func (h *History) Returned(at lin.Partition, batches []Offsets) {
+	p, bases := h.Partition(at), make([]int64, len(batches))
+	for i, b := range batches {
+		bases[i], p.AckedEnd = b.From, max(p.AckedEnd, b.To)
+	}
+	slices.Sort(bases)
+	h.Checkers.Log.Returned(at, bases)
+}

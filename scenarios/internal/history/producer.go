@@ -1,0 +1,200 @@
+package history
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+)
+
+// Due is a run of consecutive records that were due at the same instant.
+type Due struct {
+	At    clock.Instant
+	Count int32
+}
+
+// Batch is a producer's batch. Its life is Queued, Sent, and then one of Acked, Failed, Split and Orphaned; one
+// that is never sent is Dropped. The History keeps no reference to it.
+type Batch struct {
+	Producer  int32 // its number; those of consumers that copy follow the scenario's producers
+	Partition lin.Partition
+	ID        lin.BatchID
+	Count     int32
+	Bytes     int
+	AcksAll   bool
+	// ProducerID and Epoch are set for an idempotent producer without transactions; otherwise ProducerID is -1.
+	ProducerID int64
+	Epoch      int16
+	Due        []Due       // of its records, in their order
+	Keys       []lin.Keyed // of its records, for Sent to a compacted topic
+	// HeldUpBy is the error or time-out that delayed the last attempt longest, and HeldUpFor by how much.
+	HeldUpBy  string
+	HeldUpFor time.Duration
+}
+
+// Queued records that a producer has begun a batch, whose first record was due at an instant.
+func (h *History) Queued(p lin.Partition, due clock.Instant) {
+	part := h.Partition(p)
+	part.due(due)
+	part.pending++
+}
+
+// Sent records the first attempt to send a batch.
+func (h *History) Sent(b *Batch) {
+	h.Checkers.Log.Invoke(b.Partition, b.ID, b.Count, b.AcksAll, h.Event())
+	if h.Topics[b.Partition.Topic].Compacted {
+		h.Checkers.Log.SentKeys(b.ID, b.Keys)
+	}
+	h.Counts.Offered += int64(b.Count)
+	if b.ProducerID < 0 {
+		return
+	}
+	for int(b.Producer) >= len(h.producerIDs) {
+		h.producerIDs = append(h.producerIDs, -1)
+	}
+	// A producer without a transactional id bumps its epoch by itself (KIP-360).
+	if last := &h.producerIDs[b.Producer]; *last != b.ProducerID {
+		*last = b.ProducerID
+		h.Checkers.ProducerIDs.Granted(-1, b.ProducerID, b.Epoch, h.Event(), h.Event())
+	}
+}
+
+// Ack is what is known about the acknowledgement of a batch.
+type Ack struct {
+	Reported int64 // the base offset in the response; -1 if it had none
+	Base     int64 // the batch's base offset, if it is known in any way; else -1
+	// Overruled is set if a deposed leader acknowledged the batch, and the newest leader's log does not have it.
+	Overruled bool
+}
+
+// Acked records the acknowledgement of a batch.
+func (h *History) Acked(b *Batch, ack Ack) {
+	p, now := h.Partition(b.Partition), h.Now()
+	if ack.Overruled {
+		h.Checkers.Log.AckedInVain(b.Partition, b.ID, ack.Base, 0, h.Event())
+	} else {
+		h.Checkers.Log.Acked(b.Partition, b.ID, ack.Reported, h.Event())
+	}
+	h.Counts.Acked += int64(b.Count)
+	h.Counts.AckedBytes += int64(b.Bytes)
+	h.Counts.Second.Acked += int64(b.Count)
+	h.transactions.acked(b)
+	oldest := b.Due[0].At
+	for _, due := range b.Due {
+		d, in := now.Sub(due.At), h.Faults.PhaseOf(due.At)
+		p.offered[in] = true
+		h.Produce.record(in, d, due.Count)
+		if p.ProduceLatency != nil {
+			p.ProduceLatency.Record(in, d, due.Count)
+		}
+		if int(b.Producer) < len(h.Producers) && h.Producers[b.Producer].Latency != nil {
+			h.Producers[b.Producer].Latency.Record(in, d, due.Count)
+		}
+		oldest = min(oldest, due.At)
+	}
+	p.due(oldest)
+	p.acked(b, now, h.Faults)
+	if !ack.Overruled && ack.Base >= 0 {
+		h.Appended(b.Partition, ack.Base+int64(b.Count))
+	}
+}
+
+// Appended records that a partition holds acknowledged records up to an offset.
+func (h *History) Appended(at lin.Partition, end int64) {
+	p := h.Partition(at)
+	p.AckedEnd = max(p.AckedEnd, end)
+	if h.Topics[at.Topic].Deleted > 0 {
+		return // no group can read them any more
+	}
+	for _, g := range h.Groups {
+		switch x := g.Partition(at); {
+		case !g.Subscribed[at.Topic]:
+		case !g.Earliest && !g.Presence.Begun(h.Now()):
+			x.skips.to = p.AckedEnd // it will start behind them
+		case x.position() < p.AckedEnd:
+			h.startWait(g, at)
+		}
+	}
+}
+
+// Failure is why a producer gave a batch up.
+type Failure struct {
+	Reason   string // as the application sees it
+	Definite bool   // no attempt can have been appended
+	// Late is set if the batch may still land behind later batches, because its producer is not idempotent.
+	Late bool
+	// Permanent is set if the broker would refuse the batch whatever the state of the cluster.
+	Permanent bool
+}
+
+// Failed records that a producer gave a batch up and notified its application.
+func (h *History) Failed(b *Batch, f Failure) {
+	h.Partition(b.Partition).pending--
+	h.produceError(b.Partition, b.Due, f.Reason)
+	h.Partition(b.Partition).refused = f.Permanent
+	if f.Definite {
+		h.Counts.Failed += int64(b.Count)
+	} else {
+		h.Counts.Unknown += int64(b.Count)
+	}
+	h.giveUp(b, f)
+}
+
+// Split records that a batch was too large. The application sees no error: its records are sent in other batches.
+func (h *History) Split(b *Batch, f Failure) {
+	h.Counts.Offered -= int64(b.Count)
+	h.Partition(b.Partition).pending--
+	h.giveUp(b, f)
+}
+
+func (h *History) giveUp(b *Batch, f Failure) {
+	if f.Definite {
+		h.Checkers.Log.Failed(b.Partition, b.ID, h.Event())
+		return
+	}
+	h.Checkers.Log.Unknown(b.Partition, b.ID, f.Late, h.Event())
+}
+
+// Dropped records records that failed before they were sent. The partition's index is -1 if none had been chosen.
+func (h *History) Dropped(p lin.Partition, due []Due, reason string) {
+	if p.Index >= 0 {
+		h.Partition(p).pending--
+	}
+	h.Counts.Dropped += h.produceError(p, due, reason)
+}
+
+// produceError counts records whose application sees an error.
+func (h *History) produceError(p lin.Partition, due []Due, reason string) (records int64) {
+	for _, d := range due {
+		records += int64(d.Count)
+		h.Counts.ProduceErrors[h.Faults.PhaseOf(d.At)] += int64(d.Count)
+	}
+	if p.Index >= 0 {
+		h.StillWaiting(p, due)
+	}
+	h.Counts.Second.Errors += records
+	h.Counts.Errors["produce: "+reason] += records
+	return records
+}
+
+// StillWaiting records that records have been waited for up to now without an acknowledgement.
+func (h *History) StillWaiting(p lin.Partition, due []Due) {
+	p.Topic = h.current(p.Topic)
+	for _, d := range due {
+		h.Partition(p).missed(d.At, h.Now(), h.Faults)
+	}
+}
+
+// Orphaned records that a batch's producer was killed. A batch that was sent may still be in flight, and land behind
+// what the next process sends: only a connection keeps batches in order.
+func (h *History) Orphaned(b *Batch, sent bool) {
+	if sent {
+		h.Counts.Unknown += int64(b.Count)
+		h.Checkers.Log.Unknown(b.Partition, b.ID, true, h.Event())
+	}
+	p := h.Partition(b.Partition)
+	p.pending--
+	for _, d := range b.Due {
+		p.missed(d.At, h.Now(), h.Faults)
+	}
+}

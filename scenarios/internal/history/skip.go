@@ -1,0 +1,108 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// skips is what a group has not received of a partition although it continued behind it: auto.offset.reset set a
+// member's position because nothing was committed or retention had deleted the next record, or an operator did.
+type skips struct {
+	to         int64 // the last position that was set like this
+	byOperator int64 // the same for reset_offsets alone
+	spans      []Offsets
+	carryOver
+}
+
+// read records that a member has read offsets, while the group had read everything below frontier.
+func (s *skips) read(read Offsets, frontier int64) {
+	if end := min(read.From, s.to); end > frontier {
+		if s.isCarried(end) {
+			s.vouched = append(s.vouched, end)
+		}
+		s.spans = append(s.spans, Offsets{frontier, end})
+		return
+	}
+	if read.From >= frontier || len(s.spans) == 0 {
+		return
+	}
+	// A member that has lost the partition may still deliver what it had fetched.
+	var left []Offsets
+	for _, x := range s.spans {
+		for _, rest := range []Offsets{{x.From, min(x.To, read.From)}, {max(x.From, read.To), x.To}} {
+			if rest.From < rest.To {
+				left = append(left, rest)
+			}
+		}
+	}
+	s.spans = left
+}
+
+// truncate drops what lies at or above an offset: those records are lost, not skipped.
+func (s *skips) truncate(at int64) {
+	s.to, s.byOperator = min(s.to, at), min(s.byOperator, at)
+	for i := range s.spans {
+		s.spans[i].To = min(s.spans[i].To, at)
+	}
+	s.spans = slices.DeleteFunc(s.spans, func(x Offsets) bool { return x.From >= x.To })
+}
+
+// CheckNoGap checks that a group has received everything before an offset that it reads for the first time. A gap is
+// legal if the group starts at the end of the log, an operator moved it, or retention, compaction or a truncation
+// has removed records.
+func (h *History) CheckNoGap(reader int32, at lin.Partition, offset int64) {
+	g, p := h.GroupOf(reader), h.Partition(at)
+	x := g.Partition(at)
+	from := max(x.Frontier, p.LogStart, x.skips.byOperator)
+	if !g.Earliest || h.Topics[at.Topic].Compacted || p.Truncation.At > 0 || offset <= from || x.skips.isCarried(offset) {
+		return
+	}
+	h.Found(SkippedByGroup, at, from, fmt.Sprintf("group %s was given offset %d by %s, and nobody in it what lies from %d on", g.Name, offset, h.ReaderName(reader), from))
+}
+
+// Skipped is how many records a group will never receive, and why.
+func (h *History) Skipped(g *Group) (p reports.PassedOver) {
+	p = reports.PassedOver{Group: g.Name, Why: "auto.offset.reset took it to a later offset"}
+	if g.Earliest {
+		p.Why = "retention had deleted them"
+	}
+	for t := range g.Partitions {
+		if records := h.deletedUnread(g, t); records > 0 {
+			p.Records, p.Why = p.Records+records, "their topic was deleted before it had read them"
+			continue
+		}
+		for i := range g.Partitions[t] {
+			s := &g.Partitions[t][i].skips
+			spans := s.spans
+			if at := g.Partitions[t][i].Frontier; s.byOperator > at { // and it has read nothing since
+				spans = append(slices.Clip(spans), Offsets{at, s.byOperator})
+			}
+			for _, x := range spans {
+				markers := h.Checkers.Transactions.Markers(At(t, i), x.From, x.To)
+				switch p.Records += x.To - x.From - markers; {
+				case s.isCarried(x.To):
+					p.Why = "its consumers went on where they had been in the deleted topic of that name"
+				case x.To == s.byOperator:
+					p.Why = "reset_offsets took it to a later offset"
+				case g.Earliest && x.To <= h.Topics[t].Partitions[i].Deleted:
+					p.Why = "delete_records had taken them away"
+				}
+			}
+		}
+	}
+	return p
+}
+
+// deletedUnread is how many records of a deleted topic a group has not read.
+func (h *History) deletedUnread(g *Group, t int) (records int64) {
+	if !g.Subscribed[t] || h.Topics[t].Deleted == 0 {
+		return 0
+	}
+	for p := range h.Topics[t].Partitions {
+		records += max(0, h.Topics[t].Partitions[p].AckedEnd-g.Partitions[t][p].position())
+	}
+	return records
+}

@@ -1,0 +1,90 @@
+package history
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+)
+
+// StallMin is how long a wait must last to count towards the recovery time. A shorter one is a slow request.
+const StallMin = time.Second
+
+// Stall measures the longest time in which something was waited for and did not happen: a partition had records
+// offered and acknowledged none, or a group had records to read and received none.
+//
+//	idle --Wait--> waiting --Done--> idle
+type Stall struct {
+	waiting bool
+	since   clock.Instant // while waiting
+	last    clock.Instant // of the last Done
+	// own is how long the clients themselves cause the wait: producers linger, and consumers process what
+	// they have received. That is no outage.
+	own time.Duration
+
+	Longest  time.Duration
+	From     clock.Instant // when the longest began
+	HeldUpBy string        // Batch.HeldUpBy, if it accounts for more than a third of the longest
+	// InFault is the longest stall that overlaps a fault, Outside the longest part of a stall outside faults.
+	InFault, Outside time.Duration
+	// Recovery is the longest time from the start of a fault to the end of a stall that it caused.
+	Recovery time.Duration
+	// Unending is set if the run ended during a stall.
+	Unending bool
+}
+
+// Wait records that something has been waited for since an instant.
+func (s *Stall) Wait(since clock.Instant) {
+	if !s.waiting || since < s.since {
+		s.waiting, s.since = true, since
+	}
+}
+
+// Waiting reports whether something is waited for now.
+func (s *Stall) Waiting() bool { return s.waiting }
+
+// Done records that what was waited for has happened.
+func (s *Stall) Done(now clock.Instant, f *Faults) {
+	if s.waiting {
+		s.record(max(s.last, s.since), now, f)
+	}
+	s.last, s.waiting = now, false
+}
+
+// Set records whether a bad state holds now. Time before the scenario does not count.
+func (s *Stall) Set(bad bool, now clock.Instant, f *Faults) {
+	if bad {
+		s.Wait(max(now, Origin))
+	} else {
+		s.Done(now, f)
+	}
+}
+
+// Close ends the measurement. What is still waited for has never happened, unless it has been possible again since
+// back and no client has tried.
+func (s *Stall) Close(now, back clock.Instant, f *Faults) {
+	if from := max(s.last, s.since); s.waiting && now.Sub(from) >= StallMin+s.own {
+		s.Unending = back == clock.Never
+		if began, found := f.cause(from, now); found && !s.Unending {
+			s.Recovery = max(s.Recovery, back.Sub(began))
+		}
+	}
+	s.Done(now, f)
+}
+
+func (s *Stall) record(from, now clock.Instant, f *Faults) {
+	d := now.Sub(from)
+	if d > s.Longest {
+		s.Longest, s.From, s.HeldUpBy = d, from, ""
+	}
+	if d < StallMin && d <= s.InFault && d <= s.Outside {
+		return // most waits change nothing
+	}
+	in := f.Overlap(from, now)
+	if in > 0 {
+		s.InFault = max(s.InFault, d)
+	}
+	if began, found := f.cause(from, now); found && d >= StallMin+s.own {
+		s.Recovery = max(s.Recovery, now.Sub(began))
+	}
+	s.Outside = max(s.Outside, d-in)
+}

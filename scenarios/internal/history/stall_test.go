@@ -1,0 +1,110 @@
+package history
+
+import (
+	"testing"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+)
+
+func at(d time.Duration) clock.Instant { return clock.Instant(d) }
+
+// A stall that begins a moment before a fault and lasts through it is the
+// fault's, and what outlasts a fault is held against the time without, but for the
+// recovery that a scenario expects.
+func TestStallBelongsToFault(t *testing.T) {
+	faults := &Faults{Windows: []*Window{
+		{From: at(60 * time.Second), To: at(90 * time.Second)},
+		{From: at(80 * time.Second), To: at(100 * time.Second)},
+		{From: at(200 * time.Second), To: clock.Never},
+	}}
+	cases := []struct {
+		name                string
+		since, now, recover time.Duration
+		inFault, outside    time.Duration
+	}{
+		{"without a fault", 10 * time.Second, 11 * time.Second, 0, 0, time.Second},
+		{"begun before it", 59990 * time.Millisecond, 75 * time.Second, 0, 15010 * time.Millisecond, 10 * time.Millisecond},
+		{"outlasting both", 70 * time.Second, 104 * time.Second, 0, 34 * time.Second, 4 * time.Second},
+		{"within the recovery", 70 * time.Second, 104 * time.Second, 3 * time.Second, 34 * time.Second, time.Second},
+		{"in one that lasts", 201 * time.Second, 230 * time.Second, 0, 29 * time.Second, 0},
+	}
+	for _, c := range cases {
+		faults.Recovery = c.recover
+		var s Stall
+		s.Wait(at(c.since))
+		s.Done(at(c.now), faults)
+		if s.InFault != c.inFault || s.Outside != c.outside || s.Longest != c.now-c.since {
+			t.Errorf("%s: %s in faults, %s outside, %s at all", c.name, s.InFault, s.Outside, s.Longest)
+		}
+	}
+}
+
+// A short stall late in a fault ends its recovery later than a longer one at its
+// beginning, whatever has been seen without a fault.
+func TestRecoveryIsTheLastOfAFault(t *testing.T) {
+	faults := &Faults{Windows: []*Window{{From: at(60 * time.Second), To: at(90 * time.Second)}}}
+	var s Stall
+	for _, x := range [][2]time.Duration{{10, 20}, {60, 66}, {84, 88}} {
+		s.Wait(at(x[0] * time.Second))
+		s.Done(at(x[1]*time.Second), faults)
+	}
+	if s.Recovery != 28*time.Second || s.InFault != 6*time.Second || s.Outside != 10*time.Second {
+		t.Errorf("recovery %s, %s in the fault, %s outside", s.Recovery, s.InFault, s.Outside)
+	}
+}
+
+// What a fault does is not put down to one that has been in force for long and harmed
+// nobody, nor to one that strikes meanwhile; a fault without a length has effects, too.
+func TestRecoveryIsFromTheFaultThatStruck(t *testing.T) {
+	faults := &Faults{Windows: []*Window{
+		{From: at(10 * time.Second), To: at(500 * time.Second)},
+		{From: at(60 * time.Second), To: at(90 * time.Second)},
+		{From: at(70 * time.Second), To: at(75 * time.Second)},
+		{From: at(600 * time.Second), To: at(600 * time.Second)},
+	}}
+	for _, c := range []struct{ since, now, want time.Duration }{
+		{59990 * time.Millisecond, 80 * time.Second, 20 * time.Second},
+		{60100 * time.Millisecond, 80 * time.Second, 20 * time.Second},
+		{5 * time.Second, 20 * time.Second, 10 * time.Second},
+		{599 * time.Second, 605 * time.Second, 5 * time.Second},
+		{601 * time.Second, 605 * time.Second, 0},
+		{70 * time.Second, 70500 * time.Millisecond, 0},
+	} {
+		var s Stall
+		s.Wait(at(c.since))
+		s.Done(at(c.now), faults)
+		if s.Recovery != c.want {
+			t.Errorf("from %s to %s: recovery %s, want %s", c.since, c.now, s.Recovery, c.want)
+		}
+	}
+}
+
+// Records of two producers are due at 10 s and at 20 s, and the later one is acknowledged first:
+// the partition has taken nothing for 20 s by then. The other one waits for 5 s more.
+func TestWhoWaitsLongest(t *testing.T) {
+	faults := &Faults{Planned: clock.Never}
+	p, at := &availability{}, func(second int64) clock.Instant { return clock.Instant(second * int64(time.Second)) }
+	for _, due := range []int64{10, 20} {
+		p.due(at(due))
+		p.pending++
+	}
+	p.due(at(20))
+	p.acked(&Batch{}, at(30), faults)
+	if p.Produce.Longest != 20*time.Second || p.Produce.From != at(10) {
+		t.Errorf("%v from %v on", p.Produce.Longest, p.Produce.From)
+	}
+	if p.acked(&Batch{}, at(35), faults); p.Produce.last != at(35) || p.Produce.waiting || p.Produce.Outside != 20*time.Second {
+		t.Errorf("%+v", p.Produce)
+	}
+	// One is given up at 50 s, and another one that was due before that is sent behind a third.
+	p.missed(at(40), at(50), faults)
+	for _, due := range []int64{70, 45} {
+		p.due(at(due))
+		p.pending++
+	}
+	p.due(at(70))
+	if p.acked(&Batch{}, at(80), faults); p.Produce.Longest != 40*time.Second || p.Produce.From != at(40) {
+		t.Errorf("%v from %v on", p.Produce.Longest, p.Produce.From)
+	}
+}

@@ -1,0 +1,232 @@
+// Package simcluster assembles the simulated cluster of a scenario and its clients, and connects them to a history.
+// It also offers the view into the cluster that only a simulator has, and predicts loss from elections. It injects no
+// fault and decides no verdict.
+package simcluster
+
+import (
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/windtunnel/windtunnel/sim/invariant"
+)
+
+// Cluster is a simulated cluster with its clients.
+type Cluster struct {
+	*Layout
+	Scenario   *scenarios.Scenario
+	World      *sim.World
+	History    *history.History
+	Invariants *invariant.Checker
+	Observer   *Observer // of the scenario's clients
+	FinalRead  *FinalRead
+	Admin      *client.Admin // it boots with the cluster, long before the first event
+	AdminHost  netsim.HostID
+
+	// What the fault injector has done for good:
+	Decommissioned []netsim.HostID
+	DownForGood    []netsim.HostID
+	Pills          Pills
+
+	operator  Operator
+	producers []*client.Producer // the newest process of each, by number
+	predictor *predictor
+	minISR    map[string]int // by topic: the lowest that it has in the run
+	metadata  metadata
+}
+
+// New lays out the hosts of a scenario. Start builds the rest.
+func New(s *scenarios.Scenario) *Cluster {
+	c := &Cluster{Layout: newLayout(s), Scenario: s, metadata: newMetadata()}
+	brokers := &s.Cluster.Brokers.Settings
+	c.minISR = map[string]int{"__transaction_state": int(brokers.TransactionStateMinISR), "__share_group_state": int(brokers.ShareCoordinator.TopicMinISR)}
+	for i := range s.Topics {
+		c.minISR[s.Topics[i].Name] = s.MinInsyncReplicas(&s.Topics[i])
+	}
+	c.producers = make([]*client.Producer, len(c.Producers)+len(c.Consumers))
+	return c
+}
+
+// Options are what Start needs besides the scenario.
+type Options struct {
+	Seed      uint64
+	TraceTo   io.Writer
+	Timelines []sim.Timeline // they act in this order at equal times
+	Operator  Operator
+}
+
+// Start builds the world. Its hosts boot with its first step.
+func (c *Cluster) Start(o Options) error {
+	topology := c.Topology(c.Scenario)
+	if err := topology.Validate(); err != nil {
+		return fmt.Errorf("%s: the network cannot be built: %w", c.Scenario.File, err)
+	}
+	cfg := sim.Config{
+		Seed: o.Seed, Topology: topology, Start: startOfTime, TraceTo: o.TraceTo,
+		Timelines: append(slices.Clip(o.Timelines), newDeployment(c)), Observers: []sim.Observer{c},
+	}
+	for i := range c.Hosts {
+		cfg.Hosts = append(cfg.Hosts, c.hostConfig(netsim.HostID(i)))
+	}
+	c.operator = o.Operator
+	c.Attach(sim.New(cfg))
+	c.History.SampleWindows()
+	return nil
+}
+
+// Attach connects the cluster to a world with its hosts.
+func (c *Cluster) Attach(w *sim.World) {
+	c.World = w
+	c.History = history.New(history.Config{Scenario: c.Scenario, Clock: worldClock{w}})
+	c.predictor = newPredictor(c.History)
+	c.Invariants = c.NewInvariants()
+	c.Observer = newObserver(c)
+	c.FinalRead = newFinalRead(c)
+}
+
+// worldClock orders observations by the simulator's events.
+type worldClock struct{ *sim.World }
+
+func (w worldClock) Event() uint64 { return w.Trace().Events() }
+
+// Stepped implements sim.Observer.
+func (c *Cluster) Stepped(now clock.Instant, h netsim.HostID, ev *edge.Event, e *edge.Effects) {
+	if c.Hosts[h].Role == RoleController {
+		c.observeController(now, h)
+	}
+	c.Invariants.Stepped(now, h, ev, e)
+}
+
+// Changed implements sim.Observer.
+func (c *Cluster) Changed(now clock.Instant, h netsim.HostID, s sim.State, why string) {
+	c.Invariants.Changed(now, h, s, why)
+}
+
+// Producer is the newest process of a producer, dead or alive; nil before its first boot. The numbers of the producers
+// of consumers that copy follow those of the scenario's.
+func (c *Cluster) Producer(number int) *client.Producer { return c.producers[number] }
+
+// LivingProducers yields the producers whose process exists, with their numbers.
+func (c *Cluster) LivingProducers() iter.Seq2[int, *client.Producer] {
+	return func(yield func(int, *client.Producer) bool) {
+		for i, hosts := range [][]netsim.HostID{c.Producers, c.Consumers} {
+			for n, h := range hosts {
+				if p := client.ProducerOf(c.World.Machine(h)); p != nil && !yield(i*len(c.Producers)+n, p) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// ProducersIdle reports whether no living producer has a batch in flight.
+func (c *Cluster) ProducersIdle() bool {
+	for _, p := range c.LivingProducers() {
+		if !p.Drained() {
+			return false
+		}
+	}
+	return true
+}
+
+// Consumer is a reader's process; nil if none runs.
+func (c *Cluster) Consumer(reader int32) *client.Consumer {
+	return client.ConsumerOf(c.World.Machine(c.Consumers[reader]))
+}
+
+// Poll gives the history what no client can observe: where the records of producers with acks=0 are, and whether
+// partitions would take writes. Call it every second.
+func (c *Cluster) Poll() {
+	for t := range c.History.Topics {
+		if !c.History.Topics[t].NoAcks {
+			continue
+		}
+		for p := range c.History.Topics[t].Partitions {
+			if leader := c.Leader(history.At(t, p)); leader != nil {
+				c.History.Appended(history.At(t, p), leader.Log().HighWatermark())
+			}
+		}
+	}
+	c.pollWritable()
+}
+
+func (c *Cluster) pollWritable() {
+	for t := range c.History.Topics {
+		for p := range c.History.Topics[t].Partitions {
+			at := history.At(t, p)
+			c.History.Writable(at, c.History.Partition(at).Produce.Waiting() && c.Writable(at))
+		}
+	}
+}
+
+// Finish gives the history what is still in flight at the end of the run.
+func (c *Cluster) Finish() {
+	h := c.History
+	c.pollWritable()
+	for t := range h.Topics {
+		for p := range h.Topics[t].Partitions {
+			if at := history.At(t, p); c.UnderMinISR(at) {
+				h.Checkers.Transactions.Closed(at)
+			}
+		}
+	}
+	for _, p := range c.LivingProducers() {
+		for _, b := range p.Undecided() {
+			h.StillWaiting(history.At(b.Topic, b.Partition), c.Observer.dueOf(b.Intended))
+		}
+		if first, open := p.Open(); open { // a group that copies may not have finished
+			h.Checkers.Transactions.Open(lin.BatchID(first))
+		}
+	}
+}
+
+// Describe adds the nodes and the traffic between zones to a result.
+func (c *Cluster) Describe(res *reports.Result) {
+	leaders, replicas := map[int32]int{}, ReplicaCounts(c.metadata.committed)
+	for _, t := range c.metadata.committed.Topics {
+		for _, p := range t.Partitions {
+			leaders[p.Leader]++
+		}
+	}
+	for i := range c.Hosts {
+		h := &c.Hosts[i]
+		if h.Role.IsTool() {
+			continue
+		}
+		node := reports.Node{Name: h.Name, Zone: h.Zone, Role: h.Role.String(), Boots: c.World.Boots(netsim.HostID(i))}
+		if h.Role == RoleBroker {
+			node.Leaders, node.Replicas = leaders[h.NodeID], replicas[h.NodeID]
+		}
+		res.Nodes = append(res.Nodes, node)
+		if n, why := c.World.Halts(netsim.HostID(i)); n > 0 {
+			res.Halts = append(res.Halts, reports.Halt{Node: h.Name, Count: n, Why: why})
+		}
+	}
+	stats := c.World.Network().Stats()
+	for i, from := range stats.Zones {
+		for j, to := range stats.Zones {
+			res.ZoneTraffic = append(res.ZoneTraffic, reports.ZoneTraffic{From: from, To: to, Bytes: stats.BytesByZonePair[i*len(stats.Zones)+j]})
+		}
+	}
+}
+
+// MetadataLost reports whether a node has halted because the quorum lost committed metadata. A process leaves
+// nothing but its last message, so this compares with the broker's own error value.
+func (c *Cluster) MetadataLost() bool {
+	return slices.ContainsFunc(slices.Concat(c.Controllers, c.Brokers), func(h netsim.HostID) bool {
+		_, why := c.World.Halts(h)
+		return strings.Contains(why, meta.ErrLost.Error())
+	})
+}

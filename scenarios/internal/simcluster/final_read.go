@@ -1,0 +1,206 @@
+package simcluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
+	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+const (
+	// listEndsEvery is how often an auditor requests the end of each partition.
+	listEndsEvery = time.Second
+	// auditorMetadataMillis is how often it looks for new partitions.
+	auditorMetadataMillis = 5000
+)
+
+// FinalRead reads every partition from its first record to an end that it requests after everything has settled.
+// Without it a lost record would go unnoticed.
+//
+// The auditor, a consumer outside every group, does that. In compacted topics it sees records before they are removed,
+// so that the checker knows what must remain, and a second auditor reads what does remain.
+type FinalRead struct {
+	*Observer
+	Auditor           int32            // its reader number
+	Partitions        [][]ReadProgress // by topic; none for dead-letter queues
+	compactionAuditor int32
+}
+
+// ReadProgress is how far the final read of a partition has come.
+type ReadProgress struct {
+	Position  int64
+	End       int64
+	requested clock.Instant // when End was requested; -1 before the first request
+}
+
+func newFinalRead(c *Cluster) *FinalRead {
+	f := &FinalRead{Observer: c.Observer, Auditor: int32(len(c.Consumers)), compactionAuditor: int32(len(c.Consumers)) + 1}
+	for i := range c.History.Topics {
+		var partitions []ReadProgress
+		if t := &c.History.Topics[i]; !c.Scenario.HoldsLetters(t.Name) { // see ReadDeadLetters
+			partitions = slices.Repeat([]ReadProgress{{requested: -1}}, len(t.Partitions))
+		}
+		f.Partitions = append(f.Partitions, partitions)
+	}
+	return f
+}
+
+// auditorConfig is the auditor. Where loss is permitted it starts after everything has settled, so that it does not
+// read what is truncated later.
+func (c *Cluster) auditorConfig(identity client.Identity) client.ConsumerConfig {
+	s, settings := c.Scenario, clientconfig.DefaultConsumer()
+	settings.AutoOffsetReset, settings.EnableAutoCommit = clientconfig.ResetEarliest, false
+	settings.RequestTimeoutMillis = 5000 // an unresponsive broker must not hold up the final read
+	out := client.ConsumerConfig{
+		Identity: identity, Index: c.FinalRead.Auditor, Settings: settings, Assign: true, Start: history.Origin, Stop: clock.Never,
+		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, Observer: c.FinalRead,
+	}
+	if s.Grows() {
+		out.Settings.MetadataMaxAgeMillis = auditorMetadataMillis // it must learn of new partitions before the end
+	}
+	if !c.History.Guarantees.MadeOfAll(lin.ClaimNoLostAcks) {
+		out.Start = history.Origin.Add(s.Duration + s.Settle)
+	}
+	for i := range s.Topics {
+		if name := s.Topics[i].Name; !s.HoldsLetters(name) {
+			out.Topics = append(out.Topics, c.topic(name))
+		}
+	}
+	return out
+}
+
+func (c *Cluster) compactionAuditorConfig(identity client.Identity) client.ConsumerConfig {
+	s, out := c.Scenario, c.auditorConfig(identity)
+	out.Index, out.Topics, out.Start = c.FinalRead.compactionAuditor, nil, history.Origin.Add(s.Duration+s.Settle)
+	for i := range s.Topics {
+		if t := &s.Topics[i]; t.Compacted() {
+			out.Topics = append(out.Topics, c.topic(t.Name))
+		}
+	}
+	return out
+}
+
+// readerOf is the auditor that does the final read of a topic.
+func (f *FinalRead) readerOf(topic int32) int32 {
+	if f.history.Topics[topic].Compacted {
+		return f.compactionAuditor
+	}
+	return f.Auditor
+}
+
+// Fetched implements client.ConsumerObserver. An auditor's traffic is not counted.
+func (f *FinalRead) Fetched(client.Exchange) {}
+
+// Assigned implements client.ConsumerObserver. An auditor belongs to no group.
+func (f *FinalRead) Assigned(int32, int32, string, []client.TopicPartition) {}
+
+// ListedEnd implements client.ConsumerObserver.
+func (f *FinalRead) ListedEnd(e *client.ListedEnd) {
+	f.Observer.ListedEnd(e)
+	if e.Reader == f.readerOf(e.Topic) && f.isAboutTopic(e) {
+		p := &f.Partitions[e.Topic][e.Partition]
+		p.End, p.requested = e.Offset, e.Invoked
+	}
+}
+
+// Delivered implements client.ConsumerObserver.
+func (f *FinalRead) Delivered(d *client.Delivery) {
+	f.Observer.Delivered(d)
+	f.moved(d.Reader, history.At(d.Topic, d.Partition), d.BaseOffset+int64(d.Count))
+}
+
+// Marker implements client.ConsumerObserver.
+func (f *FinalRead) Marker(m *client.Marker) {
+	f.Observer.Marker(m)
+	f.moved(m.Reader, history.At(m.Topic, m.Partition), m.Offset+1)
+}
+
+// PassedOver implements client.ConsumerObserver.
+func (f *FinalRead) PassedOver(p *client.PassedOver) {
+	f.Observer.PassedOver(p)
+	f.moved(p.Reader, history.At(p.Topic, p.Partition), p.To)
+}
+
+// Position implements client.ConsumerObserver.
+func (f *FinalRead) Position(reader int32, p client.TopicPartition, offset int64, why client.PositionReason) {
+	if why != client.PositionCarried { // an auditor starts again in a recreated topic
+		f.Observer.Position(reader, p, offset, why)
+		f.moved(reader, at(p), offset)
+	}
+}
+
+func (f *FinalRead) moved(reader int32, p lin.Partition, offset int64) {
+	if reader == f.readerOf(p.Topic) {
+		f.Partitions[p.Topic][p.Index].Position = offset
+	}
+}
+
+// Done reports whether every partition has been read to an end that was requested after an instant.
+func (f *FinalRead) Done(since clock.Instant) bool {
+	for t := range f.Partitions {
+		for p := range f.Partitions[t] {
+			if f.history.Topics[t].Deleted == 0 && !f.done(history.At(t, p), since) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// done also demands that no reader has seen a higher end since the request: a batch that its producer has given up may
+// still be appended.
+func (f *FinalRead) done(p lin.Partition, since clock.Instant) bool {
+	read := &f.Partitions[p.Topic][p.Index]
+	return read.requested > since && read.requested >= f.history.Partition(p).ReportedAt && read.Position >= read.End && !f.aboveHighWatermark(p)
+}
+
+// aboveHighWatermark reports whether acknowledged records lie where no consumer may read them. A leader below
+// min.insync.replicas accepts acks=1 and keeps its high watermark where it is (KIP-966).
+func (f *FinalRead) aboveHighWatermark(p lin.Partition) bool {
+	if f.history.Partition(p).AckedEnd <= f.Partitions[p.Topic][p.Index].End {
+		return false
+	}
+	leader := f.cluster.Leader(p)
+	return leader != nil && leader.Log().HighWatermark() < leader.Log().AppendEnd()
+}
+
+// Finish gives the checker the end of each partition that has been read, and returns why the others have not.
+func (f *FinalRead) Finish(since clock.Instant) (unread []reports.Reason) {
+	h := f.history
+	for t := range f.Partitions {
+		for i, read := range f.Partitions[t] {
+			switch p := history.At(t, i); {
+			case h.Topics[t].Deleted > 0:
+				h.CloseDeleted(f.readerOf(p.Topic), p, read.Position)
+			case f.done(p, since):
+				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, read.End, h.Event())
+			default:
+				kind, why := f.whyUnread(p)
+				unread = append(unread, reports.Reason{Kind: kind, Text: fmt.Sprintf("%s was not read to its end: %s", history.PartitionName(h.Topics[t].Name, p.Index), why)})
+			}
+		}
+	}
+	return unread
+}
+
+func (f *FinalRead) whyUnread(p lin.Partition) (reports.ReasonKind, string) {
+	c := f.cluster
+	active, _ := c.ActiveController()
+	switch leader := c.Leader(p); {
+	case active == nil:
+		return reports.PartitionUnavailable, "there is no active controller"
+	case leader == nil:
+		return reports.PartitionUnavailable, "it has no leader"
+	case leader.Log().HighWatermark() < leader.Log().AppendEnd() && c.UnderMinISR(p):
+		return reports.PartitionUnavailable, fmt.Sprintf("fewer than min.insync.replicas are in sync, so that the high watermark stays at %d of %d", leader.Log().HighWatermark(), leader.Log().AppendEnd())
+	}
+	read := &f.Partitions[p.Topic][p.Index]
+	return reports.FinalReadStalled, fmt.Sprintf("the auditor stands at %d of %d, an end that it asked for %s before", read.Position, read.End, verdict.Round(c.World.Now().Sub(read.requested)))
+}

@@ -1,0 +1,40 @@
+package simcluster
+
+import (
+	"slices"
+
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// Kill ends a process at once. A client will never see the responses to its requests, so their outcome becomes unknown.
+func (c *Cluster) Kill(h netsim.HostID) {
+	if p := client.ProducerOf(c.World.Machine(h)); p != nil {
+		for _, b := range p.Undecided() {
+			c.History.Orphaned(new(c.Observer.datedBatchOf(b)), b.Attempts > 0)
+		}
+	}
+	if c.Hosts[h].Role == RoleConsumer {
+		c.killConsumer(c.Hosts[h].Number)
+	}
+	c.World.Kill(h)
+}
+
+func (c *Cluster) killConsumer(reader int32) {
+	o := c.Observer
+	if process := c.Consumer(reader); process != nil { // otherwise it had crashed, and was about to restart
+		for _, m := range process.Undecided() {
+			o.Committed(&m, false, 0)
+		}
+		for _, a := range process.UndecidedAcknowledgements() {
+			o.Acknowledged(&a, kerr.NetworkException.Code)
+		}
+		o.keptAfterKill[reader] = o.keptUntil(reader)
+		c.History.ReaderKilled(reader)
+	}
+	g := c.History.GroupOf(reader)
+	if !slices.ContainsFunc(g.Members, func(member int32) bool { return !slices.Contains(c.DownForGood, c.Consumers[member]) }) {
+		g.Presence = g.Presence.Until(c.World.Now())
+	}
+}

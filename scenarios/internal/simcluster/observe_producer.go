@@ -1,0 +1,148 @@
+package simcluster
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/twmb/franz-go/pkg/kerr"
+)
+
+// Observer turns what simulated clients report into observations of the history, and adds what only the simulator
+// knows about them. It implements client.ProducerObserver, client.ConsumerObserver and client.ShareObserver.
+type Observer struct {
+	cluster *Cluster
+	history *history.History
+	// keptAfterKill is, by reader, until when the coordinator keeps a member whose process was killed.
+	keptAfterKill []clock.Instant
+	refusals      []refusal
+	// Buffers, valid until the next call:
+	due  []history.Due
+	keys []lin.Keyed
+}
+
+func newObserver(c *Cluster) *Observer {
+	return &Observer{cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers))}
+}
+
+func at(p client.TopicPartition) lin.Partition { return history.At(p.Topic, p.Partition) }
+
+func (o *Observer) dueOf(intended []client.Due) []history.Due {
+	o.due = o.due[:0]
+	for _, d := range intended {
+		o.due = append(o.due, history.Due(d))
+	}
+	return o.due
+}
+
+// keysOf is what the compaction checker needs to know of records.
+func (o *Observer) keysOf(keys []client.Key, intended []client.Due) []lin.Keyed {
+	o.keys = o.keys[:0]
+	for _, due := range intended {
+		for range due.Count {
+			k := client.NoKey // for a payload that misstates its record
+			if i := len(o.keys); i < len(keys) {
+				k = keys[i]
+			}
+			o.keys = append(o.keys, lin.Keyed{Key: k.Number(), DueMillis: millisOf(due.At), Tombstone: k.Tombstone()})
+		}
+	}
+	return o.keys
+}
+
+func millisOf(t clock.Instant) int64 { return int64(t) / int64(time.Millisecond) }
+
+func (o *Observer) batchOf(b *client.Batch) history.Batch {
+	return history.Batch{
+		Producer: b.Producer, Partition: history.At(b.Topic, b.Partition), ID: lin.BatchID(b.ID), Count: b.Count, Bytes: b.Bytes,
+		AcksAll: b.Acks == -1, ProducerID: b.ProducerID, Epoch: b.Epoch, HeldUpBy: b.HeldUpBy, HeldUpFor: b.HeldUpFor,
+	}
+}
+
+// datedBatchOf adds when the records were due.
+func (o *Observer) datedBatchOf(b *client.Batch) history.Batch {
+	out := o.batchOf(b)
+	out.Due = o.dueOf(b.Intended)
+	return out
+}
+
+// Began implements client.ProducerObserver.
+func (o *Observer) Began(p client.TopicPartition, due clock.Instant) { o.history.Queued(at(p), due) }
+
+// Invoked implements client.ProducerObserver.
+func (o *Observer) Invoked(b *client.Batch) {
+	batch := o.batchOf(b)
+	if o.history.Topics[b.Topic].Compacted {
+		batch.Keys = o.keysOf(b.Keys, b.Intended)
+	}
+	if b.Transactional {
+		batch.ProducerID = -1 // its grants come with its transactions
+	}
+	o.history.Sent(&batch)
+	if len(b.Origins) == 0 {
+		return
+	}
+	copies := make([]lin.Copy, len(b.Origins))
+	for i, from := range b.Origins {
+		copies[i] = lin.Copy{From: history.At(from.Topic, from.Partition), Offset: from.Offset, Count: from.Count}
+	}
+	o.history.Checkers.Copies.Sent(o.history.GroupOf(b.Producer-int32(len(o.cluster.Producers))).Number, batch.ID, copies)
+}
+
+// Acked implements client.ProducerObserver.
+func (o *Observer) Acked(b *client.Batch, base int64) {
+	c, batch, ack := o.cluster, o.datedBatchOf(b), history.Ack{Reported: base, Base: base}
+	if base < 0 && batch.AcksAll {
+		ack.Base = c.offsetOf(b)
+	}
+	ack.Overruled = ack.Base >= 0 && !c.predictor.ackedBy(b, ack.Base, c.predictor.epochOf(b))
+	o.history.Acked(&batch, ack)
+	c.Invariants.Acked(c.InvariantName(batch.Partition), ack.Base, b.Count, batch.AcksAll, b.Now)
+}
+
+// Failed implements client.ProducerObserver.
+func (o *Observer) Failed(b *client.Batch, code int16, reason string, definite bool) {
+	o.history.Failed(new(o.datedBatchOf(b)), history.Failure{
+		Reason: reason, Definite: definite, Late: b.ProducerID < 0, Permanent: !kerr.IsRetriable(kerr.ErrorForCode(code)),
+	})
+}
+
+// Split implements client.ProducerObserver.
+func (o *Observer) Split(b *client.Batch, definite bool) {
+	o.history.Split(new(o.batchOf(b)), history.Failure{Definite: definite, Late: b.ProducerID < 0})
+}
+
+// Dropped implements client.ProducerObserver.
+func (o *Observer) Dropped(p client.TopicPartition, due []client.Due, reason string) {
+	o.history.Dropped(at(p), o.dueOf(due), reason)
+}
+
+// Retried implements client.ProducerObserver.
+func (o *Observer) Retried(*client.Batch, int16) { o.history.Counts.Retries++ }
+
+// Produced implements client.ProducerObserver.
+func (o *Observer) Produced(e client.Exchange) {
+	if int(e.Client) < len(o.history.Producers) { // otherwise it belongs to a consumer that copies
+		o.history.Exchanged(o.history.Producers[e.Client], e.Bytes, e.Throttled)
+	}
+}
+
+// Transaction implements client.ProducerObserver.
+func (o *Observer) Transaction(t *client.Transaction) {
+	x := history.Transaction{Producer: t.Producer, First: lin.BatchID(t.FirstBatch), Overdue: t.Overdue}
+	switch t.Stage {
+	case client.TransactionBegun:
+		if t.Granted {
+			o.history.EpochGranted(t.Producer, history.Grant{ID: t.ProducerID, Epoch: t.Epoch})
+		}
+		o.history.TransactionBegun(x)
+	case client.TransactionEnding:
+		o.history.TransactionEnding(x, t.Commit)
+	case client.TransactionEnded:
+		o.history.TransactionEnded(x, t.Commit)
+	case client.TransactionGivenUp:
+		o.history.TransactionGivenUp(x)
+	}
+}

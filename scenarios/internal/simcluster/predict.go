@@ -1,0 +1,311 @@
+package simcluster
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/partition"
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/sim/client"
+)
+
+// predictor predicts which acknowledged records are lost: those that the newest leader's log does not hold. It uses
+// elections only, never what is read afterwards. A later election can bring records back, if a replica that kept them
+// leads again.
+type predictor struct {
+	history   *history.History
+	retention []Retention   // by topic
+	parts     [][]predicted // by topic, partition
+	// led is the newest epoch that each broker has led, by topic, partition and
+	// broker id; noEpoch for none.
+	led [][][]int32
+}
+
+const noEpoch = -1
+
+// epochOf is the leader epoch under which a batch was acknowledged: the newest
+// that the broker has led to which it went. A broker answers within the epoch
+// in which it appended, or with an error.
+func (p *predictor) epochOf(b *client.Batch) int32 {
+	if led := p.led[b.Topic][b.Partition]; b.Leader >= 0 && int(b.Leader) < len(led) {
+		return led[b.Leader]
+	}
+	return noEpoch
+}
+
+// noteLeader notes that a broker leads a partition in an epoch.
+func (p *predictor) noteLeader(topic, index, broker, epoch int32) {
+	led := &p.led[topic][index]
+	for int(broker) >= len(*led) {
+		*led = append(*led, noEpoch)
+	}
+	(*led)[broker] = epoch
+}
+
+// predicted is the prediction for one partition.
+type predicted struct {
+	epochs  []epochBegin // of leaders that have begun, rising
+	acked   []ackedBatch // what the newest leader's log holds
+	missing []ackedBatch // what it does not
+	more    int64        // records that were missing, too, in batches that are not remembered
+}
+
+// epochBegin says from which offset on a leader appended under its epoch.
+type epochBegin struct {
+	epoch int32
+	begin int64
+	// before is the index of the last epoch that had written to this leader's log; -1 for none. The log itself
+	// may not know: an epoch that was compacted away before a follower fetched it leaves no trace in the
+	// follower's leader-epoch checkpoint.
+	before int
+
+	leader int32
+	at     clock.Instant // when it was first seen to lead
+}
+
+type ackedBatch struct {
+	id    uint64
+	base  int64
+	count int32
+	bytes int32 // encoded
+	at    clock.Instant
+	due   clock.Instant // of its youngest record; 0 if what stands there may be older
+	epoch int32         // under which it was acknowledged
+	wrote int32         // under which it was appended: older for a duplicate; noEpoch is not known
+}
+
+func (b *ackedBatch) end() int64 { return b.base + int64(b.count) }
+
+// ackedMax bounds the acknowledged batches that are remembered per partition:
+// those behind can only be lost by an election that goes back further, which the
+// checker then reports as unexplained.
+const ackedMax = 1 << 16
+
+func newPredictor(h *history.History) *predictor {
+	p := &predictor{history: h}
+	lives := h.Scenario.Lives()
+	for i := range h.Topics {
+		n := len(h.Topics[i].Partitions)
+		p.parts, p.led = append(p.parts, make([]predicted, n)), append(p.led, make([][]int32, n))
+		p.retention = append(p.retention, retentionOf(h.Scenario, &lives[i]))
+	}
+	return p
+}
+
+func (p *predictor) of(at lin.Partition) *predicted { return &p.parts[at.Topic][at.Index] }
+
+// leads observes a replica that leads. If its epoch is new, its log decides which acknowledged records remain.
+func (p *predictor) leads(r *partition.Partition) {
+	h := p.history
+	at := history.At(h.TopicIndex(r.Key().Topic, r.TopicID()), r.Key().Index)
+	if at.Topic < 0 || int(at.Index) >= len(p.parts[at.Topic]) {
+		return
+	}
+	part, start := p.of(at), r.StartOffset()
+	if start > h.Partition(at).LogStart {
+		reason := p.retention[at.Topic].reason(part, logOf(r), h.Now())
+		if start <= h.Partition(at).Deleted {
+			reason = lin.DeleteRecordsReason
+		}
+		part.expire(start)
+		h.LogStarts(at, start, reason)
+	}
+	epoch := r.LeaderEpoch()
+	p.noteLeader(at.Topic, at.Index, r.LeaderID(), epoch)
+	if n := len(part.epochs); n > 0 && part.epochs[n-1].epoch >= epoch {
+		return
+	}
+	part.begin(r, h.Now())
+	h.Diverged(at, part.divergence())
+	if back := part.resort(); len(back) > 0 {
+		h.Returned(at, back)
+	}
+}
+
+// begin adds a new leader, behind the newest epoch that its log knows.
+func (p *predicted) begin(r *partition.Partition, now clock.Instant) {
+	newest := epochBegin{epoch: r.LeaderEpoch(), begin: r.EpochStart(), before: len(p.epochs) - 1, leader: r.LeaderID(), at: now}
+	for ; newest.before >= 0; newest.before-- {
+		if start, has := r.Log().EpochStart(p.epochs[newest.before].epoch); has && start < newest.begin {
+			break
+		}
+	}
+	p.epochs = append(p.epochs, newest)
+}
+
+// termOf is the epoch in which a broker has led a partition since an instant, as far as was seen; noEpoch if
+// it has not.
+func (p *predictor) termOf(topic, index, broker int32, since clock.Instant) int32 {
+	if list := p.parts[topic][index].epochs; len(list) > 0 {
+		if last := &list[len(list)-1]; last.leader == broker && last.at <= since {
+			return last.epoch
+		}
+	}
+	return noEpoch
+}
+
+// ledBy is the last election of a partition before then; nil if none was seen.
+func (p *predictor) ledBy(at lin.Partition, then clock.Instant) (last *epochBegin) {
+	if at.Topic < 0 || int(at.Topic) >= len(p.parts) || int(at.Index) >= len(p.parts[at.Topic]) {
+		return nil
+	}
+	list := p.parts[at.Topic][at.Index].epochs
+	for i := range list {
+		if list[i].at <= then {
+			last = &list[i]
+		}
+	}
+	return last
+}
+
+// holds reports whether the newest leader's log has a batch: below where it began
+// to append itself, and under the epoch that the batch was appended in. Where that
+// log begins later, or the epoch was not seen, it is as it was before.
+func (p *predicted) holds(b *ackedBatch, before bool) bool {
+	if len(p.epochs) == 0 {
+		return before
+	}
+	newest := p.epochs[len(p.epochs)-1]
+	if b.epoch >= newest.epoch {
+		return true
+	}
+	if b.end() > newest.begin {
+		return false
+	}
+	wrote := p.wrote(newest.before, b.base)
+	if b.wrote == noEpoch || wrote == noEpoch {
+		return before
+	}
+	return wrote == b.wrote
+}
+
+// wrote is the epoch in which an offset was appended to the log of a leader, given
+// by the index of its epoch; noEpoch if that lies before what was seen.
+func (p *predicted) wrote(leader int, offset int64) int32 {
+	for ; leader >= 0; leader = p.epochs[leader].before {
+		if e := &p.epochs[leader]; e.begin <= offset {
+			return e.epoch
+		}
+	}
+	return noEpoch
+}
+
+// divergence is where the newest leader's log leaves what was acknowledged: where
+// it began to append, or at the first batch before that which it does not hold.
+// What it has there instead was never acknowledged.
+func (p *predicted) divergence() int64 {
+	start := p.epochs[len(p.epochs)-1].begin
+	for i := range p.acked {
+		if b := &p.acked[i]; !p.holds(b, true) {
+			start = min(start, b.base)
+		}
+	}
+	return start
+}
+
+// resort sorts the acknowledged batches by whether the leader has them now, and returns those that have come back.
+func (p *predicted) resort() (back []history.Offsets) {
+	all := slices.Concat(p.acked, p.missing)
+	was := len(p.acked)
+	p.acked, p.missing = p.acked[:0], p.missing[:0]
+	for i := range all {
+		switch b := &all[i]; {
+		case !p.holds(b, i < was):
+			p.missing = append(p.missing, *b)
+		default:
+			p.acked = append(p.acked, *b)
+			if i >= was {
+				back = append(back, history.Offsets{From: b.base, To: b.end()})
+			}
+		}
+	}
+	return back
+}
+
+// expire forgets the acknowledged batches that retention has deleted: no election
+// can lose them any more.
+func (p *predicted) expire(logStart int64) {
+	p.acked = slices.DeleteFunc(p.acked, func(b ackedBatch) bool { return b.end() <= logStart })
+}
+
+// ackedBy notes an acknowledgement by the leader that gave it, and reports whether
+// the newest leader's log has the batch: an isolated old leader may acknowledge
+// what has been overruled.
+func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32) (held bool) {
+	part := &p.parts[b.Topic][b.Partition]
+	leader := len(part.epochs) - 1
+	for leader >= 0 && part.epochs[leader].epoch > epoch {
+		leader--
+	}
+	a := ackedBatch{id: b.ID, base: base, count: b.Count, bytes: int32(b.Bytes), at: b.Now, epoch: epoch, wrote: part.wrote(leader, base)}
+	// A broker may take a batch of a reissued epoch for a duplicate of an older one.
+	if !p.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) {
+		for _, due := range b.Intended {
+			a.due = max(a.due, due.At)
+		}
+	}
+	list := &part.acked
+	if held = part.holds(&a, true); !held {
+		list = &part.missing
+	}
+	if len(*list) >= ackedMax {
+		for i := range (*list)[:ackedMax/2] {
+			if !held {
+				part.more += int64((*list)[i].count)
+			}
+		}
+		*list = append((*list)[:0], (*list)[ackedMax/2:]...)
+	}
+	*list = append(*list, a)
+	return held
+}
+
+// replaced reports whether a batch that was acknowledged at this base offset must be
+// lost, and the attempt of it that stands there now was appended under another epoch.
+func (p *predicted) replaced(id uint64, base int64, epoch int32) bool {
+	return slices.ContainsFunc(p.missing, func(b ackedBatch) bool {
+		return b.id == id && b.base == base && b.wrote != noEpoch && b.wrote != epoch
+	})
+}
+
+// lost counts the records of a partition that must be lost.
+func (p *predicted) lost() (records int64) {
+	records = p.more
+	for i := range p.missing {
+		records += int64(p.missing[i].count)
+	}
+	return records
+}
+
+// missing is what must be lost: its records and bytes, and the longest time in which what
+// was lost at once was acknowledged.
+func (p *predictor) missing() (records, bytes int64, took time.Duration) {
+	type loss struct{ acked, elected clock.Instant }
+	var list []loss
+	for t := range p.parts {
+		for i := range p.parts[t] {
+			part := &p.parts[t][i]
+			for _, b := range part.missing {
+				records, bytes = records+int64(b.count), bytes+int64(b.bytes)
+				l := loss{b.at, b.at}
+				if at := slices.IndexFunc(part.epochs, func(e epochBegin) bool { return e.epoch > b.epoch }); at >= 0 {
+					l.elected = max(l.elected, part.epochs[at].at)
+				}
+				list = append(list, l)
+			}
+		}
+	}
+	// What was acknowledged before the election that lost something else was lost with it.
+	slices.SortFunc(list, func(a, b loss) int { return cmp.Compare(a.acked, b.acked) })
+	var first, last clock.Instant
+	for i, l := range list {
+		if i == 0 || l.acked > last {
+			first = l.acked
+		}
+		last, took = max(last, l.elected), max(took, l.acked.Sub(first))
+	}
+	return records, bytes, took
+}

@@ -1,0 +1,124 @@
+package simfault
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/disk"
+)
+
+func init() {
+	define("disk", verb{
+		inject: disturbDisks,
+		heal: func(in *Injector, f *Fault) {
+			for _, h := range f.Hosts {
+				if in.setDisk(h); !in.heldByOther(f, h, (*scenarios.Event).TakesDown) {
+					in.start(h) // a broker that its disk has halted
+				}
+			}
+		},
+		counter: perHost(disturbedOperations),
+		whyNoEffect: func(in *Injector, f *Fault) string {
+			switch hosts := in.listed(f.Hosts); {
+			case f.Event.Damages():
+				return "no segment of " + hosts + " had anything in it"
+			case f.Event.Lose:
+				return "nothing was on the disk of " + hosts
+			default:
+				return "the disk of " + hosts + " had nothing to do that it could hit"
+			}
+		},
+		details: func(e *scenarios.Event) []string {
+			return options{}.delay("latency", e.Latency).share("EIO", e.Error).add(e.Full, "full").add(e.Lose, "lost")
+		},
+	})
+}
+
+// disturbDisks makes disks slow, full or faulty for as long as the event lasts, or damages them once.
+func disturbDisks(in *Injector, f *Fault) {
+	e, w := f.Event, in.World
+	for _, h := range f.Hosts {
+		in.setDisk(h)
+		if e.Error > 0 {
+			in.Invariants.LostTail(h) // a failed sync may lose what it was to save
+		}
+		in.flipBits(f, h)
+		if e.Truncate > 0 {
+			if c, ok := w.Disk(h).TruncateFile("*.log", int64(e.Truncate)); ok {
+				in.damaged(f, h)
+				f.Notes = append(f.Notes, fmt.Sprintf("%s: %s cut to %d B", w.Name(h), c.Path, c.Offset))
+			}
+		}
+		if e.Lose {
+			if w.Disk(h).UsedBytes() > 0 {
+				f.effects++
+			}
+			w.LoseDisk(h)
+			in.Invariants.LostTail(h)
+		}
+	}
+}
+
+// everyOperation is everything that a disk does.
+var everyOperation = disk.KindsOf(edge.OpMkdir, edge.OpList, edge.OpOpen, edge.OpRead, edge.OpWrite, edge.OpTruncate, edge.OpSync,
+	edge.OpSyncDir, edge.OpRename, edge.OpRemove, edge.OpReadFile, edge.OpReplaceFile, edge.OpAllocate)
+
+// setDisk combines the active events of a disk: the longest delay, the largest share of errors, and full if any is.
+func (in *Injector) setDisk(h netsim.HostID) {
+	latency, share, full := time.Duration(0), scenarios.PPM(0), false
+	for f := range in.active(h) {
+		latency, share, full = max(latency, f.Event.Latency), max(share, f.Event.Error), full || f.Event.Full
+	}
+	d, problem := in.World.Disk(h), edge.DiskOK
+	if share > 0 {
+		problem = edge.ErrIO
+	}
+	d.SetLatency(everyOperation, latency)
+	d.SetError(everyOperation, problem, uint32(share))
+	d.SetFull(full)
+}
+
+// FlipsNamedMax is how many flipped bits of one disk a report names.
+const FlipsNamedMax = 3
+
+func (in *Injector) flipBits(f *Fault, h netsim.HostID) {
+	flipped, name := 0, in.World.Name(h)
+	for range f.Event.BitFlip {
+		c, ok := in.World.Disk(h).FlipBit("*.log")
+		if !ok {
+			continue
+		}
+		in.damaged(f, h)
+		if flipped++; flipped <= FlipsNamedMax {
+			f.Notes = append(f.Notes, fmt.Sprintf("%s: %s bit %d of byte %d", name, c.Path, c.Bit, c.Offset))
+		}
+	}
+	if flipped > FlipsNamedMax {
+		f.Notes = append(f.Notes, fmt.Sprintf("%s: %d more", name, flipped-FlipsNamedMax))
+	}
+}
+
+// damaged records that a fault has changed stored bytes.
+func (in *Injector) damaged(f *Fault, h netsim.HostID) {
+	in.Invariants.Corrupted(h)
+	f.effects++
+}
+
+// disturbedOperations counts the operations of a disk that an event has delayed or failed.
+func disturbedOperations(w *sim.World, h netsim.HostID, e *scenarios.Event) (n int64) {
+	stats := w.Disk(h).Stats()
+	if e.Latency > 0 {
+		n += int64(stats.Slowed)
+	}
+	if e.Error > 0 {
+		n += int64(stats.Failed)
+	}
+	if e.Full {
+		n += int64(stats.Refused)
+	}
+	return n
+}

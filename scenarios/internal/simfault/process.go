@@ -1,0 +1,52 @@
+package simfault
+
+import (
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+func init() {
+	define("kill", verb{inject: kill, heal: startAgain})
+	define("power_loss", verb{inject: cutPower, heal: startAgain})
+	define("pause", verb{inject: func(in *Injector, f *Fault) { in.strike(f, in.World.Pause) }, heal: resume})
+}
+
+func kill(in *Injector, f *Fault) { in.strike(f, in.Kill) }
+
+func cutPower(in *Injector, f *Fault) { in.strike(f, in.World.PowerLoss) }
+
+// strike does something to the hosts of a fault, and counts those whose state it changes.
+func (in *Injector) strike(f *Fault, do func(netsim.HostID)) {
+	w := in.World
+	for _, h := range f.Hosts {
+		state, starts := w.State(h), w.Starts(h)
+		if do(h); w.State(h) != state || w.Starts(h) != starts {
+			f.effects++
+		}
+	}
+}
+
+func startAgain(in *Injector, f *Fault) {
+	for _, h := range f.Hosts {
+		if !in.heldByOther(f, h, (*scenarios.Event).TakesDown) {
+			in.start(h)
+		} else if !in.heldByOther(f, h, (*scenarios.Event).LosesPower) {
+			in.World.PowerOn(h)
+		}
+	}
+}
+
+// start starts a process that a fault has taken down, unless it has been decommissioned.
+func (in *Injector) start(h netsim.HostID) {
+	if in.IsMember(h) {
+		in.World.Start(h, 0)
+	}
+}
+
+func resume(in *Injector, f *Fault) {
+	for _, h := range f.Hosts {
+		if !in.heldByOther(f, h, func(other *scenarios.Event) bool { return other.Fault == f.Event.Fault }) {
+			in.World.Resume(h)
+		}
+	}
+}

@@ -1,0 +1,170 @@
+package simfault
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/lifecycle"
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+)
+
+func init() {
+	define("restart", verb{operate: restartTogether})
+	define("rolling_restart", verb{operate: func(in *Injector, f *Fault) {
+		if f.Event.Target.Kind == scenarios.TargetNone {
+			f.Hosts = in.memberBrokers()
+		}
+		in.startRoll(f, nil)
+	}})
+}
+
+const (
+	// rollDownFor is how long a node of a rolling restart is down between its exit and its start.
+	rollDownFor = 2 * time.Second
+	// orchestratorDelay is how long an orchestrator takes to notice that a process has ended.
+	orchestratorDelay = 10 * time.Millisecond
+)
+
+// restart is a node that is shut down cleanly and started again.
+type restart struct {
+	host    netsim.HostID
+	boots   int   // before the restart
+	applied int64 // what the active controller had applied then
+}
+
+func (in *Injector) beginRestart(h netsim.HostID, down time.Duration) restart {
+	r := restart{host: h, boots: in.World.Boots(h)}
+	if active, _ := in.ActiveController(); active != nil {
+		r.applied = active.Applied()
+	}
+	in.World.Shutdown(h, down)
+	return r
+}
+
+// serves reports whether a broker serves again, or a controller follows an active one and has caught up.
+func (in *Injector) serves(r restart) bool {
+	n := in.Node(r.host)
+	if n == nil || in.World.Boots(r.host) == r.boots {
+		return false
+	}
+	if in.Hosts[r.host].Role == simcluster.RoleController {
+		active, _ := in.ActiveController()
+		return active != nil && n.Controller().Ready() && n.Controller().Applied() >= r.applied
+	}
+	return n.State() == lifecycle.Running
+}
+
+func (in *Injector) decommissioned(h netsim.HostID) bool {
+	return slices.Contains(in.Decommissioned, h)
+}
+
+// pollRestarts advances the restarts that are due, and closes those that are over.
+func (in *Injector) pollRestarts(now clock.Instant) {
+	if r := in.roll; r != nil && r.next <= now && in.closeIf(r.advance(in), r.fault) {
+		in.roll = nil
+	}
+	in.restarts = slices.DeleteFunc(in.restarts, func(r *groupRestart) bool {
+		if r.next > now {
+			return false
+		}
+		r.next = now.Add(pollEvery)
+		return in.closeIf(!slices.ContainsFunc(r.nodes, func(n restart) bool { return !in.decommissioned(n.host) && !in.serves(n) }), r.fault)
+	})
+}
+
+// groupRestart restarts nodes all together, as an orchestrator does that ignores the state of the cluster. Some of them
+// may be only just starting. It lasts until all serve again.
+type groupRestart struct {
+	fault *Fault
+	nodes []restart
+	next  clock.Instant
+}
+
+func restartTogether(in *Injector, f *Fault) {
+	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
+	r, targets := &groupRestart{fault: f, next: in.now().Add(pollEvery)}, f.Hosts
+	f.Hosts = nil
+	for _, h := range targets {
+		if !in.Alive(h) {
+			in.skip(f, reports.TargetMissing, in.World.Name(h)+" was down")
+			continue
+		}
+		r.nodes, f.Hosts = append(r.nodes, in.beginRestart(h, orchestratorDelay)), append(f.Hosts, h)
+	}
+	if len(r.nodes) > 0 {
+		in.open(f)
+		in.restarts = append(in.restarts, r)
+	}
+}
+
+// rollingRestart restarts nodes one by one, as an operator's script does: shut a node down, start it, wait until every
+// replica is in sync, wait for the gap, and continue.
+//
+//	waiting --next--> restarting --recovered--> waiting, or done after the last
+type rollingRestart struct {
+	fault      *Fault
+	software   *config.Release // that the nodes get; nil leaves them theirs
+	next       clock.Instant
+	index      int // of the host that was shut down last; -1 before the first
+	restarting bool
+	current    restart
+}
+
+// startRoll starts a rolling restart of the fault's hosts. A change of software replaces one that is in progress.
+func (in *Injector) startRoll(f *Fault, software *config.Release) {
+	if in.roll != nil && (in.roll.software == nil || software == nil) {
+		in.skip(f, reports.EventSkipped, "another rolling restart was still under way")
+		return
+	}
+	if in.roll != nil {
+		in.roll.fault.To, in.roll = in.now(), nil
+	}
+	if len(f.Hosts) == 0 {
+		in.skip(f, reports.EventSkipped, "every node had this software")
+		return
+	}
+	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
+	in.open(f)
+	in.roll = &rollingRestart{fault: f, software: software, next: in.now().Add(pollEvery), index: -1}
+}
+
+// advance takes the next step, and reports whether all is done. It skips nodes that have been decommissioned.
+func (r *rollingRestart) advance(in *Injector) bool {
+	hosts := r.fault.Hosts
+	r.next = in.now().Add(pollEvery)
+	if r.restarting {
+		if !in.decommissioned(r.current.host) && !r.recovered(in) {
+			return false
+		}
+		r.restarting, r.next = false, in.now().Add(max(pollEvery, r.fault.Event.Gap))
+		return r.index+1 == len(hosts)
+	}
+	r.index++
+	h := hosts[r.index]
+	if in.decommissioned(h) {
+		return r.index+1 == len(hosts)
+	}
+	in.World.Note("rolling restart of " + in.World.Name(h))
+	if r.software != nil {
+		in.Hosts[h].Software = *r.software
+	}
+	r.restarting, r.current = true, in.beginRestart(h, rollDownFor)
+	return false
+}
+
+// recovered reports whether the node serves again and, if it is a broker, every replica is in sync.
+func (r *rollingRestart) recovered(in *Injector) bool {
+	health := in.Health()
+	return in.serves(r.current) && (in.Hosts[r.current.host].Role == simcluster.RoleController || health.InSync == health.Replicas)
+}
+
+func (r *rollingRestart) unfinished(in *Injector) string {
+	hosts := r.fault.Hosts
+	return fmt.Sprintf("the rolling restart of %s was still waiting for %s at the end", in.listed(hosts), in.Hosts[hosts[max(0, r.index)]].Name)
+}

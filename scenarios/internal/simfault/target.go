@@ -1,0 +1,152 @@
+package simfault
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// resolve turns a target into hosts at the moment when its event begins. Power,
+// processes, disks and clocks are faults of nodes; the network's faults also hit
+// the clients of a zone, which share its uplink, and brokers that are added later.
+func (in *Injector) resolve(t *scenarios.Target, clients bool) []netsim.HostID {
+	hosts := in.find(t, clients)
+	if clients {
+		return hosts
+	}
+	return slices.DeleteFunc(hosts, func(h netsim.HostID) bool { return !in.IsMember(h) })
+}
+
+func (in *Injector) find(t *scenarios.Target, clients bool) []netsim.HostID {
+	switch t.Kind {
+	case scenarios.TargetZone:
+		return in.zone(t.Zone, clients)
+	case scenarios.TargetNodes:
+		return in.named(t.Nodes, clients)
+	case scenarios.TargetClients:
+		return in.clients(t.Clients)
+	case scenarios.TargetLeaderOf:
+		if p := in.PartitionNamed(t.Topic, t.Partition); p != nil {
+			return in.brokerWithID(p.Leader)
+		}
+	case scenarios.TargetFollowerOf:
+		if p := in.PartitionNamed(t.Topic, t.Partition); p != nil {
+			for _, id := range p.ISR {
+				if id != p.Leader {
+					return in.brokerWithID(id)
+				}
+			}
+		}
+	case scenarios.TargetCoordinatorOf:
+		return in.brokerWithID(in.Coordinator(t.Group))
+	case scenarios.TargetActiveController:
+		if c, host := in.ActiveController(); c != nil {
+			return []netsim.HostID{host}
+		}
+	case scenarios.TargetRandom:
+		return in.draw(int(t.Count))
+	case scenarios.TargetOne:
+		return in.draw(1)
+	case scenarios.TargetMinority:
+		return in.draw((len(in.memberBrokers()) - 1) / 2)
+	case scenarios.TargetMajority:
+		return in.draw(len(in.memberBrokers())/2 + 1)
+	case scenarios.TargetPrimaries:
+		return in.primaries()
+	case scenarios.TargetAll:
+		return append(slices.Clone(in.Controllers), in.Brokers...)
+	case scenarios.TargetBrokers:
+		return slices.Clone(in.Brokers)
+	case scenarios.TargetControllers:
+		return slices.Clone(in.Controllers)
+	}
+	return nil
+}
+
+func (in *Injector) brokerWithID(id int32) []netsim.HostID {
+	if h, ok := in.Broker(id); ok {
+		return []netsim.HostID{h}
+	}
+	return nil
+}
+
+func (in *Injector) zone(zone string, clients bool) (out []netsim.HostID) {
+	for i, h := range in.Hosts {
+		if h.Zone == zone && (clients || h.Role.IsNode()) {
+			out = append(out, netsim.HostID(i))
+		}
+	}
+	return out
+}
+
+// named returns the hosts with these names; a zone's name stands for its hosts.
+func (in *Injector) named(names []string, clients bool) (out []netsim.HostID) {
+	for _, name := range names {
+		zone := in.zone(name, clients)
+		out = append(out, zone...)
+		if len(zone) > 0 {
+			continue
+		}
+		for i, h := range in.Hosts {
+			if h.Name == name {
+				out = append(out, netsim.HostID(i))
+			}
+		}
+	}
+	return out
+}
+
+// clients returns the workload's clients with these names, or of these names.
+func (in *Injector) clients(names []string) (out []netsim.HostID) {
+	for _, id := range slices.Concat(in.Producers, in.Consumers) {
+		h := &in.Hosts[id]
+		all := strings.TrimSuffix(h.Name, "-"+strconv.Itoa(h.Index+1))
+		if slices.Contains(names, h.Name) || slices.Contains(names, all) {
+			out = append(out, id)
+		}
+	}
+	return out
+}
+
+// draw takes n brokers from the run's seed, in order of their ids.
+func (in *Injector) draw(n int) []netsim.HostID {
+	rng := rand.New(in.random)
+	out := in.memberBrokers()
+	rng.Shuffle(len(out), func(i, j int) { out[i], out[j] = out[j], out[i] })
+	out = out[:min(n, len(out))]
+	slices.Sort(out)
+	return out
+}
+
+// memberBrokers are the brokers that belong to the cluster now.
+func (in *Injector) memberBrokers() []netsim.HostID {
+	return slices.DeleteFunc(slices.Clone(in.Brokers), func(h netsim.HostID) bool { return !in.IsMember(h) })
+}
+
+func (in *Injector) primaries() (out []netsim.HostID) {
+	for _, t := range in.Image().Topics {
+		for _, p := range t.Partitions {
+			if h, ok := in.Broker(p.Leader); ok && !slices.Contains(out, h) {
+				out = append(out, h)
+			}
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+func (in *Injector) allHosts() (out []netsim.HostID) {
+	for i := range in.Hosts {
+		out = append(out, netsim.HostID(i))
+	}
+	return out
+}
+
+// others returns every host that is not in set.
+func (in *Injector) others(set []netsim.HostID) []netsim.HostID {
+	return slices.DeleteFunc(in.allHosts(), func(h netsim.HostID) bool { return slices.Contains(set, h) })
+}

@@ -1,0 +1,154 @@
+package verdict
+
+import (
+	"slices"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/phase"
+)
+
+func (d *decision) reportCounts() {
+	h, res := d.History, d.result
+	s, n, c := h.Scenario, &h.Counts, &h.Cluster
+	res.Scenario, res.Description, res.Real, res.Partial = s.Name, s.Description, h.Real, d.Partial
+	res.Records = reports.Records{
+		Offered: n.Offered + n.Dropped, Acked: n.Acked, Delivered: n.Delivered, Unknown: n.Unknown, Failed: n.Failed + n.Dropped,
+		Lost: d.log.Lost, Duplicated: d.log.Duplicated, Reordered: d.log.Reordered, Unverified: d.log.Unverified, Compacted: d.log.Compacted,
+	}
+	if h.Real {
+		res.Records.Unverified += d.log.UnverifiedWatermarks
+	}
+	if ended := h.Transactions(); ended != (reports.Transactions{}) {
+		res.Transactions = &ended
+	}
+	res.Elections, res.ControllerElections = int(c.LeaderElections.Total()), int(c.ControllerElections.Total())
+	res.ISRShrinks, res.ISRExpands = int(c.ISRShrinks.Total()), int(c.ISRExpands.Total())
+	res.FencedMembers, res.ProduceRetries, res.ProduceErrors, res.ClientErrors = n.FencedMembers, n.Retries, n.ProduceErrors.Total(), n.Errors
+	res.Series, res.PeakLagRecords = d.Sampler.Series, d.Sampler.PeakLag()
+	if h.Real {
+		return // whose clients do not report their traffic
+	}
+	for _, c := range slices.Concat(h.ProducersNamed(""), h.ConsumersNamed("")) {
+		res.Clients = append(res.Clients, reports.Client{Name: c.Name, Bytes: c.Bytes.Total(), LongestThrottleSeconds: slices.Max(c.LongestThrottle[:]).Seconds()})
+	}
+}
+
+func (d *decision) reportGroups() {
+	h, res := d.History, d.result
+	for _, g := range h.Groups {
+		res.Records.Redelivered += g.Redelivered
+		res.Rebalances += int(g.Rebalances.Total())
+		group := reports.Group{
+			Group: g.Name, PausedPartitionSeconds: g.Paused.Seconds(), Rebalances: g.Rebalances.Total(), Redelivered: g.Redelivered,
+			LatePolls: g.LatePolls, LateAcknowledgements: g.LateAcks,
+		}
+		if g.Earliest {
+			group.Unread = h.Unread(g)
+		} else { // without what was there before it started
+			group.Unread, _, _ = h.Lag(g)
+		}
+		if g.Share {
+			group.GivenUp = h.Checkers.Shares.GivenUp(g.Number, int64(h.Now()))
+		}
+		res.Groups = append(res.Groups, group)
+		if p := h.Skipped(g); p.Records > 0 {
+			res.PassedOver = append(res.PassedOver, p)
+		}
+		if g.Unreadable > 0 {
+			res.PassedOver = append(res.PassedOver, reports.PassedOver{Group: g.Name, Records: g.Unreadable, Why: "deserialization failed"})
+		}
+	}
+}
+
+// reportStalls reports the longest stall of everything, and how long it took after a fault until all had ended.
+func (d *decision) reportStalls() {
+	h, res := d.History, d.result
+	for t := range h.Topics {
+		for p := range h.Topics[t].Partitions {
+			if h.Topics[t].Deleted > 0 && p >= h.Topics[t].Existing {
+				break // those are the new topic's, which clients may see before they know that it is new
+			}
+			d.reportPartition(t, p)
+		}
+	}
+	add := func(what string, s *history.Stall) {
+		length, from := longest(s)
+		res.Stalls = append(res.Stalls, reports.Stall{What: what, LongestSeconds: length, FromSeconds: from})
+	}
+	for _, g := range h.Groups {
+		if !h.Real {
+			add("group "+g.Name+" not stable", &g.Unstable)
+		}
+	}
+	for _, x := range []struct {
+		what  string
+		stall *history.Stall
+	}{{UnderReplicated, &h.Cluster.UnderReplicated}, {"a partition below min.insync.replicas", &h.Cluster.UnderMinISR}, {"no change by an administrator", &h.Cluster.Admin}} {
+		if x.stall.Longest > 0 {
+			add(x.what, x.stall)
+		}
+	}
+	switch {
+	case len(h.Faults.Windows) == 0:
+	case d.Unhealed:
+		res.LagRecoverySeconds = -1
+	default:
+		res.LagRecoverySeconds = d.Sampler.Lag.Took(h.Faults.LastHeal()).Seconds()
+	}
+}
+
+// UnderReplicated names the stall of a result in which some replica was out of sync.
+const UnderReplicated = "a partition under-replicated"
+
+func (d *decision) reportPartition(t, p int) {
+	h := d.History
+	produce := &h.Topics[t].Partitions[p].Produce
+	u := reports.Unavailability{Partition: h.Name(history.At(t, p)), HeldUpBy: produce.HeldUpBy}
+	u.LongestSeconds, u.FromSeconds = longest(produce)
+	d.extendRTO(produce)
+	for _, g := range h.Groups {
+		if fetch := &g.Partitions[t][p].Fetch; g.Subscribed[t] {
+			d.extendRTO(fetch)
+			if length, from := longest(fetch); length > u.FetchLongestSeconds {
+				u.FetchLongestSeconds, u.FetchFromSeconds = length, from
+			}
+		}
+	}
+	d.result.Unavailability = append(d.result.Unavailability, u)
+}
+
+func (d *decision) extendRTO(s *history.Stall) {
+	if rto := &d.result.RTOSeconds; s.Unending && len(d.History.Faults.Windows) > 0 {
+		*rto = -1
+	} else if *rto >= 0 {
+		*rto = max(*rto, s.Recovery.Seconds())
+	}
+}
+
+// longest is the longest stall and its start, in seconds of the scenario.
+func longest(s *history.Stall) (length, from float64) {
+	if s.Longest <= 0 {
+		return 0, 0
+	}
+	return s.Longest.Seconds(), max(0, history.Seconds(s.From))
+}
+
+func (d *decision) reportLatencies() {
+	h, res := d.History, d.result
+	res.Latency = reports.Latency{Produce: h.Produce.Report(), E2E: h.EndToEnd.Report()}
+	res.Histograms = append(h.Produce.Histograms("produce"), h.EndToEnd.Histograms("e2e")...)
+	for t := range h.Topics {
+		for i := range h.Topics[t].Partitions {
+			add := func(kind string, l *phase.Latency) {
+				if l != nil {
+					res.PartitionLatency = append(res.PartitionLatency, reports.PartitionLatency{
+						Partition: history.PartitionName(h.Topics[t].Name, int32(i)), Kind: kind, Phases: l.Report(),
+					})
+				}
+			}
+			add("produce", h.Topics[t].Partitions[i].ProduceLatency)
+			add("end to end", h.Topics[t].Partitions[i].EndToEndLatency)
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// allRead is a guarantee that applies only where expect.safety names it.
+const allRead = "all_read"
+
+// needInside are the guarantees that a real run cannot check.
+var needInside = []string{
+	lin.ClaimNoDivergentReplicas, lin.ClaimHighWatermarkMonotonic, lin.ClaimNoOffsetRewind, lin.ClaimSingleOwner, lin.ClaimDeadLetters, lin.ClaimNoPhantomReads,
+}
+
+// withdrawGuarantees takes back no_divergent_replicas if a coordinator has granted an epoch twice.
+func (d *decision) withdrawGuarantees() {
+	for i := range d.History.Guarantees {
+		if c := &d.History.Guarantees[i]; d.History.AnyReissued() && c.Name == lin.ClaimNoDivergentReplicas {
+			c.Made, c.Why = false, "A coordinator had lost what it had acknowledged and gave a producer an epoch again, in which records may be taken for older ones."
+		}
+	}
+}
+
+// checkGuarantees: a guarantee passes if no finding contradicts it. Findings that no configuration permits name no
+// guarantee, and fail the run by themselves.
+func (d *decision) checkGuarantees() {
+	h, res := d.History, d.result
+	for _, c := range h.Guarantees {
+		why := c.Why
+		if n := h.Counts.FencedMembers; n > 0 && c.Name == lin.ClaimSingleOwner {
+			why += fmt.Sprintf(" %d static members were fenced by a coordinator that knew them by other ids, and stopped.", n)
+		}
+		res.Claims = append(res.Claims, reports.Claim{Name: c.Name, Topics: c.Topics, Made: c.Made, Held: !d.contradicted(c.Name), Why: why})
+	}
+	for _, name := range h.Scenario.Expect.Safety {
+		switch name {
+		case lin.ClaimNoPhantomReads:
+			res.Claims = append(res.Claims, d.noPhantomReads())
+		case allRead:
+			res.Claims = append(res.Claims, d.allRead())
+		}
+		if !slices.ContainsFunc(res.Claims, func(c reports.Claim) bool { return c.Name == name && c.Made }) {
+			d.doubt(reports.GuaranteeUnavailable, "the scenario expects "+name+", which its configuration does not allow to claim")
+		}
+	}
+	if d.Inside == nil {
+		d.excludeUnseen()
+	}
+}
+
+// excludeUnseen takes the guarantees that need a view into the cluster out of a real run's result, unless clients have
+// seen them violated.
+func (d *decision) excludeUnseen() {
+	var names []string
+	for i := range d.result.Claims {
+		if c := &d.result.Claims[i]; c.Made && c.Held && slices.Contains(needInside, c.Name) {
+			c.Made, c.Held, c.Why = false, false, "Not checked: only the simulator sees inside the cluster."
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) > 0 {
+		d.notChecked(strings.Join(names, ", ") + ": only the simulator sees inside the cluster.")
+	}
+}
+
+func (d *decision) contradicted(guarantee string) bool {
+	return slices.ContainsFunc(d.result.Anomalies, func(a reports.Anomaly) bool { return a.Claim == guarantee })
+}
+
+func (d *decision) noPhantomReads() reports.Claim {
+	claim, res := d.History.Scenario.NoPhantomReads(), d.result
+	if claim.Made {
+		for i := range d.log.Phantoms.List {
+			res.Anomalies = append(res.Anomalies, d.anomaly(&d.log.Phantoms.List[i], ""))
+		}
+		res.AnomaliesTotal += int(d.log.Phantoms.Total)
+	}
+	held := d.History.Counts.Phantoms == 0 && !slices.ContainsFunc(res.Anomalies, func(a reports.Anomaly) bool {
+		return a.Claim == claim.Name || a.Kind == lin.PhantomRecord.String() || a.Kind == lin.InconsistentOffset.String()
+	})
+	return reports.Claim{Name: claim.Name, Made: claim.Made, Held: held, Why: claim.Why}
+}
+
+// allRead accepts no excuse: a group that starts late at the latest offset, or that retention overtakes, has not read
+// everything.
+func (d *decision) allRead() reports.Claim {
+	left := int64(0)
+	for _, g := range d.History.Groups {
+		left += d.History.Unread(g)
+	}
+	why := []string{fmt.Sprintf("Every acknowledged record is delivered to every group by the end; %d were still to be read", left)}
+	for _, p := range d.result.PassedOver {
+		why = append(why, fmt.Sprintf("group %s was never given %d, because %s", p.Group, p.Records, p.Why))
+	}
+	held := left == 0 || d.Partial // an interrupted run might still have read them
+	return reports.Claim{Name: allRead, Made: true, Held: held && len(d.result.PassedOver) == 0, Why: strings.Join(why, "; ") + "."}
+}

@@ -1,0 +1,65 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+)
+
+// checkLoss compares the loss that the elections explain with the loss that the final read has found.
+func (d *decision) checkLoss() {
+	h, res := d.History, d.result
+	d.reportRPO()
+	// A partition that was not read to its end may still hold anything; the run is inconclusive on its account.
+	var predicted, observed int64
+	for _, p := range d.log.Partitions {
+		if p.Drained {
+			observed += p.Lost
+			if d.Inside != nil {
+				predicted += d.Inside.PredictedLoss(p.Name)
+			}
+		}
+	}
+	// No election explains what acks=0 loses on the way to a broker, or what a broker takes for a duplicate.
+	predictable := d.Inside != nil && !h.AnyReissued() && !slices.ContainsFunc(h.Topics, func(t history.Topic) bool { return t.NoAcks })
+	if predictable && predicted != observed && !d.Partial && d.log.Unverified == 0 {
+		d.fail(reports.LossMispredicted, fmt.Sprintf("%d acknowledged records must have been lost by the elections, and %d were", predicted, observed))
+	}
+	for _, c := range h.Guarantees {
+		if c.Name == lin.ClaimNoLostAcks && !c.Made {
+			res.PermittedLoss = &reports.PermittedLoss{Predicted: predicted, Observed: observed, Why: c.Why, Unpredictable: !predictable}
+		}
+	}
+	if d.Inside == nil && h.Scenario.Expect.Loss != "none" {
+		d.notChecked("whether the loss is exactly the predicted one: only the simulator can predict it.")
+	}
+}
+
+func (d *decision) reportRPO() {
+	if d.log.Lost == 0 {
+		return
+	}
+	var missing Missing
+	if d.Inside != nil {
+		missing = d.Inside.MissingData()
+	}
+	if missing.Records == 0 { // no election explains the loss: assume records of the mean size
+		missing.Records, missing.Bytes = d.History.Counts.Acked, d.History.Counts.AckedBytes
+	}
+	d.result.RPO = reports.RPO{
+		Records: d.log.Lost, Bytes: int64(float64(d.log.Lost) / float64(max(1, missing.Records)) * float64(missing.Bytes)), Seconds: missing.Window.Seconds(),
+	}
+}
+
+// checkExpectedLoss enforces expect.loss.
+func (d *decision) checkExpectedLoss() {
+	switch loss := d.History.Scenario.Expect.Loss; {
+	case loss == "none" && d.log.Lost > 0:
+		d.fail(reports.RecordsLost, fmt.Sprintf("%d acknowledged records were lost, the scenario expects none", d.log.Lost))
+	case loss == "some" && d.log.Lost == 0:
+		d.doubt(reports.MinimumNotReached, "no acknowledged record was lost, the scenario is meant to show some")
+	}
+}

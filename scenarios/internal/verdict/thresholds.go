@@ -1,0 +1,114 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+)
+
+// checkThresholds compares what was measured with what the scenario expects.
+func (d *decision) checkThresholds() {
+	expect := &d.History.Scenario.Expect
+	skipped := map[metric.Source][]string{}
+	check := func(list []scenarios.Assertion, period history.Period) {
+		for i := range list {
+			if source := metric.SourceOf(list[i].Metric); source > d.Measures {
+				skipped[source] = append(skipped[source], list[i].String())
+				continue
+			}
+			d.result.Thresholds = append(d.result.Thresholds, d.threshold(&list[i], period))
+		}
+	}
+	check(expect.DuringFault, history.During)
+	check(expect.Thresholds, history.Outside)
+	for i := range d.Sampler.Recoveries {
+		if r := &d.Sampler.Recoveries[i]; d.Measures < metric.Inside {
+			skipped[metric.Inside] = append(skipped[metric.Inside], recoveryName(r))
+		} else {
+			d.result.Thresholds = append(d.result.Thresholds, d.recovery(r))
+		}
+	}
+	for source, why := range []string{metric.Timing: "here one machine stands for a cluster", metric.Inside: "only the simulator measures these"} {
+		if names := slices.Compact(skipped[metric.Source(source)]); len(names) > 0 {
+			d.notChecked("the thresholds " + strings.Join(names, ", ") + ": " + why + ".")
+		}
+	}
+}
+
+func (d *decision) threshold(a *scenarios.Assertion, period history.Period) reports.Threshold {
+	if a.Whole() {
+		period = history.Whole
+	}
+	t := reports.Threshold{Name: a.String(), Phase: string(period)}
+	v := d.Sampler.Measure(a, period, d.result)
+	if !v.Known {
+		t.Measured, t.Why, t.Undecided = "nothing", "nothing of it happened in that time, so nothing is proved", d.Partial
+		return t
+	}
+	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where
+	t.Undecided = d.Partial && !t.Held && (v.Amount == metric.Never || !a.Missed(v.Amount))
+	switch {
+	case v.Amount != metric.Never:
+	case d.Partial:
+		t.Measured = "not yet"
+	default:
+		t.Measured = "never"
+	}
+	return t
+}
+
+func recoveryName(r *metric.Recovery) string {
+	return fmt.Sprintf("%s reaches %s within %v", r.Want.Name, r.Want.ReachText, r.Want.Within)
+}
+
+func (d *decision) recovery(r *metric.Recovery) reports.Threshold {
+	t := reports.Threshold{Name: recoveryName(r), Phase: "after", Measured: "never"}
+	heal := d.History.Faults.LastHeal()
+	switch took := r.Took(heal); {
+	case d.Unhealed:
+		t.Measured, t.Undecided, t.Why = "nothing", true, "the run ended before the last fault had healed"
+	case took >= 0:
+		t.Measured, t.Held = "after "+took.String(), took <= r.Want.Within
+		if r.Lapses > 0 {
+			t.Why = fmt.Sprintf("%d× worse, below %s", r.Lapses, metric.LapseMax)
+		}
+	case d.Partial && (r.Lapsed != clock.Never || d.History.Now() <= heal.Add(r.Want.Within)):
+		t.Measured, t.Undecided = "not yet", true
+	}
+	return t
+}
+
+// Round keeps about four digits of a duration.
+func Round(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 10_000 {
+		unit *= 10
+	}
+	return d.Round(unit)
+}
+
+// measuredText formats a measurement, with all digits where fewer would put it on the other side of the limit.
+func measuredText(a *scenarios.Assertion, v int64) string {
+	switch a.Unit {
+	case scenarios.UnitDuration:
+		if d := Round(time.Duration(v)); a.Compare.Holds(int64(d), a.Limit) == a.Compare.Holds(v, a.Limit) {
+			return d.String()
+		}
+		return time.Duration(v).String()
+	case scenarios.UnitShare:
+		return fmt.Sprintf("%d.%04d%%", v/10_000, v%10_000)
+	case scenarios.UnitBytes:
+		if text := reports.BytesText(v); v == a.Limit || text != reports.BytesText(a.Limit) {
+			return text
+		}
+		return fmt.Sprintf("%d B", v)
+	}
+	return fmt.Sprintf("%d", v)
+}

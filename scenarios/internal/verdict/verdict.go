@@ -1,0 +1,187 @@
+// Package verdict decides whether a run passed. It is the only place that does, for simulated and real runs alike:
+// it collects the checkers' findings, compares guarantees, thresholds, minimums and loss with what the scenario
+// expects, and writes the result. It never runs or changes anything.
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+)
+
+// Run is a run that is over.
+type Run struct {
+	History *history.History
+	Sampler *metric.Sampler
+	// Inside is nil for a real run.
+	Inside Inside
+	// Measures says which thresholds the run can measure. The others are listed as not checked.
+	Measures metric.Source
+	Partial  bool // it was interrupted
+	// Unhealed is set if it was interrupted before the end of the timeline.
+	Unhealed bool
+	// NotStarted says why the scenario could not begin; "" if it did.
+	NotStarted string
+	// FaultsInjected counts the faults, without operators' actions, that had an effect.
+	FaultsInjected int
+
+	// What the driver has noticed:
+	RootCauses []reports.Reason // fail the run, and explain its other reasons
+	Failures   []reports.Reason // fail the run
+	Doubts     []reports.Reason // make it inconclusive
+	Timeline   []reports.Reason // the same, for events that had no effect or did not finish
+}
+
+// Inside is what only the simulator can see of a cluster.
+type Inside interface {
+	// ReadDeadLetters gives the dead-letter queues to their checker, or says why it cannot.
+	ReadDeadLetters() (whyNot string)
+	// Violations checks the cluster's invariants a last time.
+	Violations() Violations
+	// Election is the last election of a partition before an instant.
+	Election(p lin.Partition, before clock.Instant) (Election, bool)
+	// PredictedLoss is how many acknowledged records the newest leader of a partition does not have.
+	PredictedLoss(p lin.Partition) int64
+	// MissingData sums that over all partitions.
+	MissingData() Missing
+}
+
+// Violations are those of the cluster's invariants.
+type Violations struct {
+	List    []reports.Anomaly // the first ones
+	Total   int
+	Checked bool // false if no replica was ever checked
+}
+
+// Election is the start of a leader epoch.
+type Election struct {
+	Leader, Epoch int32
+	LogEnd        int64
+	At            clock.Instant
+}
+
+// Missing is acknowledged data that the leaders do not have.
+type Missing struct {
+	Records, Bytes int64
+	// Window is the longest time in which the records that were lost together had been acknowledged.
+	Window time.Duration
+}
+
+// decision is the state of Decide.
+type decision struct {
+	*Run
+	result   *reports.Result
+	log      *lin.Report
+	failures []reports.Reason
+	doubts   []reports.Reason
+	files    map[string][]byte
+}
+
+// Decide completes a result, which has what only the driver knows: faults, nodes and zone traffic. It returns further
+// files for the report, by name.
+func Decide(run *Run, result *reports.Result) map[string][]byte {
+	d := &decision{Run: run, result: result, log: run.History.Checkers.Log.Finish(), doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
+	run.History.Close()
+	d.withdrawGuarantees()
+	d.reportCounts()
+	d.reportGroups()
+	d.reportStalls()
+	d.reportLatencies()
+	d.collectFindings()
+	d.checkLoss()
+	d.checkGuarantees()
+	if run.NotStarted != "" && result.AnomaliesTotal == 0 { // everything else follows from it
+		result.Verdict = reports.Inconclusive
+		result.AddReason(reports.Reason{Kind: reports.NotStarted, Text: run.NotStarted})
+		return d.files
+	}
+	d.checkThresholds()
+	if !run.Partial {
+		d.checkMinimums()
+		d.checkExpectedLoss()
+	}
+	d.conclude()
+	return d.files
+}
+
+func (d *decision) fail(kind reports.ReasonKind, text string) {
+	d.failures = append(d.failures, reports.Reason{Kind: kind, Text: text})
+}
+
+func (d *decision) doubt(kind reports.ReasonKind, texts ...string) {
+	for _, text := range texts {
+		d.doubts = append(d.doubts, reports.Reason{Kind: kind, Text: text})
+	}
+}
+
+func (d *decision) notChecked(text string) { d.result.NotChecked = append(d.result.NotChecked, text) }
+
+// conclude states the verdict. A violation or a missed threshold fails the run. Otherwise whatever could not be
+// decided, or proves nothing, makes it inconclusive.
+func (d *decision) conclude() {
+	res := d.result
+	d.failures = slices.Concat(d.RootCauses, d.failures, d.Failures)
+	for _, c := range res.Claims {
+		if c.Made && !c.Held {
+			d.fail(reports.GuaranteeViolated, "the claim "+c.Name+" was violated")
+		}
+	}
+	for _, t := range res.Thresholds {
+		if !t.Held && !t.Undecided {
+			d.fail(reports.ThresholdMissed, fmt.Sprintf("%s (%s) was %s", t.Name, t.Phase, t.Measured))
+		}
+	}
+	if len(d.failures) == 0 && len(res.Anomalies) > 0 { // nothing that a client could see, yet
+		d.fail(reports.InvariantViolated, "what must hold under every configuration did not: "+strings.TrimPrefix(res.Anomalies[0].Kind, "invariant: "))
+	}
+	d.doubts = append(slices.Compact(d.doubts), d.Timeline...) // porcupine repeats itself for each partition
+	for _, text := range d.log.Inconclusive {
+		switch {
+		case d.Partial:
+		case slices.Contains(d.log.Undrained, text):
+			d.doubt(reports.NotFullyRead, text)
+		default:
+			d.doubt(reports.CheckerUndecided, text)
+		}
+	}
+	if d.Partial {
+		d.doubt(reports.Interrupted, "the run was interrupted: its figures cover the time up to then")
+	}
+	switch {
+	case len(d.failures) > 0 || res.AnomaliesTotal > 0:
+		res.Verdict = reports.Fail
+	case len(d.doubts) > 0:
+		res.Verdict = reports.Inconclusive
+	default:
+		res.Verdict = reports.Pass
+	}
+	for _, reason := range slices.Concat(d.failures, d.doubts) {
+		res.AddReason(reason)
+	}
+}
+
+// checkMinimums makes a run inconclusive in which too little happened.
+func (d *decision) checkMinimums() {
+	h, m := d.History, &d.History.Scenario.Expect.Minimums
+	least := func(kind reports.ReasonKind, what string, have, want int64) {
+		if have < want {
+			d.doubt(kind, fmt.Sprintf("only %d %s, the scenario asks for %d: the run proves nothing", have, what, want))
+		}
+	}
+	least(reports.MinimumNotReached, "records were acknowledged", h.Counts.Acked, m.Acked)
+	least(reports.MinimumNotReached, "records were delivered", h.Counts.Delivered, m.Delivered)
+	least(reports.TooFewFaults, "faults were injected", int64(d.FaultsInjected), m.Faults)
+	least(reports.MinimumNotReached, "leaders were elected", int64(d.result.Elections), m.Elections)
+	least(reports.MinimumNotReached, "records were compacted away", d.log.Compacted, m.Compacted)
+	if h.Real && h.Scenario.Compacts() && m.Compacted == 0 && d.log.Compacted == 0 {
+		d.doubt(reports.MinimumNotReached, "nothing was compacted away: the run proves nothing about it")
+	}
+	least(reports.MinimumNotReached, "rebalances were completed", int64(d.result.Rebalances), m.Rebalances)
+}

@@ -1,0 +1,145 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+)
+
+const drainMax = scenarios.DrainMax
+
+// drive runs the scenario up to the point where its verdict can be decided.
+func (r *run) drive() {
+	s := r.Scenario
+	if !r.until(history.Origin) {
+		return
+	}
+	if !r.Admin.Ready() {
+		why := fmt.Sprintf("the topics were not ready %s after the cluster had been started", scenarios.WarmUp)
+		if problem := r.unhealthy(); problem != "" {
+			why += " (" + problem + ")"
+		}
+		r.evidence.NotStarted = why + ": its network and disks are too slow or too small to begin with; a fault of the timeline can make them so later"
+		return
+	}
+	if !r.await(func() bool { return r.loadSent() && r.faults.Done() }, history.Origin.Add(s.Duration)) {
+		return
+	}
+	settled := r.World.Now().Add(s.Settle)
+	for _, w := range r.History.Faults.Windows {
+		if w.To != clock.Never {
+			settled = max(settled, w.To)
+		}
+	}
+	// A state that after_heal waits for may be reached in time although the run would be over by then.
+	if r.until(settled) && r.await(func() bool { return !r.sampler.Awaiting() }, clock.Never) {
+		r.drain()
+	}
+}
+
+// await runs second by second until something is done, but not beyond an instant. It returns false if the run was
+// interrupted.
+func (r *run) await(done func() bool, last clock.Instant) bool {
+	for !done() && r.World.Now() < last {
+		if !r.until(min(last, r.World.Now().Add(time.Second))) {
+			return false
+		}
+	}
+	return true
+}
+
+// until runs up to an instant. It returns false if the run was interrupted.
+func (r *run) until(at clock.Instant) bool {
+	w, o := r.World, &r.options
+	for w.Now() < at {
+		next := w.Trace().Events() + ProgressEvents
+		for w.Next() <= at && w.Trace().Events() < next {
+			w.StepOne()
+			if o.StopAtEvent != 0 && w.Trace().Events() >= o.StopAtEvent {
+				r.evidence.Partial = true
+				return false
+			}
+		}
+		if w.Next() > at {
+			w.Run(at)
+		}
+		if o.Progress != nil && !o.Progress(r.progress()) {
+			r.evidence.Partial = true
+			return false
+		}
+	}
+	return true
+}
+
+func (r *run) progress() Progress {
+	return Progress{
+		Events: r.World.Trace().Events(), Virtual: time.Duration(r.World.Now()),
+		Total: scenarios.WarmUp + r.Scenario.Duration + r.Scenario.Settle, Acked: r.History.Counts.Acked,
+	}
+}
+
+func (r *run) doubt(kind reports.ReasonKind, text string) {
+	r.evidence.Doubts = append(r.evidence.Doubts, reports.Reason{Kind: kind, Text: text})
+}
+
+// loadSent reports whether every producer has a fixed number of records, and all of them are decided.
+func (r *run) loadSent() bool {
+	endless := func(p scenarios.Producer) bool { return p.Executor != "shared-iterations" }
+	return !slices.ContainsFunc(r.Scenario.Workload.Producers, endless) && r.ProducersIdle()
+}
+
+// allCopied reports whether no batch is in flight, and every group that copies has copied everything.
+func (r *run) allCopied() bool {
+	return !slices.ContainsFunc(r.History.Groups, func(g *history.Group) bool { return g.Copies && r.History.Unread(g) > 0 }) && r.ProducersIdle()
+}
+
+// drain waits until every batch is decided, the cluster is healthy, and the final read is complete.
+func (r *run) drain() {
+	if !r.await(r.allCopied, r.World.Now().Add(drainMax)) {
+		return
+	}
+	r.checkLoadFinished()
+	settled := r.World.Now()
+	read := func() bool { return r.FinalRead.Done(settled) }
+	if !r.await(read, r.World.Now().Add(drainMax)) {
+		return
+	}
+	r.awaitLiveness()
+	// A batch that its producer gave up may have arrived meanwhile over a slow link. No time passes after this.
+	if r.await(read, r.World.Now().Add(drainMax)) {
+		r.evidence.Doubts = append(r.evidence.Doubts, r.FinalRead.Finish(settled)...)
+	}
+}
+
+// checkLoadFinished notes producers that still have batches in flight, or records to send.
+func (r *run) checkLoadFinished() {
+	for number, p := range r.LivingProducers() {
+		if p.Decided() {
+			continue
+		}
+		if number >= len(r.Producers) && !r.allCopied() {
+			r.doubt(reports.LoadUnfinished, fmt.Sprintf("a group was still copying %s after everything had settled", drainMax))
+		} else {
+			r.doubt(reports.BatchesUndecided, fmt.Sprintf("producers still had undecided batches %s after everything had settled", drainMax))
+		}
+		break
+	}
+	number := 0
+	for i := range r.Scenario.Workload.Producers {
+		entry, unsent := &r.Scenario.Workload.Producers[i], int64(0)
+		for range entry.Count {
+			if p := r.Producer(number); p != nil {
+				unsent += p.Unsent()
+			}
+			number++
+		}
+		if unsent > 0 {
+			r.doubt(reports.LoadUnfinished, fmt.Sprintf("%s had sent %d of its %d records when the duration was over", entry.Name, entry.Records-unsent, entry.Records))
+		}
+	}
+}

@@ -1,0 +1,85 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// unhealthy describes what the cluster lacks although the nodes that are meant to run could provide it; "" if it is
+// healthy, or cannot be.
+func (r *run) unhealthy() string {
+	if r.damaged() || r.quorumLost() {
+		return ""
+	}
+	if active, _ := r.ActiveController(); active == nil {
+		return "no controller is active"
+	}
+	leaderless, outOfSync := 0, 0
+	for _, t := range r.Image().Topics {
+		for _, p := range t.Partitions {
+			switch {
+			case p.Leader != meta.NoLeader && !r.brokerGone(p.Leader):
+				outOfSync += count(p.Replicas, func(id int32) bool { return !slices.Contains(p.ISR, id) && !r.brokerGone(id) })
+			case !r.candidatesGone(p):
+				leaderless++
+			}
+		}
+	}
+	switch {
+	case leaderless > 0:
+		return fmt.Sprintf("%d partitions have no leader", leaderless)
+	case outOfSync > 0:
+		return fmt.Sprintf("%d replicas are not in sync", outOfSync)
+	}
+	if left := r.faults.StormLeftovers(); left != "" {
+		return "of an admin_storm, " + left
+	}
+	return r.OverdueRetention()
+}
+
+// candidatesGone reports whether every replica that could lead a partition without loss stays down.
+func (r *run) candidatesGone(p *meta.Partition) bool {
+	candidates := p.ISR
+	for _, next := range [][]int32{p.ELR, p.LastKnownELR} {
+		if len(candidates) == 0 {
+			candidates = next
+		}
+	}
+	return len(candidates) > 0 && count(candidates, r.brokerGone) == len(candidates)
+}
+
+// permanentlyHurt reports whether a node stays down, or a disk holds other bytes than were written.
+func (r *run) permanentlyHurt() bool {
+	return r.damaged() || slices.ContainsFunc(r.Controllers, r.gone) || slices.ContainsFunc(r.Brokers, r.gone)
+}
+
+// permanentlyUnavailable reports whether that leaves partitions without a leader, or below min.insync.replicas.
+func (r *run) permanentlyUnavailable() bool {
+	h := r.Health()
+	return r.permanentlyHurt() && (r.damaged() || r.quorumLost() || h.UnderMinISR > 0 || r.Online() < h.Partitions)
+}
+
+func (r *run) quorumLost() bool { return 2*count(r.Controllers, r.gone) >= len(r.Controllers) }
+
+func (r *run) damaged() bool { return r.History.Faults.Any((*scenarios.Event).Damages) }
+
+// gone reports whether a fault has taken a node down for good.
+func (r *run) gone(h netsim.HostID) bool { return !r.Alive(h) && slices.Contains(r.DownForGood, h) }
+
+func (r *run) brokerGone(id int32) bool {
+	host, known := r.Broker(id)
+	return known && r.gone(host)
+}
+
+func count[T any](list []T, is func(T) bool) (n int) {
+	for _, x := range list {
+		if is(x) {
+			n++
+		}
+	}
+	return n
+}
