@@ -1,67 +1,76 @@
 package scenarios
 
 import (
-	"io/fs"
-	"maps"
-	"os"
-	"path/filepath"
+	"go/ast"
+	"go/token"
+	"go/types"
 	"reflect"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+	"golang.org/x/tools/go/packages"
 )
 
-// Goal: no Kafka property is accepted and ignored. Method: each field that the
-// tables of properties set must be read somewhere outside the tables, by those whose
-// property it is: clients have some of the same name as brokers.
+// No Kafka property is accepted and ignored: code outside the tables reads each field that they set.
+// Fields are identified by type, so a comment, an assignment or another struct's field of that name does not count.
 func TestEveryPropertyIsRead(t *testing.T) {
-	brokers := fieldsRead(t, "../broker", "../cmd/brokerd")
-	clients := fieldsRead(t, "../sim", "runner")
-	groups := maps.Clone(brokers)
-	groups["MigrationPolicy"] = brokers["Upgrades"] && brokers["Downgrades"]
-	for _, f := range slices.Concat(reflect.VisibleFields(reflect.TypeFor[config.ShareGroups]()), reflect.VisibleFields(reflect.TypeFor[config.StreamsGroups]())) {
-		if strings.HasPrefix(f.Name, "Min") || strings.HasPrefix(f.Name, "Max") {
-			groups[f.Name] = true // a bound of single groups, which package config keeps itself
+	mode := packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo
+	loaded, err := packages.Load(&packages.Config{Mode: mode}, "../broker/...", "../cmd/brokerd/...", "../sim/...", "./...")
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, readByTables := map[string]bool{}, map[string]bool{}
+	for _, pkg := range loaded {
+		if pkg.Name == "config" || pkg.Name == "clientconfig" {
+			addFieldsRead(readByTables, pkg)
+		} else {
+			addFieldsRead(read, pkg)
 		}
 	}
-	for of, read := range map[reflect.Type]map[string]bool{
-		reflect.TypeFor[config.Topic](): brokers, reflect.TypeFor[config.Broker](): brokers, reflect.TypeFor[config.Membership](): groups,
-		reflect.TypeFor[config.ConsumerGroups](): groups, reflect.TypeFor[config.ShareGroups](): groups, reflect.TypeFor[config.StreamsGroups](): groups,
-		reflect.TypeFor[clientconfig.Common](): clients, reflect.TypeFor[clientconfig.Producer](): clients, reflect.TypeFor[clientconfig.Consumer](): clients,
+	// streams.assignor.name has one valid value, so there is nothing to decide by it.
+	read[reflect.TypeFor[config.StreamsGroups]().PkgPath()+".StreamsGroups.Assignor"] = true
+	for _, of := range []reflect.Type{
+		reflect.TypeFor[config.Topic](), reflect.TypeFor[config.Broker](), reflect.TypeFor[config.Membership](),
+		reflect.TypeFor[config.ConsumerGroups](), reflect.TypeFor[config.ShareGroups](), reflect.TypeFor[config.StreamsGroups](),
+		reflect.TypeFor[clientconfig.Common](), reflect.TypeFor[clientconfig.Producer](), reflect.TypeFor[clientconfig.Consumer](),
 	} {
-		for i := range of.NumField() {
-			if f := of.Field(i); !f.Anonymous && !read[f.Name] {
-				t.Errorf("%s.%s is set by a property and read by nobody: give it its effect, or make the property an error", of, f.Name)
+		for f := range of.Fields() {
+			// Package config itself applies the bounds of single groups and the migration policy.
+			bound := strings.HasPrefix(f.Name, "Min") || strings.HasPrefix(f.Name, "Max")
+			own := f.Name == "MigrationPolicy" || bound && (strings.HasSuffix(of.Name(), "Groups") || of.Name() == "Membership")
+			if name := of.PkgPath() + "." + of.Name() + "." + f.Name; !f.Anonymous && !read[name] && !(own && readByTables[name]) {
+				t.Errorf("%s.%s is set by a property and never read: give it its effect, or make the property an error", of, f.Name)
 			}
 		}
 	}
 }
 
-// fieldsRead are the names behind a dot in the code below some folders.
-func fieldsRead(t *testing.T, roots ...string) map[string]bool {
-	t.Helper()
-	read := map[string]bool{}
-	selector := regexp.MustCompile(`\.([A-Z][A-Za-z0-9]+)\b`)
-	for _, root := range roots {
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			ours := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
-			tables := slices.Contains([]string{"config", "clientconfig"}, filepath.Base(filepath.Dir(path)))
-			if err != nil || !ours || tables {
-				return err
+// addFieldsRead adds the fields that a package reads, as PACKAGE.STRUCT.FIELD.
+func addFieldsRead(read map[string]bool, pkg *packages.Package) {
+	assigned := map[ast.Expr]bool{}
+	for _, file := range pkg.Syntax {
+		for node := range ast.Preorder(file) {
+			if assignment, ok := node.(*ast.AssignStmt); ok && assignment.Tok == token.ASSIGN {
+				for _, target := range assignment.Lhs {
+					assigned[target] = true
+				}
 			}
-			text, err := os.ReadFile(path)
-			for _, match := range selector.FindAllSubmatch(text, -1) {
-				read[string(match[1])] = true
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
 		}
 	}
-	return read
+	for expr, selection := range pkg.TypesInfo.Selections {
+		if selection.Kind() != types.FieldVal || assigned[expr] {
+			continue
+		}
+		owner := selection.Recv()
+		for _, i := range selection.Index() { // through embedded structs
+			if pointer, ok := owner.Underlying().(*types.Pointer); ok {
+				owner = pointer.Elem()
+			}
+			field := owner.Underlying().(*types.Struct).Field(i)
+			read[types.Unalias(owner).String()+"."+field.Name()] = true
+			owner = field.Type()
+		}
+	}
 }
