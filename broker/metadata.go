@@ -41,6 +41,7 @@ type metadataFetcher struct {
 	nodeID      int32
 	incarnation [16]byte
 	caller      *caller.Caller
+	discovery   *voterDiscovery // nil once the voters are known
 	follower    *meta.Follower
 	request     []byte // encoded; its memory serves the next
 	response    meta.FetchResponse
@@ -92,6 +93,10 @@ func (m *metadataFetcher) stage(c *step.Context) {
 }
 
 func (m *metadataFetcher) fetch(c *step.Context) {
+	if m.discovery != nil {
+		m.discovery.request(c)
+		return
+	}
 	req := m.follower.Request(m.nodeID, m.incarnation, metadataWaitMillis)
 	m.request, m.asked = req.AppendTo(m.request[:0]), c.Now
 	m.caller.Send(c, caller.Call{
@@ -122,6 +127,12 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 		m.failed(r)
 		m.caller.ControllerFailed(r.From)
 		m.later(c)
+		return false
+	}
+	if m.discovery != nil {
+		m.discovery.reply(c, r)
+		m.discovery = nil
+		m.fetch(c)
 		return false
 	}
 	m.response = meta.FetchResponse{Batches: m.response.Batches[:0]}

@@ -53,6 +53,9 @@ type Config struct {
 	// Seed feeds every random choice of the node: election time-outs, placement,
 	// ids, jitter. A real host draws it from the system.
 	Seed uint64
+	// BootstrapControllers is controller.quorum.bootstrap.servers, for a node that is only
+	// a broker and has no Voters.
+	BootstrapControllers []caller.Address
 	// LongRunning makes the process count as one that has run for weeks, as the nodes at the
 	// start of a scenario do: with Kafka's behavior, Seed then decides the phase of every
 	// periodic task.
@@ -162,6 +165,7 @@ func (n *Node) newBroker() {
 	}
 	n.lifecycle = lifecycle.New(id, cfg, n.caller, n.caller)
 	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller, cfg.Behavior)
+	n.metadata.discovery = newVoterDiscovery(n.cfg.ClusterID, n.cfg.BootstrapControllers, n.caller)
 	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, LogDir: n.cfg.LogDir, Listeners: n.cfg.Listeners.All}
 	n.server = api.NewServer(self, cfg, n.cfg.Overrides, n.conns, n.caller, n.caller,
 		api.NewData(n.partitions, n.conns, n.cfg.Listeners.All), n.groups, n.shares, n.txns, n.shareState)

@@ -22,12 +22,11 @@ var differences = []difference{
 	{"ApiVersions: .*", `ApiKeys(#|\[.*)`, "", "", "another range of versions: descriptions of topologies, client metrics and KRaft's own keys are not served"},
 	{"ApiVersions: .*", `(Supported|Finalized)Features.*`, "", "", "features are levels of the broker's own formats"},
 	// What brokerd does not have.
-	{"CreateTopics: .*", `.*\.Configs#`, "37", "30", "the configs that are listed next are refused by name"},
-	{"(CreateTopics|DescribeConfigs): .*", lackedConfig, present, absent, "tiered storage is not implemented"},
-	{"DescribeConfigs: (none of a topic|topic)", `Resources\[orders\]\.Configs#`, "37", "30", "the configs that were listed just now"},
-	{"CreateTopics: (errors|leader|local|remote).*", `Topics\[config\d+\]\.(ErrorCode|NumPartitions|ReplicationFactor|TopicID|Configs.*)`, "", "40|-1|0+|<absent>", "a config without effect is refused and not stored: INVALID_CONFIG"},
+	{"CreateTopics: .*", `.*\.Configs#`, "37", "30", "the configs that are listed next are left out"},
+	{"CreateTopics: .*", lackedConfig, present, absent, "tiered storage is not implemented; only DescribeConfigs lists its configs"},
+	{`CreateTopics: message\.(format|downconversion).*`, `Topics\[config\d+\]\.(ErrorCode|NumPartitions|ReplicationFactor|TopicID|Configs.*)`, "", "", "Kafka 4.0 removed these configs; brokerd ignores them, so that topics of Kafka 3 can be mirrored"},
 	{"DescribeConfigs: a group", `Resources\[g\]\.Configs(#|\[((consumer|share|streams)\.assignor\.offload\.enable|streams\.(num\.warmup\.replicas|acceptable\.recovery\.lag|task\.offset\.interval\.ms))\])`, "", "", "configs without effect are not listed, and Kafka hides two that have one"},
-	{"DescribeConfigs: this broker", `Resources\[1\]\.Configs(#|\[(log\.cleaner\.threads|log\.dirs|node\.id|no\.such\.config)\])`, "", "", "a node's identity and directories are not listed, the cleaner has no threads, and a name that nobody knows has not been taken"},
+	{"DescribeConfigs: this broker", `Resources\[1\]\.Configs(#|\[(log\.cleaner\.threads|log\.dirs|no\.such\.config)\])`, "", "", "each broker has its own directory, the cleaner has no threads, and an unknown name is not stored"},
 	{"frame: ApiVersions negative", "Outcome", "", "connection closed", "a negative version is no version that a client could have meant"},
 
 	{"DescribeTransactions: .*", `TransactionStates\[\d+\]\.Topics\[ledger\]\.Partitions\[\d\]`, "", "", "Kafka's are in the order of a hash table"},

@@ -219,8 +219,9 @@ func writeExpectations(b *bytes.Buffer) {
 func ConfigReference() []byte {
 	var b bytes.Buffer
 	b.WriteString("# Kafka properties\n\n" + generated)
-	b.WriteString("Names, defaults and bounds are Kafka 4.4's. A property that Kafka knows and that has no effect here is an error;\n" +
-		"those are listed at the end of each part with the reason.\n")
+	b.WriteString("Names, defaults and bounds are Kafka 4.4's. Each part ends with the properties that Kafka has and Windtunnel does not\n" +
+		"implement. brokerd ignores the harmless ones with a warning, and refuses those that change safety or meaning\n" +
+		"([brokerd.md](brokerd.md#configuration)). An unknown name is always an error.\n")
 	for _, part := range []struct {
 		title string
 		rows  []*config.Property
@@ -255,7 +256,7 @@ func writeInert(b *bytes.Buffer, rows []*config.Property) {
 	var reasons []string
 	names := map[string][]string{} // walked in the order of reasons
 	for _, p := range rows {
-		if !p.Inert {
+		if !p.Inert || p.Instead != "" {
 			continue
 		}
 		if names[p.Doc] == nil {
@@ -268,6 +269,13 @@ func writeInert(b *bytes.Buffer, rows []*config.Property) {
 	}
 	for _, reason := range reasons {
 		fmt.Fprintf(b, "- %s: %s\n", reason, strings.Join(names[reason], ", "))
+	}
+	heading := "\nRefused, unless the value is empty or listed here:\n\n| property | accepted | reason | what to do instead |\n| --- | --- | --- | --- |\n"
+	for _, p := range rows {
+		if p.Inert && p.Instead != "" {
+			fmt.Fprintf(b, "%s| `%s` | %s | %s | %s |\n", heading, p.Name, strings.Join(p.HarmlessValues, ", "), p.Doc, p.Instead)
+			heading = ""
+		}
 	}
 }
 

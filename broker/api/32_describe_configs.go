@@ -59,7 +59,7 @@ func (s *Server) configEntries(r *conn.Request, asked *kmsg.DescribeConfigsReque
 		if s.image.Topic(asked.ResourceName) == nil {
 			return nil, errcode.UnknownTopicOrPartition, "this server does not host this topic"
 		}
-		return config.DescribeTopic(s.image.TopicConfig(asked.ResourceName), &layers, asked.ConfigNames), 0, ""
+		return config.DescribeAllOfTopic(s.image.TopicConfig(asked.ResourceName), &layers, asked.ConfigNames), 0, ""
 	case kmsg.ConfigResourceTypeBroker:
 		switch asked.ResourceName {
 		case "":
@@ -96,6 +96,7 @@ func configEntry(e *config.Entry, req *kmsg.DescribeConfigsRequest) kmsg.Describ
 	out := kmsg.NewDescribeConfigsResponseResourceConfig()
 	out.Name, out.ReadOnly, out.Source = e.Property.Name, e.ReadOnly, kmsg.ConfigSource(e.Source)
 	out.ConfigType = kmsg.ConfigType(e.Property.Type)
+	out.IsSensitive = e.Property.Type == config.TypePassword
 	if !e.Null {
 		out.Value = kmsg.StringPtr(e.Value)
 	}

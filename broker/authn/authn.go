@@ -327,7 +327,7 @@ func (a *Authenticator) Timer(c *step.Context, id timer.ID) {
 func Check(name string, s *config.Sasl) error {
 	property := func(of string) string { return "listener.name." + strings.ToLower(name) + "." + of }
 	if len(s.EnabledMechanisms) == 0 {
-		return fmt.Errorf("listener %s is SASL: sasl.enabled.mechanisms must name at least one mechanism", name)
+		return fmt.Errorf("listener %s is SASL: sasl.enabled.mechanisms must name at least one of SCRAM-SHA-512, SCRAM-SHA-256, PLAIN and OAUTHBEARER; Kerberos (GSSAPI) is not implemented", name)
 	}
 	for _, m := range s.EnabledMechanisms {
 		switch {

@@ -140,6 +140,8 @@ type Broker struct {
 
 	// Behavior selects Apache Kafka's rule or ours where they differ.
 	Behavior Behavior
+	// Strict makes the controller refuse harmless unimplemented properties (brokerd --strict).
+	Strict bool
 
 	// Only BehaviorApacheKafka reads these.
 	InitialRegistrationTimeoutMillis int64

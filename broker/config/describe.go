@@ -70,6 +70,18 @@ func DescribeTopic(topic []KV, layers *Layers, names []string) []Entry {
 	return describe(topicTable, topic, SourceDynamicTopic, layers, names)
 }
 
+// DescribeAllOfTopic is DescribeTopic with the properties of tiered storage, which tools
+// expect to find. They always have their defaults.
+func DescribeAllOfTopic(topic []KV, layers *Layers, names []string) []Entry {
+	out := DescribeTopic(topic, layers, names)
+	for i := range topicTable.rows {
+		if p := &topicTable.rows[i].Property; p.Inert && p.Default != "" && (len(names) == 0 || slices.Contains(names, p.Name)) {
+			out = append(out, Entry{Property: p, Value: p.Default, Source: SourceDefault})
+		}
+	}
+	return sortedEntries(out)
+}
+
 // DescribeGroup is DescribeTopic for a group.
 func DescribeGroup(group []KV, layers *Layers, names []string) []Entry {
 	return describe(groupTable, group, SourceGroup, layers, names)
@@ -87,9 +99,10 @@ func describe[T any](t *Table[T], own []KV, source Source, layers *Layers, names
 		entry := Entry{Property: p, Value: p.Default, Null: p.Null, Source: SourceDefault}
 		found, scale := layered(p.Synonyms, layers)
 		if len(found) > 0 {
-			entry.Value, entry.Null, entry.Source = scaled(found[0].Value, scale), false, found[0].Source
+			entry.Value, entry.Null, entry.Source = p.canonical(scaled(found[0].Value, scale)), false, found[0].Source
 		}
 		if v, ok := find(own, p.Name); ok {
+			v = p.canonical(v)
 			entry.Value, entry.Null, entry.Source = v, false, source
 			entry.Synonyms = append(entry.Synonyms, SynonymValue{p.Name, v, false, source})
 		}
@@ -122,14 +135,19 @@ func DescribeBroker(layers *Layers, names []string) []Entry {
 		}
 		if entry.Synonyms = found; len(found) > 0 {
 			first := found[0]
-			entry.Value, entry.Null, entry.Source = first.Value, first.Null, first.Source
+			entry.Value, entry.Null, entry.Source = p.canonical(first.Value), first.Null, first.Source
 		}
 		if !p.Null {
 			entry.Synonyms = append(entry.Synonyms, SynonymValue{p.Name, p.Default, false, SourceDefault})
 		}
 		out = append(out, entry)
 	}
-	return out
+	return sortedEntries(append(out, describeProcess(layers.Static, names)...))
+}
+
+func sortedEntries(entries []Entry) []Entry {
+	slices.SortFunc(entries, func(a, b Entry) int { return strings.Compare(a.Property.Name, b.Property.Name) })
+	return entries
 }
 
 // DescribeDefault lists the dynamic properties that are set for all brokers.

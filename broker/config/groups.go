@@ -40,12 +40,12 @@ var groupTable = NewTable("group property",
 	shareGroupRows(),
 	membershipGroupRows("streams", func(g *Groups) *Membership { return &g.StreamsGroups.Membership }),
 	streamsOwnRows(),
-	InertRows[Groups]([][2]string{
-		{"the core of a node is single-threaded and has no such queue", `
+	harmlessRows[Groups]([][2]string{
+		{singleThreaded, `
 			consumer.assignor.offload.enable
 			share.assignor.offload.enable
 			streams.assignor.offload.enable`},
-		{"no release up to Kafka 4.4 gives warm-up tasks to members", `
+		{"no release up to Kafka 4.4 assigns warm-up tasks", `
 			streams.num.warmup.replicas`},
 	}))
 

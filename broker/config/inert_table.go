@@ -17,215 +17,333 @@ func InertRows[T any](groups [][2]string) []Row[T] {
 	return rows
 }
 
+// harmlessRows are InertRows that can be ignored whatever their value.
+func harmlessRows[T any](groups [][2]string) []Row[T] {
+	rows := InertRows[T](groups)
+	for i := range rows {
+		rows[i].Harmless = true
+	}
+	return rows
+}
+
+// unsupportedRow is a property that changes safety or meaning. It is refused with what to
+// write instead, unless its value is empty or asks for what this broker does anyway.
+func unsupportedRow[T any](name, reason, instead string, harmlessValues ...string) Row[T] {
+	return Row[T]{Property: Property{Name: name, Type: TypeString, Inert: true, Doc: reason, Instead: instead, HarmlessValues: harmlessValues}}
+}
+
+const (
+	noTieredStorage = "tiered storage is not implemented"
+	noPlugins       = "Java plugins cannot be loaded"
+	singleThreaded  = "a node has no such thread pool or queue"
+	removedInKafka4 = "Kafka 4.0 removed it"
+	keepLocally     = "set it to false, and size retention.ms and retention.bytes for the local disk"
+)
+
+// tieredTopicRows have Kafka's types and defaults, because DescribeConfigs lists them.
+func tieredTopicRows() []Row[Topic] {
+	enable := unsupportedRow[Topic]("remote.storage.enable", noTieredStorage, keepLocally, "false")
+	enable.Type, enable.Default = TypeBoolean, "false"
+	rows := []Row[Topic]{enable}
+	// Kafka ignores these too while remote.storage.enable is false.
+	for _, p := range []Property{
+		{Name: "local.retention.bytes", Type: TypeLong, Default: "-2", Min: -2},
+		{Name: "local.retention.ms", Type: TypeLong, Default: "-2", Min: -2},
+		{Name: "remote.copy.lag.bytes", Type: TypeLong, Default: "-1", Min: -1},
+		{Name: "remote.copy.lag.ms", Type: TypeLong, Default: "0", Min: -1},
+		{Name: "remote.log.copy.disable", Type: TypeBoolean, Default: "false"},
+		{Name: "remote.log.delete.on.disable", Type: TypeBoolean, Default: "false"},
+	} {
+		p.Inert, p.Harmless, p.Doc = true, true, noTieredStorage
+		rows = append(rows, Row[Topic]{Property: p})
+	}
+	return rows
+}
+
 func inertTopicRows() []Row[Topic] {
-	return InertRows[Topic]([][2]string{
-		{"tiered storage is not implemented yet", `
-			local.retention.bytes
-			local.retention.ms
-			remote.copy.lag.bytes
-			remote.copy.lag.ms
-			remote.log.copy.disable
-			remote.log.delete.on.disable
-			remote.storage.enable`},
-	})
+	return slices.Concat(tieredTopicRows(),
+		harmlessRows[Topic]([][2]string{{removedInKafka4, "message.downconversion.enable message.format.version"}}),
+		[]Row[Topic]{
+			unsupportedRow[Topic]("internal.segment.bytes", "only Kafka's own tests use it", "set segment.bytes"),
+			unsupportedRow[Topic]("message.timestamp.difference.max.ms", removedInKafka4,
+				"set message.timestamp.before.max.ms and message.timestamp.after.max.ms", longMax),
+		})
 }
 
 func inertBrokerRows() []Row[Broker] {
-	return InertRows[Broker]([][2]string{
-		// They are refused in a scenario only: ParseSettings takes them out before.
-		{"the scenario decides it; brokerd has it", strings.Join(slices.Concat(nodeTable.names, tlsTable.names, saslTable.names), " ")},
-		{"two-phase commit (KIP-939) is not implemented yet", `
-			transaction.two.phase.commit.enable`},
-		{"the operating system or the host decides it", `
-			early.start.listeners
-			socket.connection.setup.timeout.max.ms
-			socket.connection.setup.timeout.ms
-			socket.listen.backlog.size`},
-		{"nothing reads it yet", `
-			alter.config.policy.class.name
-			config.providers
-			create.topic.policy.class.name
-			delete.records.purgatory.purge.interval.requests
-			fetch.purgatory.purge.interval.requests
-			offsets.load.buffer.size
-			offsets.topic.compression.codec
-			producer.purgatory.purge.interval.requests
-			server.max.startup.time.ms
-			share.coordinator.load.buffer.size
-			share.coordinator.state.topic.compression.codec
-			share.fetch.purgatory.purge.interval.requests
-			transaction.state.log.load.buffer.size
-			unstable.api.versions.enable
-			unstable.feature.versions.enable`},
-		{"a node has one log directory", `
-			alter.log.dirs.replication.quota.window.num
-			alter.log.dirs.replication.quota.window.size.seconds
-			cordoned.log.dirs
-			log.dir.failure.timeout.ms
-			metadata.log.dir`},
-		{"controller.quorum.voters names the controllers", `
-			controller.quorum.bootstrap.servers`},
-		{"inter.broker.listener.name says how brokers reach each other", `
-			security.inter.broker.protocol`},
-		{"it is set for a listener and a mechanism, as listener.name.NAME.MECHANISM.sasl.jaas.config", `
-			sasl.jaas.config`},
-		{"principals are made as Kafka's default builder does", `
-			principal.builder.class`},
-		{"the core of a node is single-threaded", `
-			background.threads
-			num.io.threads
-			num.network.threads
-			num.replica.alter.log.dirs.threads`},
-		{"quotas are those of the metadata", `
-			client.quota.callback.class`},
-		{"it belongs to mechanisms, logins or token requests that do not exist here", `
-			sasl.client.callback.handler.class
-			sasl.kerberos.kinit.cmd
-			sasl.kerberos.min.time.before.relogin
-			sasl.kerberos.principal.to.local.rules
-			sasl.kerberos.service.name
-			sasl.kerberos.ticket.renew.jitter
-			sasl.kerberos.ticket.renew.window.factor
-			sasl.login.callback.handler.class
-			sasl.login.class
-			sasl.login.connect.timeout.ms
-			sasl.login.read.timeout.ms
-			sasl.login.refresh.buffer.seconds
-			sasl.login.refresh.min.period.seconds
-			sasl.login.refresh.window.factor
-			sasl.login.refresh.window.jitter
-			sasl.login.retry.backoff.max.ms
-			sasl.login.retry.backoff.ms
-			sasl.oauthbearer.allow.unverified.audience
-			sasl.oauthbearer.allow.unverified.issuer
-			sasl.oauthbearer.assertion.algorithm
-			sasl.oauthbearer.assertion.claim.aud
-			sasl.oauthbearer.assertion.claim.exp.seconds
-			sasl.oauthbearer.assertion.claim.iss
-			sasl.oauthbearer.assertion.claim.jti.include
-			sasl.oauthbearer.assertion.claim.nbf.seconds
-			sasl.oauthbearer.assertion.claim.sub
-			sasl.oauthbearer.assertion.file
-			sasl.oauthbearer.assertion.private.key.file
-			sasl.oauthbearer.assertion.private.key.passphrase
-			sasl.oauthbearer.assertion.template.file
-			sasl.oauthbearer.client.credentials.client.id
-			sasl.oauthbearer.client.credentials.client.secret
-			sasl.oauthbearer.jwt.retriever.class
-			sasl.oauthbearer.jwt.validator.class
-			sasl.oauthbearer.scope
-			sasl.server.callback.handler.class
-			security.providers`},
-		{"metrics are reported by the simulator and the host", `
-			controller.performance.always.log.threshold.ms
-			controller.performance.sample.period.ms
-			kafka.metrics.polling.interval.secs
-			kafka.metrics.reporters
-			metric.reporters
-			metrics.num.samples
-			metrics.recording.level
-			metrics.sample.window.ms
-			telemetry.max.bytes`},
-		{"the metadata log is kept by our own Raft library", `
-			controller.quorum.append.linger.ms
-			controller.quorum.auto.join.enable
-			controller.quorum.election.backoff.max.ms
-			controller.quorum.fetch.max.bytes
-			controller.quorum.fetch.snapshot.max.bytes
-			controller.quorum.retry.backoff.ms
-			internal.metadata.delete.delay.millis
-			internal.metadata.log.segment.bytes
-			internal.metadata.max.batch.size.in.bytes
-			metadata.log.max.snapshot.interval.ms
-			metadata.log.segment.bytes
-			metadata.log.segment.ms
-			metadata.max.idle.interval.ms
-			metadata.max.retention.bytes
-			metadata.max.retention.ms`},
-		{"a coordinator knows which share-partitions are being initialized", `
-			group.share.initialize.retry.interval.ms`},
-		{"share groups keep their state in __share_group_state", `
-			group.share.persister.class.name`},
-		{"dead-letter queues of share groups are topics", `
-			group.share.dlq.manager.class.name`},
-		{"tiered storage is not implemented yet", `
-			follower.fetch.last.tiered.offset.enable
-			log.local.retention.bytes
-			log.local.retention.ms
-			log.remote.copy.lag.bytes
-			log.remote.copy.lag.ms
-			remote.fetch.max.wait.ms
-			remote.list.offsets.request.timeout.ms
-			remote.log.index.file.cache.total.size.bytes
-			remote.log.index.file.cache.ttl.ms
-			remote.log.manager.copier.thread.pool.size
-			remote.log.manager.copy.max.bytes.per.second
-			remote.log.manager.copy.quota.window.num
-			remote.log.manager.copy.quota.window.size.seconds
-			remote.log.manager.expiration.thread.pool.size
-			remote.log.manager.fetch.max.bytes.per.second
-			remote.log.manager.fetch.quota.window.num
-			remote.log.manager.fetch.quota.window.size.seconds
-			remote.log.manager.follower.thread.pool.size
-			remote.log.manager.task.interval.ms
-			remote.log.manager.task.retry.backoff.max.ms
-			remote.log.manager.task.retry.backoff.ms
-			remote.log.manager.task.retry.jitter
-			remote.log.manager.thread.pool.size
-			remote.log.metadata.custom.metadata.max.bytes
-			remote.log.metadata.manager.class.name
-			remote.log.metadata.manager.class.path
-			remote.log.metadata.manager.impl.prefix
-			remote.log.metadata.manager.listener.name
-			remote.log.reader.max.pending.tasks
-			remote.log.reader.threads
-			remote.log.storage.manager.class.name
-			remote.log.storage.manager.class.path
-			remote.log.storage.manager.impl.prefix
-			remote.log.storage.system.enable`},
-		{"the core of a node is single-threaded and has no such queue", `
-			group.consumer.assignor.offload.enable
-			group.share.assignor.offload.enable
-			group.streams.assignor.offload.enable
-			group.coordinator.append.linger.ms
-			group.coordinator.background.threads
-			group.coordinator.cached.buffer.max.bytes
-			group.coordinator.threads
-			share.coordinator.append.linger.ms
-			share.coordinator.cached.buffer.max.bytes
-			share.coordinator.threads
-			queued.max.requests`},
-		{"group.version, share.version and streams.version say which groups there may be", `
-			group.coordinator.rebalance.protocols`},
-		{"no release up to Kafka 4.4 gives warm-up tasks to members", `
-			group.streams.max.warmup.replicas
-			group.streams.num.warmup.replicas`},
-		{"there are no plugins: it would be a Java class", `
-			group.streams.topology.description.plugin.class`},
-		{"a node compacts one log at a time, in bounded steps", `
-			log.cleaner.enable
-			log.cleaner.io.buffer.load.factor
-			log.cleaner.io.buffer.size
-			log.cleaner.threads`},
-		{"the quota connection_creation_rate limits the new connections of an address", `
-			max.connection.creation.rate`},
-		{"max.connections.per.ip is for all addresses", `
-			max.connections.per.ip.overrides`},
-		{"TLS is that of Go, and keys are in PEM files", `
-			ssl.allow.dn.changes
-			ssl.allow.san.changes
-			ssl.cipher.suites
-			ssl.enabled.protocols
-			ssl.engine.factory.class
-			ssl.keymanager.algorithm
-			ssl.keystore.certificate.chain
-			ssl.keystore.key
-			ssl.keystore.password
-			ssl.protocol
-			ssl.provider
-			ssl.secure.random.implementation
-			ssl.trustmanager.algorithm
-			ssl.truststore.certificates
-			ssl.truststore.password`},
+	// Only a scenario meets these: ParseSettings takes them out before.
+	ofProcess := InertRows[Broker]([][2]string{
+		{"the scenario decides it; brokerd has it", strings.Join(slices.Concat(nodeTable.names, tlsTable.names, saslTable.names), " ") + " config.providers"},
 	})
+	return slices.Concat(ofProcess, unsupportedBrokerRows(), harmlessRows[Broker](harmlessBrokerProperties))
+}
+
+// The harmless values of these follow a rule; see Property.ignorable.
+const (
+	rebalanceProtocols = "group.coordinator.rebalance.protocols"
+	cleanerThreads     = "log.cleaner.threads"
+)
+
+func unsupportedBrokerRows() []Row[Broker] {
+	const (
+		auth     = "org.apache.kafka.common.security."
+		useACLs  = "remove it, and use ACLs to limit who may create and alter topics"
+		useJWKS  = "for OAUTHBEARER set sasl.oauthbearer.jwks.endpoint.url"
+		goCrypto = "TLS is Go's"
+		compacts = "compaction is always on"
+		noClean  = "remove it, and set cleanup.policy=delete on topics that must not be compacted"
+	)
+	row := unsupportedRow[Broker]
+	return []Row[Broker]{
+		row("alter.config.policy.class.name", noPlugins, useACLs),
+		row("create.topic.policy.class.name", noPlugins, useACLs),
+		row("client.quota.callback.class", noPlugins, "remove it, and set quotas with brokerctl quota"),
+		row("control.plane.listener.name", "it belongs to ZooKeeper mode", "set controller.listener.names"),
+		row("controller.quorum.auto.join.enable", "voters cannot be added to a running quorum", "name every controller in --initial-controllers", "false"),
+		row("cordoned.log.dirs", "a node has one log directory", "remove it, and move replicas away with brokerctl reassign"),
+		row("delegation.token.master.key", removedInKafka4, "set delegation.token.secret.key"),
+		row(rebalanceProtocols, "feature levels decide which group protocols are on",
+			"list both classic and consumer; to turn the consumer protocol off in a new cluster, set windtunnel.bootstrap.features=group.version=0", "any list with classic and consumer"),
+		row("group.share.dlq.manager.class.name", noPlugins, "remove it: dead-letter queues are topics", "org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager"),
+		row("group.share.persister.class.name", noPlugins, "remove it: share groups keep their state in __share_group_state",
+			"org.apache.kafka.server.share.persister.DefaultStatePersister"),
+		row("group.streams.topology.description.plugin.class", noPlugins, "remove it: topology descriptions are not kept"),
+		row("log.cleaner.enable", compacts, noClean, "true"),
+		row(cleanerThreads, compacts+", and has no threads of its own", noClean, "any number but 0"),
+		row("log.message.timestamp.difference.max.ms", removedInKafka4, "set log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms", longMax),
+		row("max.connection.creation.rate", "new connections are limited for each address only",
+			"remove it, and set the quota connection_creation_rate with brokerctl quota", intMax),
+		row("max.connections.per.ip.overrides", "one limit applies to every address",
+			"set max.connections.per.ip to the highest limit that you need, and block addresses in a firewall"),
+		row("principal.builder.class", noPlugins, "remove it, and map certificate subjects with ssl.principal.mapping.rules",
+			auth+"authenticator.DefaultKafkaPrincipalBuilder"),
+		row("remote.log.storage.system.enable", noTieredStorage, keepLocally, "false"),
+		row("sasl.login.class", noPlugins, "remove it, and log in with a JAAS entry's username and password", auth+"authenticator.DefaultLogin"),
+		row("sasl.oauthbearer.jwt.validator.class", noPlugins, "remove it, and "+useJWKS,
+			auth+"oauthbearer.DefaultJwtValidator", auth+"oauthbearer.BrokerJwtValidator"),
+		row("sasl.server.callback.handler.class", noPlugins, "remove it; for PLAIN list the users in the JAAS entry, or use SCRAM; "+useJWKS,
+			auth+"plain.internals.PlainServerCallbackHandler", auth+"scram.internals.ScramServerCallbackHandler",
+			auth+"oauthbearer.OAuthBearerValidatorCallbackHandler", auth+"oauthbearer.secured.OAuthBearerValidatorCallbackHandler"),
+		row("security.providers", goCrypto, "remove it; for FIPS 140 run brokerd with GODEBUG=fips140=on"),
+		row("ssl.engine.factory.class", goCrypto, "remove it, and set ssl.keystore.location", auth+"ssl.DefaultSslEngineFactory"),
+		row("ssl.provider", goCrypto, "remove it; for FIPS 140 run brokerd with GODEBUG=fips140=on", "SunJSSE"),
+		row("ssl.trustmanager.algorithm", goCrypto, "set it to PKIX, and list the trusted CAs in ssl.truststore.location", "PKIX", "SunX509", "X509"),
+		row("transaction.two.phase.commit.enable", "two-phase commit (KIP-939) is not implemented", "set it to false, and use ordinary transactions", "false"),
+		row("zookeeper.metadata.migration.enable", "there is no migration from ZooKeeper", "start a new cluster, and copy the topics with brokerd import or MirrorMaker", "false"),
+	}
+}
+
+const intMax = "2147483647"
+
+// harmlessBrokerProperties are those of Kafka 3.9 to 4.4 that tune or describe a part that
+// this broker does not have, and a few older ones that Kafka itself ignores.
+var harmlessBrokerProperties = [][2]string{
+	{singleThreaded, `
+		background.threads
+		delete.records.purgatory.purge.interval.requests
+		fetch.purgatory.purge.interval.requests
+		group.consumer.assignor.offload.enable
+		group.coordinator.append.linger.ms
+		group.coordinator.background.threads
+		group.coordinator.cached.buffer.max.bytes
+		group.coordinator.threads
+		group.share.assignor.offload.enable
+		group.streams.assignor.offload.enable
+		log.cleaner.io.buffer.load.factor
+		log.cleaner.io.buffer.size
+		num.io.threads
+		num.network.threads
+		num.replica.alter.log.dirs.threads
+		producer.purgatory.purge.interval.requests
+		queued.max.requests
+		share.coordinator.append.linger.ms
+		share.coordinator.cached.buffer.max.bytes
+		share.coordinator.threads
+		share.fetch.purgatory.purge.interval.requests`},
+	{"the operating system or a fixed value decides it", `
+		early.start.listeners
+		group.share.initialize.retry.interval.ms
+		offsets.load.buffer.size
+		offsets.topic.compression.codec
+		server.max.startup.time.ms
+		share.coordinator.load.buffer.size
+		share.coordinator.state.topic.compression.codec
+		socket.connection.setup.timeout.max.ms
+		socket.connection.setup.timeout.ms
+		socket.listen.backlog.size
+		transaction.state.log.load.buffer.size`},
+	{"feature levels decide what is on", `
+		eligible.leader.replicas.enable
+		group.coordinator.new.enable
+		group.share.enable
+		inter.broker.protocol.version
+		unstable.api.versions.enable
+		unstable.feature.versions.enable`},
+	{"a node has one log directory", `
+		alter.log.dirs.replication.quota.window.num
+		alter.log.dirs.replication.quota.window.size.seconds
+		log.dir.failure.timeout.ms`},
+	{"brokers read only listener.name.NAME.MECHANISM.sasl.jaas.config, as in Kafka", `
+		sasl.jaas.config`},
+	{"it applies to Kerberos, which sasl.enabled.mechanisms refuses", `
+		sasl.kerberos.kinit.cmd
+		sasl.kerberos.min.time.before.relogin
+		sasl.kerberos.principal.to.local.rules
+		sasl.kerberos.service.name
+		sasl.kerberos.ticket.renew.jitter
+		sasl.kerberos.ticket.renew.window.factor`},
+	{"a node logs in with its JAAS entry or its token file, and does not start without them", `
+		sasl.client.callback.handler.class
+		sasl.login.callback.handler.class
+		sasl.login.connect.timeout.ms
+		sasl.login.read.timeout.ms
+		sasl.login.refresh.buffer.seconds
+		sasl.login.refresh.min.period.seconds
+		sasl.login.refresh.window.factor
+		sasl.login.refresh.window.jitter
+		sasl.login.retry.backoff.max.ms
+		sasl.login.retry.backoff.ms
+		sasl.oauthbearer.assertion.algorithm
+		sasl.oauthbearer.assertion.claim.aud
+		sasl.oauthbearer.assertion.claim.exp.seconds
+		sasl.oauthbearer.assertion.claim.iss
+		sasl.oauthbearer.assertion.claim.jti.include
+		sasl.oauthbearer.assertion.claim.nbf.seconds
+		sasl.oauthbearer.assertion.claim.sub
+		sasl.oauthbearer.assertion.file
+		sasl.oauthbearer.assertion.private.key.file
+		sasl.oauthbearer.assertion.private.key.passphrase
+		sasl.oauthbearer.assertion.template.file
+		sasl.oauthbearer.client.credentials.client.id
+		sasl.oauthbearer.client.credentials.client.secret
+		sasl.oauthbearer.header.urlencode
+		sasl.oauthbearer.jwt.retriever.class
+		sasl.oauthbearer.scope`},
+	{"a token's audience and issuer are checked whenever the expected ones are set", `
+		sasl.oauthbearer.allow.unverified.audience
+		sasl.oauthbearer.allow.unverified.issuer`},
+	{"TLS is Go's; ssl.enabled.protocols selects the versions", `
+		ssl.allow.dn.changes
+		ssl.allow.san.changes
+		ssl.keymanager.algorithm
+		ssl.protocol
+		ssl.secure.random.implementation`},
+	{"metrics are served for Prometheus on windtunnel.admin.listener", `
+		auto.include.jmx.reporter
+		controller.performance.always.log.threshold.ms
+		controller.performance.sample.period.ms
+		kafka.metrics.polling.interval.secs
+		kafka.metrics.reporters
+		metric.reporters
+		metrics.num.samples
+		metrics.recording.level
+		metrics.sample.window.ms
+		telemetry.max.bytes`},
+	{"the metadata log uses another Raft implementation", `
+		controller.quorum.append.linger.ms
+		controller.quorum.election.backoff.max.ms
+		controller.quorum.fetch.max.bytes
+		controller.quorum.fetch.snapshot.max.bytes
+		controller.quorum.retry.backoff.ms
+		internal.metadata.delete.delay.millis
+		internal.metadata.log.segment.bytes
+		internal.metadata.max.batch.size.in.bytes
+		internal.metadata.max.fetch.size.in.bytes
+		metadata.log.max.snapshot.interval.ms
+		metadata.log.segment.bytes
+		metadata.log.segment.min.bytes
+		metadata.log.segment.ms
+		metadata.max.idle.interval.ms
+		metadata.max.retention.bytes
+		metadata.max.retention.ms`},
+	{"no release up to Kafka 4.4 assigns warm-up tasks", `
+		group.streams.max.warmup.replicas
+		group.streams.num.warmup.replicas`},
+	{noTieredStorage, `
+		follower.fetch.last.tiered.offset.enable
+		log.local.retention.bytes
+		log.local.retention.ms
+		log.remote.copy.lag.bytes
+		log.remote.copy.lag.ms
+		remote.fetch.max.wait.ms
+		remote.list.offsets.request.timeout.ms
+		remote.log.index.file.cache.total.size.bytes
+		remote.log.index.file.cache.ttl.ms
+		remote.log.manager.copier.thread.pool.size
+		remote.log.manager.copy.max.bytes.per.second
+		remote.log.manager.copy.quota.window.num
+		remote.log.manager.copy.quota.window.size.seconds
+		remote.log.manager.expiration.thread.pool.size
+		remote.log.manager.fetch.max.bytes.per.second
+		remote.log.manager.fetch.quota.window.num
+		remote.log.manager.fetch.quota.window.size.seconds
+		remote.log.manager.follower.thread.pool.size
+		remote.log.manager.task.interval.ms
+		remote.log.manager.task.retry.backoff.max.ms
+		remote.log.manager.task.retry.backoff.ms
+		remote.log.manager.task.retry.jitter
+		remote.log.manager.thread.pool.size
+		remote.log.metadata.custom.metadata.max.bytes
+		remote.log.metadata.manager.class.name
+		remote.log.metadata.manager.class.path
+		remote.log.metadata.manager.impl.prefix
+		remote.log.metadata.manager.listener.name
+		remote.log.reader.max.pending.tasks
+		remote.log.reader.threads
+		remote.log.storage.manager.class.name
+		remote.log.storage.manager.class.path
+		remote.log.storage.manager.impl.prefix`},
+	{"it belongs to ZooKeeper mode, and Kafka ignores it in KRaft mode", `
+		broker.id.generation.enable
+		controlled.shutdown.max.retries
+		controlled.shutdown.retry.backoff.ms
+		leader.imbalance.per.broker.percentage
+		password.encoder.cipher.algorithm
+		password.encoder.iterations
+		password.encoder.key.length
+		password.encoder.keyfactory.algorithm
+		password.encoder.old.secret
+		password.encoder.secret
+		reserved.broker.max.id
+		zookeeper.clientCnxnSocket
+		zookeeper.connect
+		zookeeper.connection.timeout.ms
+		zookeeper.max.in.flight.requests
+		zookeeper.metadata.migration.min.batch.size
+		zookeeper.session.timeout.ms
+		zookeeper.set.acl
+		zookeeper.ssl.cipher.suites
+		zookeeper.ssl.client.enable
+		zookeeper.ssl.crl.enable
+		zookeeper.ssl.enabled.protocols
+		zookeeper.ssl.endpoint.identification.algorithm
+		zookeeper.ssl.keystore.location
+		zookeeper.ssl.keystore.password
+		zookeeper.ssl.keystore.type
+		zookeeper.ssl.ocsp.enable
+		zookeeper.ssl.protocol
+		zookeeper.ssl.truststore.location
+		zookeeper.ssl.truststore.password
+		zookeeper.ssl.truststore.type
+		zookeeper.sync.time.ms`},
+	{"Kafka has removed it and ignores it", `
+		advertised.host.name
+		advertised.port
+		group.share.max.groups
+		host.name
+		log.cleanup.interval.mins
+		log.message.downconversion.enable
+		log.message.format.version
+		offsets.commit.required.acks
+		port
+		quota.consumer.default
+		quota.producer.default
+		replica.lag.max.messages`},
+}
+
+// pluginPrefixes begin the properties of metrics reporters and tiered storage plugins, which
+// never run here. Other unknown names are errors, so that a misspelt one is found.
+var pluginPrefixes = []string{
+	"confluent.license", "confluent.metrics.", "confluent.support.", "confluent.telemetry.", "cruise.control.metrics.",
+	"kafka.csv.metrics.", "metrics.context.", "metrics.jmx.", "prometheus.metrics.reporter.", "rlmm.config.", "rsm.config.",
 }

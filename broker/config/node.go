@@ -28,6 +28,10 @@ type Node struct {
 	QueuedMaxRequestBytes int64 // -1: the host's default
 
 	AdminListener string // host:port; empty is none
+
+	QuorumBootstrapServers string // host:port,...
+	MetadataLogDir         string // empty: LogDirs
+	InterBrokerProtocol    string // empty: not set
 }
 
 // ClientAuth is ssl.client.auth.
@@ -46,14 +50,24 @@ var clientAuthNames = [...]string{"none", "requested", "required"}
 
 // TLS holds the ssl properties of one listener.
 type TLS struct {
-	KeystoreLocation       string // PEM: certificate chain and private key
+	KeystoreLocation       string // certificate chain and private key
 	KeystoreType           string
 	KeyPassword            Password
-	TruststoreLocation     string // PEM: certificates of authorities
+	TruststoreLocation     string // certificates of CAs
 	TruststoreType         string
 	ClientAuth             ClientAuth
 	PrincipalMappingRules  string
 	EndpointIdentification string // "https" or empty
+
+	KeystorePassword   Password
+	TruststorePassword Password
+	// PEM text in place of the files.
+	KeystoreKey            Password
+	KeystoreChain          Password
+	TruststoreCertificates Password
+
+	EnabledProtocols string // a list
+	CipherSuites     string // a list; empty: Go's defaults
 }
 
 // Password is a text that is never shown.
@@ -71,65 +85,91 @@ var nodeTable = NewTable("node property", []Row[Node]{
 	{Property{Name: "broker.id", Type: TypeInt, Default: "-1", Min: 0, Null: true,
 		Doc: "The older name of node.id."}, func(n *Node) any { return &n.NodeID }},
 	{Property{Name: "process.roles", Type: TypeList, Default: "", Null: true,
-		Doc: "What the node does: broker, controller, or broker,controller."}, func(n *Node) any { return &n.ProcessRoles }},
+		Doc: "The node's roles: broker, controller, or broker,controller."}, func(n *Node) any { return &n.ProcessRoles }},
 	{Property{Name: "log.dirs", Type: TypeString, Null: true,
-		Doc: "The data directory. A node has one."}, func(n *Node) any { return &n.LogDirs }},
+		Doc: "The data directory. A node has exactly one."}, func(n *Node) any { return &n.LogDirs }},
 	{Property{Name: "log.dir", Type: TypeString, Default: "data",
 		Doc: "The data directory, if log.dirs is not set."}, func(n *Node) any { return &n.LogDirs }},
+	{Property{Name: "metadata.log.dir", Type: TypeString, Null: true,
+		Doc: "The data directory of a node that is only a controller. On a combined node it must be log.dirs or lie inside it. A broker stores no metadata log."},
+		func(n *Node) any { return &n.MetadataLogDir }},
 	{Property{Name: "windtunnel.log.dirs.max.bytes", Type: TypeLong, Default: "0",
-		Doc: "What the data directory may hold; when it is reached, writes fail as on a full disk. 0 is no bound. SIGHUP reads it again. " +
-			"Not one of Kafka's."},
+		Doc: "The size limit of the data directory; at the limit, writes fail as on a full disk. 0 is no limit. SIGHUP reloads it. Not a Kafka property."},
 		func(n *Node) any { return &n.LogDirsBytesMax }},
 	{Property{Name: "controller.quorum.voters", Type: TypeList, Null: true,
 		Doc: "The controllers, as id@host:port,id@host:port; the same on every node."}, func(n *Node) any { return &n.QuorumVoters }},
+	{Property{Name: "controller.quorum.bootstrap.servers", Type: TypeList, Null: true,
+		Doc: "The controllers, as host:port,host:port, in place of controller.quorum.voters. Brokers ask them for the voters. A controller needs --initial-controllers or --standalone at its first start."},
+		func(n *Node) any { return &n.QuorumBootstrapServers }},
 	{Property{Name: "listeners", Type: TypeList, Default: "PLAINTEXT://:9092",
-		Doc: "Where the node listens, as NAME://host:port,...; no host means every address, port 0 any that is free."},
+		Doc: "Where the node listens, as NAME://host:port,... An empty host means every address, and port 0 any free port."},
 		func(n *Node) any { return &n.Listeners }},
 	{Property{Name: "advertised.listeners", Type: TypeList, Null: true,
-		Doc: "What clients and other brokers are told, if that differs from listeners."}, func(n *Node) any { return &n.AdvertisedListeners }},
+		Doc: "The addresses that clients and other brokers connect to, if they differ from listeners. An empty host means this machine's name."},
+		func(n *Node) any { return &n.AdvertisedListeners }},
 	{Property{Name: "listener.security.protocol.map", Type: TypeString, Null: true,
-		Doc: "How each listener is secured, as NAME:PROTOCOL,...; a listener named like a protocol needs no entry, and that of the " +
-			"controllers is PLAINTEXT without one."},
+		Doc: "The security protocol of each listener, as NAME:PROTOCOL,... A listener named after a protocol needs no entry. A controller listener without an entry is PLAINTEXT."},
 		func(n *Node) any { return &n.ListenerSecurityProtocolMap }},
 	{Property{Name: "inter.broker.listener.name", Type: TypeString, Null: true,
-		Doc: "The listener by which brokers reach each other; the first of listeners that is not a controller's without it."},
+		Doc: "The listener that brokers use to reach each other. The default is the first one that is not a controller listener."},
 		func(n *Node) any { return &n.InterBrokerListenerName }},
+	{Property{Name: "security.inter.broker.protocol", Type: TypeString, Null: true, AnyCase: true, Valid: []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"},
+		Doc: "Selects the inter-broker listener that is named after this protocol, in place of inter.broker.listener.name."},
+		func(n *Node) any { return &n.InterBrokerProtocol }},
 	{Property{Name: "controller.listener.names", Type: TypeString, Default: "CONTROLLER",
-		Doc: "The listeners of the metadata quorum; by the first of them controllers are reached."},
+		Doc: "The listeners of the metadata quorum. Nodes connect to controllers through the first."},
 		func(n *Node) any { return &n.ControllerListenerNames }},
 	{Property{Name: "max.connections", Type: TypeInt, Default: "2147483647", Min: 1,
-		Doc: "The most connections that are open at a time; further ones are closed at once, but for those of other nodes where clients have a listener of their own. A quarter of what open files leave of ulimit -n is kept from them in any case."}, func(n *Node) any { return &n.MaxConnections }},
+		Doc: "The most open connections. Further ones are closed at once, except on listeners that only nodes use. The open-file limit (ulimit -n) can lower it."},
+		func(n *Node) any { return &n.MaxConnections }},
 	{Property{Name: "max.connections.per.ip", Type: TypeInt, Default: "2147483647", Min: 1,
-		Doc: "The most connections that are open from one address."}, func(n *Node) any { return &n.MaxConnectionsPerIP }},
+		Doc: "The most open connections from one address."}, func(n *Node) any { return &n.MaxConnectionsPerIP }},
 	{Property{Name: "queued.max.request.bytes", Type: TypeLong, Default: "-1", Min: -1,
-		Doc: "The memory of requests that have been read and not yet taken up; beyond it nothing is read. A request other than Produce may have a 128th of it, and 2 MiB in any case, since that is what it may decode to. -1 is 256 MiB (in Kafka: no limit)."},
+		Doc: "The memory for requests in flight; when it is full, the node stops reading. A request other than Produce may take 1/128 of it, or 2 MiB if that is more. -1 is 256 MiB (in Kafka: no limit)."},
 		func(n *Node) any { return &n.QueuedMaxRequestBytes }},
 	{Property{Name: "windtunnel.admin.listener", Type: TypeString, Null: true,
-		Doc: "host:port of /metrics, /healthz, /readyz and /debug/pprof; off without it. Not one of Kafka's."},
+		Doc: "The host:port that serves /metrics, /healthz, /readyz and /debug/pprof; off if unset. Not a Kafka property."},
 		func(n *Node) any { return &n.AdminListener }},
 })
 
+var storeTypes = []string{"PEM", "PKCS12", "JKS"}
+
 var tlsTable = NewTable("ssl property", []Row[TLS]{
 	{Property{Name: "ssl.keystore.location", Type: TypeString, Null: true,
-		Doc: "A PEM file with the node's certificate, those between it and the authority, and its private key."},
+		Doc: "A PEM, PKCS12 or JKS file with the node's private key and certificate chain."},
 		func(t *TLS) any { return &t.KeystoreLocation }},
-	{Property{Name: "ssl.keystore.type", Type: TypeString, Default: "PEM", Valid: []string{"PEM"},
-		Doc: "The form of the keystore."}, func(t *TLS) any { return &t.KeystoreType }},
+	{Property{Name: "ssl.keystore.type", Type: TypeString, Default: "PEM", AnyCase: true, Valid: storeTypes,
+		Doc: "The keystore's format. It need not be set: the file's content decides."}, func(t *TLS) any { return &t.KeystoreType }},
+	{Property{Name: "ssl.keystore.password", Type: TypePassword, Null: true,
+		Doc: "The password of a PKCS12 or JKS keystore."}, func(t *TLS) any { return &t.KeystorePassword }},
 	{Property{Name: "ssl.key.password", Type: TypePassword, Null: true,
-		Doc: "The password of a private key that is encrypted (-----BEGIN ENCRYPTED PRIVATE KEY-----)."}, func(t *TLS) any { return &t.KeyPassword }},
+		Doc: "The password of an encrypted PEM key, or of a JKS key if it differs from the keystore's."}, func(t *TLS) any { return &t.KeyPassword }},
+	{Property{Name: "ssl.keystore.key", Type: TypePassword, Null: true,
+		Doc: "The private key as PEM text, in place of ssl.keystore.location."}, func(t *TLS) any { return &t.KeystoreKey }},
+	{Property{Name: "ssl.keystore.certificate.chain", Type: TypePassword, Null: true,
+		Doc: "The certificate chain of ssl.keystore.key as PEM text."}, func(t *TLS) any { return &t.KeystoreChain }},
 	{Property{Name: "ssl.truststore.location", Type: TypeString, Null: true,
-		Doc: "A PEM file with the authorities that peers' certificates must come from; those of the system without it."},
+		Doc: "A PEM, PKCS12 or JKS file with the CAs that sign peers' certificates. The default is the system's CAs."},
 		func(t *TLS) any { return &t.TruststoreLocation }},
-	{Property{Name: "ssl.truststore.type", Type: TypeString, Default: "PEM", Valid: []string{"PEM"},
-		Doc: "The form of the truststore."}, func(t *TLS) any { return &t.TruststoreType }},
-	{Property{Name: clientAuth, Type: TypeString, Default: "none", Valid: clientAuthNames[:],
-		Doc: "Whether clients are asked for a certificate, and whether they must have one. A SASL_SSL listener goes by its own alone (listener.name.NAME.ssl.client.auth)."}, func(t *TLS) any { return OneOf(&t.ClientAuth, clientAuthNames[:]) }},
+	{Property{Name: "ssl.truststore.type", Type: TypeString, Default: "PEM", AnyCase: true, Valid: storeTypes,
+		Doc: "The truststore's format. It need not be set: the file's content decides."}, func(t *TLS) any { return &t.TruststoreType }},
+	{Property{Name: "ssl.truststore.password", Type: TypePassword, Null: true,
+		Doc: "The password of a PKCS12 or JKS truststore."}, func(t *TLS) any { return &t.TruststorePassword }},
+	{Property{Name: "ssl.truststore.certificates", Type: TypePassword, Null: true,
+		Doc: "The trusted CAs as PEM text, in place of ssl.truststore.location."}, func(t *TLS) any { return &t.TruststoreCertificates }},
+	{Property{Name: "ssl.enabled.protocols", Type: TypeList, Default: "TLSv1.2,TLSv1.3",
+		Doc: "The TLS versions to allow. Versions before TLSv1.2 are never used, even if listed."}, func(t *TLS) any { return &t.EnabledProtocols }},
+	{Property{Name: "ssl.cipher.suites", Type: TypeList,
+		Doc: "The cipher suites to allow, by their IANA names. TLS 1.3 is used only if the list is empty or has all three of its suites."},
+		func(t *TLS) any { return &t.CipherSuites }},
+	{Property{Name: clientAuth, Type: TypeString, Default: "none", AnyCase: true, Valid: clientAuthNames[:],
+		Doc: "Whether clients may or must present a certificate. A SASL_SSL listener reads only its own listener.name.NAME.ssl.client.auth."},
+		func(t *TLS) any { return OneOf(&t.ClientAuth, clientAuthNames[:]) }},
 	{Property{Name: "ssl.principal.mapping.rules", Type: TypeString, Default: "DEFAULT",
-		Doc: "How the subject of a client's certificate becomes a name: RULE:pattern/replacement/[LU], or DEFAULT for all of it; the first " +
-			"that fits counts."},
+		Doc: "How the subject of a client's certificate becomes a user name: RULE:pattern/replacement/[LU], or DEFAULT for the whole subject. The first match wins."},
 		func(t *TLS) any { return &t.PrincipalMappingRules }},
-	{Property{Name: "ssl.endpoint.identification.algorithm", Type: TypeString, Default: "https", Valid: []string{"https", ""},
-		Doc: "Whether the certificate of a node that this one connects to must name its host; empty turns it off."},
+	{Property{Name: "ssl.endpoint.identification.algorithm", Type: TypeString, Default: "https", AnyCase: true, Valid: []string{"https", ""},
+		Doc: "Whether this node checks the host name in other nodes' certificates. An empty value turns the check off."},
 		func(t *TLS) any { return &t.EndpointIdentification }},
 })
 
@@ -148,6 +188,7 @@ type Settings struct {
 	Broker Broker
 	// Overrides are those that Broker was made of.
 	Overrides []KV
+	node      []KV
 	tls       []KV // those of every listener
 	sasl      []KV // those of every listener
 	listeners []listenerKV
@@ -164,7 +205,6 @@ type listenerKV struct {
 func ParseSettings(properties []KV) (*Settings, error) {
 	s := &Settings{Node: nodeTable.Defaults()}
 	s.Node.NodeID = -1
-	var node []KV
 	for _, kv := range properties {
 		name, of := kv.Name, ""
 		if rest, ok := strings.CutPrefix(kv.Name, listenerPrefix); ok {
@@ -177,8 +217,7 @@ func ParseSettings(properties []KV) (*Settings, error) {
 		_, ofNode := nodeTable.Lookup(name)
 		switch {
 		case of != "" && (!ofTLS && !ofSASL || nodeWide(name)):
-			return nil, &Error{What: "property", Name: kv.Name, NameWrong: true, Problem: "cannot be set for one listener",
-				Suggestion: listenerPrefix + of + "." + Nearest(name, append(slices.Clone(tlsTable.names), saslTable.names...))}
+			return nil, notOfListener(kv, of, name)
 		case of != "":
 			s.listeners = append(s.listeners, listenerKV{of, KV{name, kv.Value}, kv.Name})
 		case ofTLS:
@@ -189,15 +228,15 @@ func ParseSettings(properties []KV) (*Settings, error) {
 		case ofSASL:
 			s.sasl = append(s.sasl, kv)
 		case ofNode:
-			node = append(node, kv)
+			s.node = append(s.node, kv)
 		default:
 			s.Overrides = append(s.Overrides, kv)
 		}
 	}
-	if err := nodeTable.Apply(node, &s.Node); err != nil {
+	if err := nodeTable.Apply(s.node, &s.Node); err != nil {
 		return nil, err
 	}
-	if err := noTwoNames(node); err != nil {
+	if err := noTwoNames(s.node); err != nil {
 		return nil, err
 	}
 	if _, err := s.TLS("", false); err != nil {
@@ -214,12 +253,33 @@ func ParseSettings(properties []KV) (*Settings, error) {
 	return s, nil
 }
 
+// notOfListener explains why a listener cannot have a property of its own.
+func notOfListener(kv KV, listener, name string) *Error {
+	e := &Error{What: "property", Name: kv.Name, NameWrong: true, Problem: "cannot be set for one listener"}
+	mechanism, bare := cutMechanism(name)
+	_, ofSASL := saslTable.Lookup(bare)
+	p, known := brokerTable.Lookup(bare)
+	switch {
+	case known && p.Instead != "" && !p.ignorable(kv.Value):
+		e.Problem = "is not supported (" + p.Doc + "): " + p.Instead
+	case mechanism != "" && ofSASL:
+		e.Problem = "cannot be set for one mechanism: set " + listenerPrefix + listener + "." + bare
+	case known:
+		e.Problem += ": set " + bare + " for the whole node"
+	default:
+		if nearest := Nearest(name, slices.Concat(tlsTable.names, saslTable.names)); nearest != "" {
+			e.Suggestion = listenerPrefix + listener + "." + nearest
+		}
+	}
+	return e
+}
+
 // noTwoNames refuses a setting that is given under its old and its new name.
 func noTwoNames(node []KV) error {
 	for _, pair := range [...][2]string{{"node.id", "broker.id"}, {"log.dirs", "log.dir"}} {
 		_, first := find(node, pair[0])
 		if value, second := find(node, pair[1]); first && second {
-			return &Error{What: "node property", Name: pair[1], Value: value, NameWrong: true, Problem: "is another name of " + pair[0] + ": give one"}
+			return &Error{What: "node property", Name: pair[1], Value: value, NameWrong: true, Problem: "is another name of " + pair[0] + ": set only one of them"}
 		}
 	}
 	return nil

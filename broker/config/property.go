@@ -55,6 +55,15 @@ type Property struct {
 	Doc     string   // one sentence; of an inert one, why
 	// Synonyms of a topic property, strongest first.
 	Synonyms []Synonym
+
+	// AnyCase is set if the words of Valid may be written in any case.
+	AnyCase bool
+	// Harmless is set if an inert property can be ignored whatever its value.
+	Harmless bool
+	// Instead says what to write in place of an inert property that changes safety or
+	// meaning, or of a word of NotYet. HarmlessValues can be ignored all the same.
+	Instead        string
+	HarmlessValues []string
 }
 
 // Numeric reports whether the value is a whole number with bounds.
@@ -256,7 +265,14 @@ func (t *Table[T]) find(kv KV) (*Row[T], error) {
 			Problem: "is unknown to Kafka 4.4", Suggestion: Nearest(kv.Name, t.names)}
 	}
 	row := &t.rows[i]
+	if row.Inert && row.Instead != "" && !row.ignorable(kv.Value) {
+		return nil, &Error{What: t.what, Name: kv.Name, Value: kv.Value, NameWrong: true,
+			Problem: "is not supported (" + row.Doc + "): " + row.Instead}
+	}
 	if row.Inert {
+		if err := t.check(row, kv.Value); err != nil {
+			return nil, err
+		}
 		return nil, &Error{What: t.what, Name: kv.Name, Value: kv.Value, NameWrong: true,
 			Problem: "is known to Kafka but without effect here: " + row.Doc}
 	}
@@ -301,6 +317,8 @@ func (t *Table[T]) check(row *Row[T], text string) error {
 	}
 	for i, word := range words {
 		switch {
+		case slices.Contains(row.NotYet, word) && row.Instead != "":
+			return fail("is not supported: "+row.Instead, "")
 		case slices.Contains(row.NotYet, word):
 			return fail("is known to Kafka but without effect here; must be "+row.Bounds(), "")
 		case !slices.Contains(row.Valid, word):
@@ -313,10 +331,13 @@ func (t *Table[T]) check(row *Row[T], text string) error {
 }
 
 func (t *Table[T]) assign(row *Row[T], text string, dst *T) error {
+	text = strings.TrimSpace(text)
+	if i := slices.IndexFunc(row.Valid, func(word string) bool { return row.AnyCase && strings.EqualFold(word, text) }); i >= 0 {
+		text = row.Valid[i]
+	}
 	if err := t.check(row, text); err != nil {
 		return err
 	}
-	text = strings.TrimSpace(text)
 	switch field := row.Field(dst).(type) {
 	case *int64:
 		v, err := strconv.ParseInt(text, 10, 64)

@@ -81,7 +81,7 @@ type Jaas struct{ *jaas.Entry }
 func (j *Jaas) Parse(text string) error {
 	entry, err := jaas.Parse(text)
 	if err != nil {
-		return fmt.Errorf("is no JAAS entry: %w", err)
+		return fmt.Errorf("is not a valid JAAS entry: %w", err)
 	}
 	j.Entry = entry
 	return nil
@@ -103,7 +103,7 @@ func (j *Jwks) Parse(text string) error {
 		return j.inline(rest)
 	case "file", "http", "https":
 		if u, err := url.Parse(text); err != nil || u.Path == "" || (scheme == "file") != (u.Host == "") {
-			return errors.New("is no URL of a file, such as file:///path/jwks.json or https://host/path")
+			return errors.New("is not the URL of a file, such as file:///path/jwks.json or https://host/path")
 		}
 		return nil
 	}
@@ -216,55 +216,57 @@ func parseBootstrapUser(item string) (u BootstrapUser, err error) {
 	return u, nil
 }
 
+const noKerberos = "Kerberos (GSSAPI) is not implemented; use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER"
+
 var mechanismNames = []string{sasl.Plain, sasl.ScramSHA256, sasl.ScramSHA512, sasl.OAuthBearer, "GSSAPI"}
 
 var saslTable = NewTable("sasl property", []Row[Sasl]{
 	{Property{Name: "connection.failed.authentication.delay.ms", Type: TypeInt, Default: "100",
-		Doc: "How long the answer to a failed authentication is held back, and the connection with it."}, func(s *Sasl) any { return &s.FailureDelayMillis }},
+		Doc: "How long the node delays the response to a failed authentication before it closes the connection."}, func(s *Sasl) any { return &s.FailureDelayMillis }},
 	{Property{Name: "connections.max.reauth.ms", Type: TypeLong, Default: "0",
-		Doc: "How long a session lasts before the client must authenticate again; 0 is for ever, or as long as its token (KIP-368)."},
+		Doc: "How long a session lasts before the client must authenticate again; 0 is no limit but its token's expiry (KIP-368)."},
 		func(s *Sasl) any { return &s.MaxReauthMillis }},
 	{Property{Name: "delegation.token.expiry.check.interval.ms", Type: TypeLong, Default: "3600000", Min: 1,
-		Doc: "How often the active controller removes delegation tokens that have ended."}, func(s *Sasl) any { return &s.Tokens.CheckIntervalMillis }},
+		Doc: "How often the active controller removes delegation tokens that have expired."}, func(s *Sasl) any { return &s.Tokens.CheckIntervalMillis }},
 	{Property{Name: "delegation.token.expiry.time.ms", Type: TypeLong, Default: "86400000", Min: 1,
-		Doc: "How long a delegation token lasts that is not renewed."}, func(s *Sasl) any { return &s.Tokens.ExpiryMillis }},
+		Doc: "How long a delegation token lasts unless it is renewed."}, func(s *Sasl) any { return &s.Tokens.ExpiryMillis }},
 	{Property{Name: "delegation.token.max.lifetime.ms", Type: TypeLong, Default: "604800000", Min: 1,
 		Doc: "How long a delegation token can last, however often it is renewed."}, func(s *Sasl) any { return &s.Tokens.MaxLifetimeMillis }},
 	{Property{Name: "delegation.token.secret.key", Type: TypePassword, Null: true,
-		Doc: "What delegation tokens are made with, the same on every broker and controller; without it there are none (KIP-48). With another one all tokens are void."},
+		Doc: "The secret that signs delegation tokens, the same on every broker and controller (KIP-48). Tokens are off without it, and changing it invalidates them all."},
 		func(s *Sasl) any { return (*string)(&s.Tokens.Secret) }},
-	{Property{Name: "sasl.enabled.mechanisms", Type: TypeList, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"},
-		Doc: "The mechanisms that clients may use. Kafka's default, GSSAPI, is not spoken here, so it must be set where a listener is SASL."},
+	{Property{Name: "sasl.enabled.mechanisms", Type: TypeList, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"}, Instead: noKerberos,
+		Doc: "The mechanisms that clients may use. Kafka's default, GSSAPI, is not supported, so every SASL listener needs this property."},
 		func(s *Sasl) any { return &s.EnabledMechanisms }},
-	{Property{Name: "sasl.mechanism.inter.broker.protocol", Type: TypeString, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"},
-		Doc: "The mechanism by which this node authenticates itself to brokers, with the name and password of the JAAS entry of their listener, or with a token."},
+	{Property{Name: "sasl.mechanism.inter.broker.protocol", Type: TypeString, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"}, Instead: noKerberos,
+		Doc: "The mechanism that this node uses to log in to brokers, with the username and password of that listener's JAAS entry, or with a token."},
 		func(s *Sasl) any { return &s.InterBrokerMechanism }},
-	{Property{Name: "sasl.mechanism.controller.protocol", Type: TypeString, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"},
-		Doc: "The same towards controllers."}, func(s *Sasl) any { return &s.ControllerMechanism }},
+	{Property{Name: "sasl.mechanism.controller.protocol", Type: TypeString, Null: true, Valid: mechanismNames, NotYet: []string{"GSSAPI"}, Instead: noKerberos,
+		Doc: "The mechanism that this node uses to log in to controllers."}, func(s *Sasl) any { return &s.ControllerMechanism }},
 	{Property{Name: "sasl.server.max.receive.size", Type: TypeInt, Default: "524288", Min: 1,
-		Doc: "The largest request of a client that has not authenticated itself yet."}, func(s *Sasl) any { return &s.ReceiveBytesMax }},
+		Doc: "The largest request of a client that has not authenticated yet."}, func(s *Sasl) any { return &s.ReceiveBytesMax }},
 	{Property{Name: "plain.sasl.jaas.config", Type: TypePassword, Null: true,
-		Doc: "For a listener: PlainLoginModule required username=\"..\" password=\"..\" user_NAME=\"..\"; the users that may log in, and as whom this node does."},
+		Doc: "For a listener: PlainLoginModule required username=\"..\" password=\"..\" user_NAME=\"..\"; this node's own credentials, and the users that may log in."},
 		func(s *Sasl) any { return &s.Plain }},
 	{Property{Name: "scram-sha-256.sasl.jaas.config", Type: TypePassword, Null: true,
-		Doc: "For a listener: ScramLoginModule required username=\"..\" password=\"..\"; as whom this node logs in."}, func(s *Sasl) any { return &s.ScramSHA256 }},
+		Doc: "For a listener: ScramLoginModule required username=\"..\" password=\"..\"; this node's own credentials."}, func(s *Sasl) any { return &s.ScramSHA256 }},
 	{Property{Name: "scram-sha-512.sasl.jaas.config", Type: TypePassword, Null: true,
 		Doc: "The same for SCRAM-SHA-512."}, func(s *Sasl) any { return &s.ScramSHA512 }},
 	{Property{Name: "oauthbearer.sasl.jaas.config", Type: TypePassword, Null: true,
-		Doc: "For a listener: OAuthBearerLoginModule required; it has no options here."}, func(s *Sasl) any { return &s.OAuthBearer }},
+		Doc: "For a listener: OAuthBearerLoginModule required; its options are not used."}, func(s *Sasl) any { return &s.OAuthBearer }},
 	{Property{Name: "sasl.oauthbearer.clock.skew.seconds", Type: TypeInt, Default: "30",
-		Doc: "By how much the clock of a token's issuer may differ."}, func(s *Sasl) any { return &s.ClockSkewSeconds }},
+		Doc: "The allowed clock difference between this node and a token's issuer."}, func(s *Sasl) any { return &s.ClockSkewSeconds }},
 	{Property{Name: "sasl.oauthbearer.expected.audience", Type: TypeList, Null: true,
-		Doc: "One of these must be in a token's claim aud."}, func(s *Sasl) any { return &s.ExpectedAudience }},
+		Doc: "A token's aud claim must contain one of these."}, func(s *Sasl) any { return &s.ExpectedAudience }},
 	{Property{Name: "sasl.oauthbearer.expected.issuer", Type: TypeString, Null: true,
-		Doc: "What a token's claim iss must be."}, func(s *Sasl) any { return &s.ExpectedIssuer }},
+		Doc: "The required value of a token's iss claim."}, func(s *Sasl) any { return &s.ExpectedIssuer }},
 	{Property{Name: "sasl.oauthbearer.jwks.endpoint.url", Type: TypeString, Null: true,
 		Doc: "The public keys of the tokens' issuer: file:///path/to/jwks.json, https://host/path, or a data: URL."},
 		func(s *Sasl) any { return &s.Keys }},
 	{Property{Name: "sasl.oauthbearer.jwks.endpoint.refresh.ms", Type: TypeLong, Default: "3600000", Min: 1,
-		Doc: "How often keys are fetched again that are fetched over the network."}, func(s *Sasl) any { return &s.KeysRefreshMillis }},
+		Doc: "How often the node refreshes keys from an HTTP endpoint."}, func(s *Sasl) any { return &s.KeysRefreshMillis }},
 	{Property{Name: "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Type: TypeLong, Default: "100", Min: 1,
-		Doc: "How long to wait after a first fetch that failed; each further one doubles it."}, func(s *Sasl) any { return &s.KeysBackoffMillis }},
+		Doc: "The wait after a failed fetch of the keys; it doubles with each failure."}, func(s *Sasl) any { return &s.KeysBackoffMillis }},
 	{Property{Name: "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Type: TypeLong, Default: "10000", Min: 1,
 		Doc: "The longest such wait."}, func(s *Sasl) any { return &s.KeysBackoffMaxMillis }},
 	{Property{Name: "sasl.oauthbearer.scope.claim.name", Type: TypeString, Default: "scope",
@@ -272,11 +274,11 @@ var saslTable = NewTable("sasl property", []Row[Sasl]{
 	{Property{Name: "sasl.oauthbearer.sub.claim.name", Type: TypeString, Default: "sub",
 		Doc: "The claim that names the principal."}, func(s *Sasl) any { return &s.SubClaim }},
 	{Property{Name: "sasl.oauthbearer.token.endpoint.url", Type: TypeString, Null: true,
-		Doc: "The file with the token by which this node logs in where the mechanism between nodes is OAUTHBEARER: file:///path/token. It is read again as it changes."},
+		Doc: "The file with this node's own token, if nodes log in to each other with OAUTHBEARER: file:///path/token. The node reloads it when it changes."},
 		func(s *Sasl) any { return &s.Token }},
 	{Property{Name: "windtunnel.bootstrap.scram", Type: TypePassword, Null: true,
-		Doc: "The SCRAM users of a new cluster, as SCRAM-SHA-256=[name=admin,password=..];.., what kafka-storage's --add-scram is in Kafka. " +
-			"The same on every controller; without effect once the cluster exists."},
+		Doc: "The SCRAM users of a new cluster, as SCRAM-SHA-256=[name=admin,password=..];.., like kafka-storage's --add-scram. " +
+			"The same on every controller; ignored once the cluster exists."},
 		func(s *Sasl) any { return &s.Bootstrap }},
 })
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -43,6 +44,32 @@ func checkValueSizes(values []meta.ConfigValue) *failure {
 		}
 	}
 	return nil
+}
+
+// withoutHarmless drops harmless unimplemented properties, with one warning. They must not
+// reach the metadata log: an older broker that cannot parse one of a topic's properties
+// falls back to the defaults for all of them, and would delete a compacted topic's records.
+func (t *change) withoutHarmless(r target, values []meta.ConfigValue) []meta.ConfigValue {
+	if t.k.cfg.Broker.Strict {
+		return values
+	}
+	var ignored []string
+	var kind string
+	switch r.kind {
+	case kmsg.ConfigResourceTypeTopic:
+		kind = "topic"
+		values, ignored = config.SplitTopic(values)
+	case kmsg.ConfigResourceTypeBroker:
+		kind = "broker"
+		values, ignored = config.SplitDynamic(values)
+	case kmsg.ConfigResourceTypeGroupConfig:
+		kind = "group"
+		values, ignored = config.SplitGroup(values)
+	}
+	if len(ignored) > 0 {
+		t.c.Logf(edge.Warn, "controller: ignoring properties of %s %q that have no effect here: %s", kind, r.name, strings.Join(ignored, ", "))
+	}
+	return values
 }
 
 func (t *change) checkTopicConfig(values []meta.ConfigValue) *failure {
@@ -303,6 +330,7 @@ func (t *change) replaceConfig(r target, list []kmsg.AlterConfigsRequestResource
 
 // storeConfig writes the difference, which may be nothing.
 func (t *change) storeConfig(r target, old, values []meta.ConfigValue, validateOnly bool) *failure {
+	values = t.withoutHarmless(r, values)
 	if f := t.checkConfig(r, old, values); f != nil || validateOnly {
 		return f
 	}

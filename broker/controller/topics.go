@@ -102,6 +102,7 @@ func (t *change) createTopic(rt *kmsg.CreateTopicsRequestTopic, validateOnly boo
 		}
 		values = setValue(values, kv.Name, *kv.Value)
 	}
+	values = t.withoutHarmless(target{kmsg.ConfigResourceTypeTopic, rt.Topic}, values)
 	if f := t.checkTopicConfig(values); f != nil {
 		return f
 	}

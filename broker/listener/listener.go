@@ -47,6 +47,9 @@ type Listener struct {
 	// does not have, and whose protocol it uses to reach those that have it.
 	Host string
 	Port int32
+	// Unmapped is set of a controller listener that is PLAINTEXT only because
+	// listener.security.protocol.map does not name it.
+	Unmapped bool
 }
 
 // Set holds what a node knows of listeners. edge.Listener numbers All.

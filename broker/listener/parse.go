@@ -25,7 +25,7 @@ const listenersMax = 64
 // host is advertised, it is left empty for the host to fill in once it has
 // bound the socket. The error is a *config.Error.
 func Parse(n *config.Node, isBroker, isController bool) (*Set, []Bind, error) {
-	p := &parser{node: n, set: &Set{}}
+	p := &parser{node: n, set: &Set{}, isBroker: isBroker}
 	for _, step := range []func() error{p.controllers, p.listeners, p.protocols, p.advertised, p.interBroker} {
 		if err := step(); err != nil {
 			return nil, nil, err
@@ -39,6 +39,8 @@ type parser struct {
 	set   *Set
 	binds []Bind
 	names []string // of controller.listener.names
+
+	isBroker bool
 }
 
 func wrong(name, value, problem string) *config.Error {
@@ -135,9 +137,9 @@ func (p *parser) protocols() error {
 		if !ok {
 			named := slices.Index(Protocols, l.Name)
 			if named < 0 && !l.Controller {
-				return wrong(property, p.node.ListenerSecurityProtocolMap, "does not say how the listener "+l.Name+" is secured")
+				return wrong(property, p.node.ListenerSecurityProtocolMap, "has no entry for the listener "+l.Name+": add "+l.Name+":PROTOCOL")
 			}
-			protocol = Protocol(max(named, 0))
+			protocol, l.Unmapped = Protocol(max(named, 0)), named < 0
 		}
 		l.Protocol = protocol
 	}
@@ -148,7 +150,7 @@ func (p *parser) advertised() error {
 	const property = "advertised.listeners"
 	for _, item := range items(p.node.AdvertisedListeners) {
 		name, host, port, ok := splitEndpoint(item)
-		if !ok || host == "" || host == "0.0.0.0" || host == "::" || port == 0 {
+		if !ok || host == "0.0.0.0" || host == "::" || port == 0 {
 			return wrong(property, item, "must be NAME://host:port with a host and a port that others can reach")
 		}
 		number, ok := p.find(name)
@@ -161,19 +163,27 @@ func (p *parser) advertised() error {
 }
 
 func (p *parser) interBroker() error {
-	const property = "inter.broker.listener.name"
-	name := strings.ToUpper(strings.TrimSpace(p.node.InterBrokerListenerName))
-	for i := range p.set.All {
-		if l := &p.set.All[i]; !l.Controller && (name == "" || l.Name == name) {
-			p.set.InterBroker = edge.Listener(i)
-			return nil
-		}
+	const byName, byProtocol = "inter.broker.listener.name", "security.inter.broker.protocol"
+	property, name, protocol := byName, strings.ToUpper(strings.TrimSpace(p.node.InterBrokerListenerName)), p.node.InterBrokerProtocol
+	if name == "" {
+		property, name = byProtocol, protocol
 	}
-	if name == "" { // a controller only; brokers never call it by this
+	for i := range p.set.All {
+		l := &p.set.All[i]
+		if l.Controller || name != "" && l.Name != name {
+			continue
+		}
+		if protocol != "" && protocol != l.Protocol.String() {
+			return wrong(byProtocol, protocol, "contradicts the listener "+l.Name+", which is "+l.Protocol.String()+": set only "+byName)
+		}
+		p.set.InterBroker = edge.Listener(i)
+		return nil
+	}
+	if name == "" || !p.isBroker { // a controller never connects to brokers, and often shares their file
 		p.set.InterBroker = p.set.Controllers
 		return nil
 	}
-	return wrong(property, name, "is not among the listeners of brokers")
+	return wrong(property, name, "is not the name of a broker listener: set "+byName+" to one of listeners")
 }
 
 func (p *parser) check(isBroker, isController bool) error {
@@ -188,13 +198,13 @@ func (p *parser) check(isBroker, isController bool) error {
 	list := p.node.Listeners
 	switch {
 	case isBroker && !clients:
-		return wrong("listeners", list, "has none for clients, and process.roles has broker")
+		return wrong("listeners", list, "has no listener for clients, but process.roles includes broker")
 	case !isBroker && clients:
-		return wrong("listeners", list, "has one for clients, and process.roles has no broker")
+		return wrong("listeners", list, "has a listener for clients, but process.roles does not include broker")
 	case isController && !quorum:
-		return wrong("listeners", list, "has none of controller.listener.names ("+strings.Join(p.names, ",")+"), and process.roles has controller")
+		return wrong("listeners", list, "has none of controller.listener.names ("+strings.Join(p.names, ",")+"), but process.roles includes controller")
 	case !isController && quorum:
-		return wrong("listeners", list, "has one of controller.listener.names, and process.roles has no controller")
+		return wrong("listeners", list, "has one of controller.listener.names, but process.roles does not include controller")
 	}
 	return nil
 }

@@ -316,7 +316,7 @@ func TestDevClusterStopsInOrder(t *testing.T) {
 			t.Errorf("%v: %v", signals, err)
 		}
 		for _, n := range c.nodes {
-			if !strings.Contains(readFile(t, filepath.Join(n.dir, "log")), "stopped in order") {
+			if !strings.Contains(readFile(t, filepath.Join(n.dir, "log")), "shut down cleanly") {
 				t.Errorf("%v: node %d did not stop in order", signals, n.id)
 			}
 		}
@@ -345,7 +345,7 @@ func TestDevClusterRestartsWithPauses(t *testing.T) {
 	}
 	begun := time.Now()
 	c.kill(c.nodes[0])
-	c.complaints.await("node-1 ended", 4)
+	c.complaints.await("node-1 exited", 4)
 	if took := time.Since(begun); took < 2*time.Second {
 		t.Errorf("three starts in %v", took)
 	}

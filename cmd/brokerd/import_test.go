@@ -180,7 +180,7 @@ func TestKafkasDirectoryIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if status, complaint := fails(t, "--dev", "--data", dir, "--listen", "localhost:0"); status != 2 || !strings.Contains(complaint, "take topics over with brokerd import") {
+	if status, complaint := fails(t, "--dev", "--data", dir, "--listen", "localhost:0"); status != 2 || !strings.Contains(complaint, "copy the topics with brokerd import") {
 		t.Errorf("exit status %d, %q", status, complaint)
 	}
 }

@@ -257,7 +257,7 @@ func TestDevServesKcat(t *testing.T) {
 func TestOneWishInTwoSignals(t *testing.T) {
 	p := run(t, "--dev", "--data", t.TempDir(), "--listen", "localhost:0")
 	p.signal(syscall.SIGTERM)
-	if status := p.end(syscall.SIGINT); status != 0 || !strings.Contains(p.log.String(), "stopped in order") {
+	if status := p.end(syscall.SIGINT); status != 0 || !strings.Contains(p.log.String(), "shut down cleanly") {
 		t.Errorf("exit status %d", status)
 	}
 }

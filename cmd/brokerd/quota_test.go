@@ -44,7 +44,7 @@ func TestAFullDirectory(t *testing.T) {
 	configure(300_000)
 	p.signal(syscall.SIGHUP)
 	p.awaitLog("settings have changed that count from the next start on\" properties=[num.partitions]")
-	p.awaitLog("settings have been read again")
+	p.awaitLog("reloaded the settings")
 	go func() {
 		p.awaitEnd()
 		end()

@@ -357,7 +357,7 @@ func TestNodesLogInByTokens(t *testing.T) {
 	if err := os.WriteFile(own, []byte("no token"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitLog("the node's token was not read again")
+	p.awaitLog("cannot reload the node's token")
 	admin.createTopic("still")
 }
 
@@ -387,12 +387,12 @@ func TestKeysInAFileAreRotated(t *testing.T) {
 	}
 	path := tokens.Keys()
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings have been read again")
+	p.awaitLog("reloaded the settings")
 	if err := os.WriteFile(path, []byte("{}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings were not all read again")
+	p.awaitLog("reload failed")
 	if err := login(t, p, ca, newer); err != nil {
 		t.Errorf("a token of the new key: %v", err)
 	}
@@ -466,7 +466,7 @@ func TestStopsWhileKeysAreFetched(t *testing.T) {
 	started.Store(true)
 	p.signal(syscall.SIGHUP)
 	<-asked
-	if status := p.end(syscall.SIGTERM); status != 0 || strings.Contains(p.log.String(), "settings were not all read again") {
+	if status := p.end(syscall.SIGTERM); status != 0 || strings.Contains(p.log.String(), "reload failed") {
 		t.Errorf("exit status %d, after the web server had been given up", status)
 	}
 }
@@ -487,20 +487,20 @@ func TestBadSecuritySettings(t *testing.T) {
 	}{
 		{secure(), "sasl.enabled.mechanisms must name at least one"},
 		{secure("sasl.enabled.mechanisms=PLAIN"), "listener.name.clients.plain.sasl.jaas.config must name its users"},
-		{secure("sasl.enabled.mechanisms=GSSAPI"), "is known to Kafka but without effect here"},
+		{secure("sasl.enabled.mechanisms=GSSAPI"), "Kerberos (GSSAPI) is not implemented"},
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers), "sasl.mechanism.inter.broker.protocol must say how this node"},
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers, "sasl.mechanism.inter.broker.protocol=PLAIN"), "must have a username and a password"},
 		{secure("sasl.enabled.mechanisms=OAUTHBEARER"), "must name the keys of the issuer"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=ftp://example.com/jwks"), "must be file:///path/jwks.json, https://host/path or a data URL"},
-		{secure("sasl.oauthbearer.jwks.endpoint.url=file://does/not/exist"), "is no URL of a file"},
+		{secure("sasl.oauthbearer.jwks.endpoint.url=file://does/not/exist"), "is not the URL of a file"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=file:///does/not/exist"), "--override: sasl property sasl.oauthbearer.jwks.endpoint.url=\"file:///does/not/exist\" cannot be used: read the keys"},
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers, "sasl.mechanism.inter.broker.protocol=OAUTHBEARER"), "sasl.oauthbearer.token.endpoint.url must name the file"},
-		{secure("sasl.mechanism.inter.broker.protocol=GSSAPI"), "is known to Kafka but without effect here"},
-		{secure("sasl.oauthbearer.token.endpoint.url=https://example.com/token"), "must be file:///path/token"},
+		{secure("sasl.enabled.mechanisms=GSSAPI,PLAIN"), "Kerberos (GSSAPI) is not implemented"},
+		{secure("sasl.oauthbearer.token.endpoint.url=https://localhost/token", "sasl.mechanism.inter.broker.protocol=OAUTHBEARER"), "must be file:///path/token"},
 		{secure("sasl.oauthbearer.token.endpoint.url=file:///no/token"), "has no effect: neither"},
 		{secure("sasl.oauthbearer.token.endpoint.url=file:///no/token", "sasl.mechanism.inter.broker.protocol=OAUTHBEARER"), "cannot be used: read the node's token: open /no/token"},
 		{secure("plain.sasl.jaas.config=x"), "must be set for a listener, as listener.name.NAME.plain.sasl.jaas.config"},
-		{secure("listener.name.clients.plain.sasl.jaas.config=PlainLoginModule required user_a=\"hush\";"), `is no JAAS entry: login module "PlainLoginModule" is unknown`},
+		{secure("listener.name.clients.plain.sasl.jaas.config=PlainLoginModule required user_a=\"hush\";"), `is not a valid JAAS entry: login module "PlainLoginModule" is not supported`},
 		{secure("listener.name.clients.sasl.mechanism.inter.broker.protocol=PLAIN"), "cannot be set for one listener"},
 		{secure("super.users=admin"), "must be a list such as User:alice;User:bob"},
 		{secure("authorizer.class.name=kafka.security.authorizer.AclAuthorizer"), "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},

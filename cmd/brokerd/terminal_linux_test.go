@@ -35,12 +35,12 @@ func TestEndsWithItsTerminal(t *testing.T) {
 	p := start(t, cmd)
 	_ = its.Close() // the node has its own
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings have been read again")
+	p.awaitLog("reloaded the settings")
 	if err := ours.Close(); err != nil {
 		t.Fatal(err)
 	}
 	p.awaitEnd()
-	if status := cmd.ProcessState.ExitCode(); status != 0 || !strings.Contains(p.log.String(), "stopped in order") {
+	if status := cmd.ProcessState.ExitCode(); status != 0 || !strings.Contains(p.log.String(), "shut down cleanly") {
 		t.Errorf("exit status %d", status)
 	}
 }

@@ -51,14 +51,14 @@ func TestMutualTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings have been read again")
+	p.awaitLog("reloaded the settings")
 	kcat(t, "", append(secured(client, stranger.Trusted()), "-L", "-m", "5")...)
 	refused("a client that trusts the old certificate only", good...)
 	if err := os.WriteFile(node, []byte("no certificate"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings were not all read again")
+	p.awaitLog("reload failed")
 	kcat(t, "", append(secured(client, stranger.Trusted()), "-L", "-m", "5")...)
 }
 
@@ -70,14 +70,14 @@ func TestBadSettings(t *testing.T) {
 		{nil, "give --dev for one node"},
 		{[]string{"--dev", "--config", "x"}, "two ways"},
 		{[]string{"--config", "/does/not/exist"}, "no such file"},
-		{[]string{"--dev", "--override", "listeners=SSL://localhost:0,CONTROLLER://localhost:0"}, "ssl.keystore.location must name a PEM file"},
+		{[]string{"--dev", "--override", "listeners=SSL://localhost:0,CONTROLLER://localhost:0"}, "ssl.keystore.location must name a PEM, PKCS12 or JKS file"},
 		{[]string{"--dev", "--override", "num.partitons=3"}, `--override: broker property "num.partitons" is unknown to Kafka 4.4; did you mean "num.partitions"?`},
 		{[]string{"--dev", "--override", "process.roles=brokre"}, "must be broker, controller or broker,controller"},
 		{[]string{"--dev", "--override", "controller.quorum.voters=2@localhost:1,3@localhost:2"}, "has no node 1"},
-		{[]string{"--dev", "--override", "controller.quorum.voters=1@localhost:1,3@localhost:2"}, "give it the id that the others have (brokerctl cluster info) with --cluster-id, or, if all are new, draw"},
-		{[]string{"--dev", "--override", "listener.name.x.ssl.client.auth=none"}, `"listener.name.x.ssl.client.auth" is of a listener that does not exist`},
+		{[]string{"--dev", "--override", "controller.quorum.voters=1@localhost:1,3@localhost:2"}, "pass the cluster's id (see brokerctl cluster info) with --cluster-id. For a new cluster, generate"},
+		{[]string{"--dev", "--override", "listener.name.x.ssl.client.auth=none"}, `"listener.name.x.ssl.client.auth" names a listener that does not exist`},
 		{[]string{"--dev", "--listen", "localhost:65536"}, "--listen: node property listeners="},
-		{[]string{"dev-cluster", "--nodes", "2", "--zones", "3"}, "want 1 to 26 nodes"},
+		{[]string{"dev-cluster", "--nodes", "2", "--zones", "3"}, "expected 1 to 26 nodes"},
 	} {
 		args := c.args
 		if len(args) > 0 && args[0] == "--dev" {

@@ -110,6 +110,8 @@ func (e *Entry) set(name, value string) error {
 	user, isUser := strings.CutPrefix(name, "user_")
 	switch {
 	case name == "serviceName": // only Kerberos reads it, but many files set it for every mechanism
+	case e.Module == OAuthModule && (strings.HasPrefix(name, "unsecuredLogin") || name == "clientId" || name == "clientSecret" || name == "scope"):
+		// They say how Kafka obtains its own token. A node reads that from a file.
 	case value == "":
 		return fmt.Errorf("option %q is empty", name)
 	case name == "username" && e.Module != OAuthModule:

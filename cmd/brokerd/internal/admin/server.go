@@ -84,7 +84,7 @@ func handler(look func(context.Context) (*snapshot, error)) http.Handler {
 		defer cancel()
 		s, err := look(ctx)
 		if err == nil && !s.ready {
-			err = errors.New("the cluster does not take this node for alive yet")
+			err = errors.New("the node has not joined the cluster yet")
 		}
 		answer(w, err)
 	})

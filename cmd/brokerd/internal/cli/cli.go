@@ -17,7 +17,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logs"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/server"
@@ -50,6 +49,11 @@ type runFlags struct {
 	listen    string
 	logFormat string
 	logLevel  string
+
+	strict             bool
+	kafkaEnv           bool
+	standalone         bool
+	initialControllers string
 }
 
 // Main is the program: it returns the exit status for the arguments.
@@ -71,27 +75,26 @@ func (a *App) Main(args []string) int {
 
 const longHelp = `brokerd is a Kafka-compatible broker.
 
-  brokerd --dev                     one node on localhost:9092, data in ./data
-  brokerd --config FILE             a node of a cluster
-  brokerd dev-cluster               three nodes in three zones on this machine
-  brokerd import                    topics of another data directory, also of Apache Kafka's
+  brokerd --dev              one node on localhost:9092, with its data in ./data
+  brokerd --config FILE      a node of a cluster, from Kafka's server.properties
+  brokerd --kafka-env        the same from KAFKA_* variables, as in Kafka's container image
+  brokerd dev-cluster        three nodes in three zones on this machine
 
-FILE has Kafka's own property names, as .properties or YAML. A variable
-WINDTUNNEL_LOG_RETENTION_MS sets log.retention.ms, --override key=value sets any
-property; the later of file, environment and flags counts. brokerd config lists
-what there is.
+FILE is a .properties or YAML file with Kafka's property names. The variable
+WINDTUNNEL_LOG_RETENTION_MS sets log.retention.ms. Variables override the file, and
+--override overrides both. Harmless properties that brokerd does not implement are
+ignored with a warning. Run brokerd config to list all properties.
 
-SIGTERM, Ctrl-C and the end of its terminal ask for a controlled shutdown, a second
-one ends it at once; nohup keeps a node from its terminal's end. SIGHUP reads
-certificates, tokens, their keys and windtunnel.log.dirs.max.bytes again.
+SIGTERM, Ctrl-C or closing the terminal starts a controlled shutdown, and a second
+signal stops the node at once. SIGHUP reloads certificates, OAuth keys and tokens, and
+windtunnel.log.dirs.max.bytes.
 
-Exit status: 0 after a controlled shutdown, 1 if the node could not go on, 2 for
-settings that cannot be used.`
+Exit status: 0 after a controlled shutdown, 1 if the node failed, 2 for invalid settings.`
 
 func (a *App) root() *cobra.Command {
 	var f runFlags
 	root := &cobra.Command{
-		Use:           "brokerd --dev | --config FILE",
+		Use:           "brokerd --dev | --config FILE | --kafka-env",
 		Short:         "A Kafka-compatible broker",
 		Long:          longHelp,
 		Version:       build.Version(),
@@ -103,22 +106,27 @@ func (a *App) root() *cobra.Command {
 		},
 	}
 	flags := root.Flags()
-	flags.BoolVar(&f.dev, "dev", false, "one node, broker and controller, on localhost:9092 with its data in ./data")
-	flags.StringVar(&f.config, "config", "", "read the properties of this `file`, .properties or .yaml")
+	flags.BoolVar(&f.dev, "dev", false, "run one combined broker and controller, with defaults for development")
+	flags.StringVar(&f.config, "config", "", "read properties from this .properties or .yaml `file`")
 	flags.StringArrayVar(&f.overrides, "override", nil, "set a property: `key=value`; may be repeated")
-	flags.StringVar(&f.clusterID, "cluster-id", "", "the cluster's `id`, for a data directory that is new")
+	flags.StringVar(&f.clusterID, "cluster-id", "", "the cluster's `id`; needed at a node's first start")
+	flags.BoolVar(&f.standalone, "standalone", false, "make this controller the only voter of a new cluster")
+	flags.StringVar(&f.initialControllers, "initial-controllers", "", "the `voters` of a new cluster, as id@host:port[:directory-id],...")
+	flags.BoolVar(&f.kafkaEnv, "kafka-env", false, "read KAFKA_* variables and CLUSTER_ID as Kafka's container image does")
+	flags.BoolVar(&f.strict, "strict", false, "refuse repeated keys, and properties that have no effect, also in admin requests")
 	flags.StringVar(&f.data, "data", "data", "data `directory` of --dev")
 	flags.StringVar(&f.listen, "listen", "localhost:9092", "`host:port` of --dev")
-	flags.StringVar(&f.logFormat, "log-format", "text", "text or json, on stderr")
-	flags.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
-	root.CompletionOptions.DisableDefaultCmd = true
-	root.AddCommand(a.configCommand(), a.clusterIDCommand(), a.devClusterCommand(), a.importCommand())
+	flags.StringVar(&f.logFormat, "log-format", "text", "`format` of the log on stderr: text or json")
+	flags.StringVar(&f.logLevel, "log-level", "info", "lowest `level` to log: debug, info, warn or error")
+	completeWith(root, "log-format", "text", "json")
+	completeWith(root, "log-level", "debug", "info", "warn", "error")
+	root.AddCommand(a.configCommand(), a.clusterIDCommand(), a.devClusterCommand(), a.envCommand(), a.importCommand())
 	return root
 }
 
 func (a *App) clusterIDCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "cluster-id", Short: "Draw an id for a new cluster", Args: cobra.NoArgs,
+		Use: "cluster-id", Short: "Generate an id for a new cluster", Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			id, err := server.NewClusterID()
 			if err == nil {
@@ -136,22 +144,23 @@ const logCloseTime = 2 * time.Second
 // run is a node from its settings to its end.
 func (a *App) run(f *runFlags) error {
 	var log *slog.Logger
-	lines := logs.NewWriter(a.Stderr, func(lost uint64) { log.Warn("log lines were dropped: nobody took them", "lines", lost) })
+	lines := logs.NewWriter(a.Stderr, func(lost uint64) { log.Warn("dropped log lines because stderr was blocked", "lines", lost) })
 	defer lines.Close(logCloseTime)
 	log, err := logger(lines, f.logFormat, f.logLevel)
 	if err != nil {
 		return err
 	}
-	s, sources, err := a.settings(f)
+	s, err := a.settings(f)
 	if err != nil {
 		return err
 	}
-	node, err := server.Open(server.Options{Settings: s, ClusterID: f.clusterID, Logger: log})
+	a.warnAboutSettings(f, s, log)
+	node, err := server.Open(a.serverOptions(f, s, log))
 	if err != nil {
-		return settings.Locate(err, settings.Where(sources...))
+		return settings.Locate(err, s.Given)
 	}
 	if address := node.AdminAddress(); address != "" {
-		log.Info("metrics and health", "address", address)
+		log.Info("serving metrics and health checks", "address", address)
 		_, _ = fmt.Fprintf(a.Stdout, "admin.listener=%s\n", address) // for programs, as bootstrap.servers below
 	}
 	signal.Ignore(syscall.SIGPIPE) // a node outlives whoever collects its log
@@ -161,16 +170,26 @@ func (a *App) run(f *runFlags) error {
 	defer signal.Stop(signals)
 	ended := make(chan struct{})
 	defer close(ended)
-	go a.attend(signals, ended, &running{node, f, sources}, log, attached)
+	go a.attend(signals, ended, &running{node, f, s}, log, attached)
 	err = node.Run(context.Background(), func() {
 		log.Info("serving", "addresses", node.Addresses())
+		if f.dev && len(node.Addresses()) > 0 {
+			log.Info("open the web console with: " + devConsoleCommand(node))
+		}
 		// Whoever reads this learns nothing if it cannot be written.
 		_, _ = fmt.Fprintf(a.Stdout, "bootstrap.servers=%s\n", strings.Join(node.Addresses(), ","))
 	})
 	if err == nil {
-		log.Info("stopped in order")
+		log.Info("shut down cleanly")
 	}
 	return err
+}
+
+func devConsoleCommand(node *server.Server) string {
+	if address := node.OpenAddress(); address != "" {
+		return consoleCommand([]string{address}, "")
+	}
+	return consoleCommand(node.Addresses()[:1], "") + " --command-config client.properties"
 }
 
 // sameWish is how long after a signal another one is taken for the same wish:
@@ -236,68 +255,37 @@ func (a *App) attend(signals <-chan os.Signal, ended <-chan struct{}, r *running
 func (a *App) readAgain(r *running, log *slog.Logger) {
 	late, err := a.reload(r)
 	if len(late) > 0 {
-		log.Warn("settings have changed that count from the next start on", "properties", late)
+		log.Warn("changed properties take effect at the next restart", "properties", late)
 	}
 	if err != nil {
-		log.Error("settings were not all read again; where not, the old ones stay", "cause", err)
+		log.Error("reload failed; the previous settings stay active where it did", "cause", err)
 		return
 	}
-	log.Info("settings have been read again")
+	log.Info("reloaded the settings")
 }
 
 // running is a node with what it was started with.
 type running struct {
-	node    *server.Server
-	flags   *runFlags
-	sources [][]settings.Given
+	node     *server.Server
+	flags    *runFlags
+	settings *settings.Parsed
 }
 
-// reload reads the settings again, and has the node take what it can. late are those that have
-// changed since it started, and that it cannot take.
+// reload reads the settings again and applies what can change at run time. late names the
+// changed properties that need a restart.
 func (a *App) reload(r *running) (late []string, err error) {
-	s, sources, err := a.settings(r.flags)
+	s, err := a.settings(r.flags)
 	if err != nil {
 		return nil, err
 	}
-	late = slices.DeleteFunc(settings.Changed(r.sources, sources), func(name string) bool { return name == server.ReloadedProperty })
-	return late, r.node.Reload(s)
-}
-
-// settings reads and checks all that was given.
-func (a *App) settings(f *runFlags) (s *config.Settings, sources [][]settings.Given, err error) {
-	sources, err = a.sources(f)
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err = settings.Parse(sources...)
-	return s, sources, err
-}
-
-// sources are where the settings come from, the strongest last.
-func (a *App) sources(f *runFlags) ([][]settings.Given, error) {
-	var sources [][]settings.Given
-	switch {
-	case f.dev && f.config != "":
-		return nil, errors.New("--dev and --config are two ways to start a node: give one")
-	case f.dev:
-		sources = append(sources, devDefaults(f.data, f.listen))
-	case f.config != "":
-		file, err := settings.File(f.config)
-		if err != nil {
-			return nil, err
-		}
-		sources = append(sources, file)
-	default:
-		return nil, errors.New("give --dev for one node on this machine or --config FILE for a node of a cluster; brokerd --help says more")
-	}
-	flags, err := settings.Flags(f.overrides)
-	return append(sources, settings.Environment(a.Environ), flags), err
+	late = slices.DeleteFunc(settings.Changed(r.settings, s), func(name string) bool { return name == server.ReloadedProperty })
+	return late, r.node.Reload(s.Settings)
 }
 
 func logger(w io.Writer, format, level string) (*slog.Logger, error) {
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, fmt.Errorf("--log-level %s: want debug, info, warn or error", level)
+		return nil, fmt.Errorf("--log-level %s: expected debug, info, warn or error", level)
 	}
 	o := &slog.HandlerOptions{Level: l}
 	switch format {
@@ -306,5 +294,5 @@ func logger(w io.Writer, format, level string) (*slog.Logger, error) {
 	case "json":
 		return slog.New(slog.NewJSONHandler(w, o)), nil
 	}
-	return nil, fmt.Errorf("--log-format %s: want text or json", format)
+	return nil, fmt.Errorf("--log-format %s: expected text or json", format)
 }

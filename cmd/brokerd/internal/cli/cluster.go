@@ -15,8 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/devca"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/server"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/settings"
+	"github.com/windtunnel/windtunnel/internal/properties"
 )
 
 // A cluster on one machine is a process for each node: a node can then be
@@ -30,6 +32,7 @@ type clusterFlags struct {
 	basePort     int
 	overrides    []string
 	restart      bool
+	tls          bool
 }
 
 const nodesMax = 26
@@ -38,13 +41,15 @@ func (a *App) devClusterCommand() *cobra.Command {
 	var f clusterFlags
 	cmd := &cobra.Command{
 		Use:   "dev-cluster",
-		Short: "Run a cluster on this machine, a process for each node",
+		Short: "Run a cluster on this machine, with one process for each node",
 		Long: `dev-cluster starts a cluster on this machine and prints its bootstrap servers.
 
-Each node is a process with a configuration of its own in DIR/node-N, and can be
-killed, paused and started again with brokerd --config. Ports are free ones, or
-those from --base-port on, and are kept in DIR, so that a cluster that is started
-again is the same. Ctrl-C stops all nodes.`,
+Each node is a process with its own configuration in DIR/node-N. You can kill it, pause
+it, and restart it with brokerd --config. The ports and the data stay in DIR, so the next
+start brings back the same cluster. Ctrl-C stops all nodes.
+
+With --tls, it creates a CA and certificates in DIR/tls, encrypts every listener and
+requires client certificates. brokerd env prints the variables that clients need.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("zones") {
@@ -54,12 +59,13 @@ again is the same. Ctrl-C stops all nodes.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.IntVar(&f.nodes, "nodes", 3, "how many nodes; the first three are controllers too")
-	flags.IntVar(&f.zones, "zones", 3, "how many zones (broker.rack a, b, c, ...) they are in; no more than nodes")
-	flags.StringVar(&f.data, "data", filepath.Join("data", "cluster"), "`directory` of configurations, logs and data")
-	flags.IntVar(&f.basePort, "base-port", 0, "first of two `ports` for each node; 0 takes free ones")
+	flags.IntVar(&f.nodes, "nodes", 3, "number of nodes; the first three are also controllers")
+	flags.IntVar(&f.zones, "zones", 3, "number of zones (broker.rack a, b, c, ...); at most the number of nodes")
+	flags.StringVar(&f.data, "data", defaultClusterDir, "`directory` for configurations, logs and data")
+	flags.IntVar(&f.basePort, "base-port", 0, "use consecutive ports from this `port` on; 0 picks free ones")
 	flags.StringArrayVar(&f.overrides, "override", nil, "set a property on every node: `key=value`; may be repeated")
-	flags.BoolVar(&f.restart, "restart", false, "start a node again that has ended by itself or was killed")
+	flags.BoolVar(&f.restart, "restart", false, "restart a node that exits or is killed")
+	flags.BoolVar(&f.tls, "tls", false, "create a CA and certificates, and require TLS with a client certificate")
 	return cmd
 }
 
@@ -68,8 +74,10 @@ type member struct {
 	id      int
 	zone    string
 	dir     string
-	client  int // port
-	quorum  int // port; 0 of a node that is no controller
+	client  int    // port
+	quorum  int    // port; 0 of a node that is no controller
+	tls     bool   // with the certificates of devca
+	logDirs string // as its configuration has it
 	process *exec.Cmd
 	started time.Time
 	ended   bool // the process is no more
@@ -83,7 +91,7 @@ func (m *member) address() string {
 
 func (a *App) devCluster(f *clusterFlags) error {
 	if f.nodes < 1 || f.nodes > nodesMax || f.zones < 1 || f.zones > f.nodes {
-		return fmt.Errorf("--nodes %d --zones %d: want 1 to %d nodes, and 1 to as many zones", f.nodes, f.zones, nodesMax)
+		return fmt.Errorf("--nodes %d --zones %d: expected 1 to %d nodes, and no more zones than nodes", f.nodes, f.zones, nodesMax)
 	}
 	extra, err := settings.Flags(f.overrides)
 	if err != nil {
@@ -111,18 +119,20 @@ func (a *App) devCluster(f *clusterFlags) error {
 func (a *App) prepare(f *clusterFlags, extra []settings.Given) (members []*member, clusterID string, err error) {
 	idFile := filepath.Join(f.data, "cluster.id")
 	if data, err := os.ReadFile(idFile); err == nil {
-		members, err := existing(f)
-		if err == nil && len(extra) > 0 {
-			err = fmt.Errorf("%s is there already: change server.properties of each node in it, or remove it", f.data)
-		}
+		members, err := a.existing(f)
 		return members, strings.TrimSpace(string(data)), err
 	}
 	for i := range f.nodes {
-		m := &member{id: i + 1, zone: string(rune('a' + i%f.zones)), dir: filepath.Join(f.data, fmt.Sprintf("node-%d", i+1))}
+		m := &member{id: i + 1, tls: f.tls, zone: string(rune('a' + i%f.zones)), dir: filepath.Join(f.data, fmt.Sprintf("node-%d", i+1))}
 		members = append(members, m)
 	}
 	if err := choosePorts(members, f.basePort); err != nil {
 		return nil, "", err
+	}
+	if f.tls {
+		if err := devca.Create(filepath.Join(f.data, tlsDir)); err != nil {
+			return nil, "", err
+		}
 	}
 	var voters []string
 	for _, m := range members {
@@ -139,15 +149,40 @@ func (a *App) prepare(f *clusterFlags, extra []settings.Given) (members []*membe
 		return nil, "", err
 	}
 	if err := os.WriteFile(idFile, []byte(clusterID+"\n"), 0o644); err != nil {
-		return nil, "", fmt.Errorf("keep the cluster's id: %w", err)
+		return nil, "", fmt.Errorf("save the cluster's id: %w", err)
 	}
 	return members, clusterID, nil
 }
 
-// existing finds the nodes of a cluster that has been run before.
-func existing(f *clusterFlags) (members []*member, err error) {
+// existing prepares a cluster that has run before.
+func (a *App) existing(f *clusterFlags) ([]*member, error) {
+	members, err := readMembers(f.data)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(members) != f.nodes:
+		return nil, fmt.Errorf("%s has a cluster of %d nodes: give --nodes %d, or another --data", f.data, len(members), len(members))
+	case len(f.overrides) > 0:
+		return nil, fmt.Errorf("--override applies only to a new cluster, and %s has one already: edit each node's server.properties, or give another --data", f.data)
+	case f.tls && !members[0].tls:
+		return nil, fmt.Errorf("%s has a cluster without TLS: give another --data, or remove that directory", f.data)
+	}
+	for _, m := range members {
+		if err := m.follow(); err != nil {
+			return nil, err
+		}
+	}
+	if dir := filepath.Join(f.data, tlsDir); members[0].tls && devca.Expired(dir, time.Now()) {
+		_, _ = fmt.Fprintf(a.Stderr, "The certificates in %s have expired or are missing. Creating new ones; run brokerd env again.\n", dir)
+		return members, devca.Create(dir)
+	}
+	return members, nil
+}
+
+// readMembers reads the configurations in a cluster's directory, and changes nothing.
+func readMembers(dir string) (members []*member, err error) {
 	for id := 1; id <= nodesMax; id++ {
-		m := &member{id: id, dir: filepath.Join(f.data, fmt.Sprintf("node-%d", id))}
+		m := &member{id: id, dir: filepath.Join(dir, fmt.Sprintf("node-%d", id))}
 		given, err := settings.File(m.config())
 		if errors.Is(err, os.ErrNotExist) {
 			break
@@ -160,44 +195,52 @@ func existing(f *clusterFlags) (members []*member, err error) {
 			case "broker.rack":
 				m.zone = g.Value
 			case "listeners":
-				_, port, _ := strings.Cut(strings.Split(g.Value, ",")[0], "://localhost:")
-				m.client, _ = strconv.Atoi(port) // only shown
+				first, _, _ := strings.Cut(g.Value, ",")
+				m.client, _ = strconv.Atoi(first[strings.LastIndexByte(first, ':')+1:]) // the node reports a bad port
 			case "log.dirs":
-				if err := m.follow(g.Value); err != nil {
-					return nil, err
-				}
+				m.logDirs = g.Value
+			case "ssl.keystore.location":
+				m.tls = strings.HasSuffix(g.Value, string(filepath.Separator)+filepath.Join(tlsDir, devca.NodeFile))
 			}
 		}
 		members = append(members, m)
 	}
-	if len(members) != f.nodes {
-		return nil, fmt.Errorf("%s has a cluster of %d nodes: give --nodes %d, or another --data", f.data, len(members), len(members))
-	}
 	return members, nil
 }
 
-// follow puts log.dirs right if the cluster's directory was moved or copied: the node would
-// begin anew where it was, or write to the original's data.
-func (m *member) follow(was string) error {
-	now, err := filepath.Abs(filepath.Join(m.dir, dataDir))
+func addresses(members []*member) (list []string) {
+	for _, m := range members {
+		list = append(list, m.address())
+	}
+	return list
+}
+
+// follow corrects the paths in a node's configuration if the cluster's directory was moved or
+// copied. The node would otherwise start empty at the old place, or write to the original's data.
+func (m *member) follow() error {
+	now, err := filepath.Abs(filepath.Dir(m.dir))
 	if err != nil {
 		return err
 	}
-	if was == now || !strings.HasSuffix(was, string(filepath.Separator)+filepath.Join(m.name(), dataDir)) {
+	const separator = string(filepath.Separator)
+	was, ours := strings.CutSuffix(m.logDirs, separator+filepath.Join(m.name(), dataDir))
+	if !ours || was == now {
 		return nil
 	}
 	text, err := os.ReadFile(m.config())
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(m.config(), []byte(strings.Replace(string(text), escaped(was), escaped(now), 1)), 0o644)
+	moved := strings.ReplaceAll(string(text), properties.Line("", was+separator), properties.Line("", now+separator))
+	return os.WriteFile(m.config(), []byte(moved), 0o644)
 }
 
-// dataDir is where a node's data is in its directory.
-const dataDir = "data"
+const (
+	dataDir = "data" // in a node's directory
+	tlsDir  = "tls"  // in the cluster's directory
+)
 
-// escaped is a value as .properties have it.
-func escaped(value string) string { return strings.ReplaceAll(value, `\`, `\\`) }
+var defaultClusterDir = filepath.Join("data", "cluster")
 
 // choosePorts takes free ports. They are only known to be free now.
 func choosePorts(members []*member, base int) error {
@@ -243,6 +286,9 @@ func (m *member) write(nodes int, voters string, extra []settings.Given) error {
 		return err
 	}
 	roles, listeners := "broker", "PLAINTEXT://"+m.address()
+	if m.tls {
+		listeners = "SSL://" + m.address()
+	}
 	if m.quorum != 0 {
 		roles += ",controller"
 		listeners += fmt.Sprintf(",CONTROLLER://localhost:%d", m.quorum)
@@ -251,12 +297,17 @@ func (m *member) write(nodes int, voters string, extra []settings.Given) error {
 		"node.id", strconv.Itoa(m.id), "process.roles", roles, "broker.rack", m.zone, "listeners", listeners,
 		"controller.quorum.voters", voters, "log.dirs", data,
 	}, clusterDefaults(nodes)...)
+	if m.tls {
+		certificates := filepath.Join(data, "..", "..", tlsDir)
+		pairs = append(pairs, "listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL", "ssl.client.auth", "required",
+			"ssl.keystore.location", filepath.Join(certificates, devca.NodeFile), "ssl.truststore.location", filepath.Join(certificates, devca.CAFile))
+	}
 	for _, g := range extra {
 		pairs = override(pairs, g.Name, g.Value)
 	}
 	var text strings.Builder
 	for i := 0; i < len(pairs); i += 2 {
-		fmt.Fprintf(&text, "%s=%s\n", pairs[i], escaped(pairs[i+1]))
+		fmt.Fprintln(&text, properties.Line(pairs[i], pairs[i+1]))
 	}
 	return os.WriteFile(m.config(), []byte(text.String()), 0o644)
 }

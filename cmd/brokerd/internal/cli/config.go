@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,34 +14,45 @@ import (
 func (a *App) configCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "config [WORD]",
-		Short: "List the properties, all or those with WORD in name or meaning",
-		Args:  cobra.MaximumNArgs(1),
+		Short: "List all properties, or search their names and descriptions",
+		Long: `config lists the properties that brokerd implements, with their defaults.
+
+With WORD, it lists those whose name or description contains it. It then also lists
+matching properties of Kafka that brokerd ignores or refuses, with the reason.`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			word := strings.ToLower(strings.Join(args, ""))
-			found := 0
-			for _, table := range [][]*config.Property{config.NodeProperties(), config.TLSProperties(), config.SASLProperties(), config.BrokerProperties()} {
-				for _, p := range table {
-					if p.Inert || !strings.Contains(strings.ToLower(p.Name+" "+p.Doc), word) {
-						continue
-					}
-					found++
-					value := p.Default
-					if p.Null || value == "" {
-						value = "" // not set
-					}
-					line := p.Name + "=" + value
-					if bounds := p.Bounds(); bounds != "" {
-						line += "  (" + bounds + ")"
-					}
-					if _, err := fmt.Fprintf(a.Stdout, "%s\n    %s\n", line, p.Doc); err != nil {
-						return err
-					}
+			var text strings.Builder
+			for _, p := range slices.Concat(config.NodeProperties(), config.TLSProperties(), config.SASLProperties(), config.BrokerProperties()) {
+				if strings.Contains(strings.ToLower(p.Name+" "+p.Doc), word) && (word != "" || !p.Inert) {
+					text.WriteString(describeProperty(p))
 				}
 			}
-			if found == 0 {
-				return fmt.Errorf("no property has %q in its name or meaning", word)
+			if text.Len() == 0 {
+				return fmt.Errorf("no property has %q in its name or description", word)
 			}
-			return nil
+			_, err := io.WriteString(a.Stdout, text.String())
+			return err
 		},
 	}
+}
+
+func describeProperty(p *config.Property) string {
+	switch {
+	case p.Harmless:
+		return fmt.Sprintf("%s\n    Ignored: %s.\n", p.Name, p.Doc)
+	case p.Inert && p.Instead != "":
+		return fmt.Sprintf("%s\n    Refused unless it is %s: %s. Instead, %s.\n",
+			p.Name, strings.Join(append([]string{"empty"}, p.HarmlessValues...), " or "), p.Doc, p.Instead)
+	case p.Inert: // one of the node's, which has a row of its own
+		return ""
+	}
+	line := p.Name + "="
+	if !p.Null {
+		line += p.Default
+	}
+	if bounds := p.Bounds(); bounds != "" {
+		line += "  (" + bounds + ")"
+	}
+	return line + "\n    " + p.Doc + "\n"
 }

@@ -8,21 +8,21 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
 )
 
-const importHelp = `import puts the logs of topics from one data directory in place of the empty ones
-in another. Each may be brokerd's or Apache Kafka's; neither node may run. The
-topics must exist where they are imported, empty and with as many partitions;
-what they are configured with there counts. Records keep their offsets and
-timestamps; who produced them, and in which leader epoch, is forgotten. The copy is
-checked as it is made.
+const importHelp = `import copies the logs of topics from one data directory into another. Each directory
+may be brokerd's or Apache Kafka's, and both nodes must be stopped.
 
-For a topic with several replicas, import the same directory into each node that
-has one before any of them is started.`
+Create the topics in the target cluster first, with the same number of partitions and
+the configs that you want, and leave them empty. Records keep their offsets and
+timestamps, but lose their producer ids and leader epochs. Every batch is verified.
+
+For a topic with several replicas, import the same directory into every node that has a
+replica before you start any of them.`
 
 func (a *App) importCommand() *cobra.Command {
 	var i logdirs.Import
 	cmd := &cobra.Command{
 		Use:   "import --from DIRECTORY --into DIRECTORY TOPIC...",
-		Short: "Import topics from another data directory, also from Apache Kafka's",
+		Short: "Copy topics from a data directory of Apache Kafka or of another node",
 		Long:  importHelp,
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, topics []string) error {
@@ -37,8 +37,8 @@ func (a *App) importCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&i.From, "from", "", "data `directory` that has the logs")
-	cmd.Flags().StringVar(&i.Into, "into", "", "data `directory` of a node whose topics are empty")
+	cmd.Flags().StringVar(&i.From, "from", "", "the data `directory` to copy from")
+	cmd.Flags().StringVar(&i.Into, "into", "", "the data `directory` to copy into; its topics must be empty")
 	for _, flag := range []string{"from", "into"} {
 		if err := cmd.MarkFlagRequired(flag); err != nil {
 			panic(err) // the flag has just been made

@@ -65,9 +65,9 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 				c.running--
 				continue
 			}
-			next := "brokerd --config " + e.member.config() + " starts it again"
+			next := "restart it with brokerd --config " + shellWord(e.member.config())
 			if c.restart {
-				next = "it is started again"
+				next = "restarting it"
 			}
 			_, _ = fmt.Fprintf(c.app.Stderr, "%s %s; its log is %s; %s\n", e.member.name(), e.how, filepath.Join(e.member.dir, "log"), next)
 			if c.restart {
@@ -100,9 +100,9 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 	case !time.Time(asked).IsZero():
 		return nil
 	case announced:
-		return fmt.Errorf("%w: no node runs any more", host.ErrHalted)
+		return fmt.Errorf("%w: every node has exited", host.ErrHalted)
 	default:
-		return fmt.Errorf("the cluster did not come up: see the logs in %s", filepath.Dir(c.members[0].dir))
+		return fmt.Errorf("the cluster did not start: see the logs in %s", filepath.Dir(c.members[0].dir))
 	}
 }
 
@@ -132,9 +132,9 @@ func (c *cluster) start(m *member) error {
 				c.up <- m
 			}
 		}
-		how := "ended"
+		how := "exited"
 		if err := cmd.Wait(); err != nil {
-			how = "ended: " + err.Error()
+			how = "exited: " + err.Error()
 		}
 		c.ends <- ended{m, how}
 	}()
@@ -157,10 +157,15 @@ func (c *cluster) tell(s syscall.Signal) {
 
 // announce prints the nodes, and last the line that other programs wait for.
 func (c *cluster) announce() {
-	var addresses []string
 	for _, m := range c.members {
 		_, _ = fmt.Fprintf(c.app.Stdout, "%s  zone %s  %s  pid %d  %s\n", m.name(), m.zone, m.address(), m.process.Process.Pid, m.dir)
-		addresses = append(addresses, m.address())
 	}
-	_, _ = fmt.Fprintf(c.app.Stdout, "bootstrap.servers=%s\n", strings.Join(addresses, ","))
+	dir, certificates := filepath.Dir(c.members[0].dir), ""
+	if c.members[0].tls {
+		certificates = filepath.Join(dir, tlsDir)
+	}
+	// Programs parse stdout, so the hints for people go to stderr.
+	_, _ = fmt.Fprintf(c.app.Stderr, "Open the web console with: %s\nConnect your shell with:   eval \"$(brokerd env --data %s)\"\n",
+		consoleCommand(addresses(c.members), certificates), shellWord(dir))
+	_, _ = fmt.Fprintf(c.app.Stdout, "bootstrap.servers=%s\n", strings.Join(addresses(c.members), ","))
 }

@@ -107,7 +107,7 @@ func (i *Import) partitions() ([]log.Partition, error) {
 	var errs []error
 	for _, topic := range i.Topics {
 		if strings.HasPrefix(topic, "__") {
-			errs = append(errs, fmt.Errorf("%s is internal: it speaks of the cluster that wrote it", topic))
+			errs = append(errs, fmt.Errorf("%s is internal and valid only in the cluster that wrote it", topic))
 		} else if !slices.ContainsFunc(list, func(p log.Partition) bool { return p.Topic == topic }) {
 			errs = append(errs, fmt.Errorf("%s has no partition of topic %s", i.From, topic))
 		}

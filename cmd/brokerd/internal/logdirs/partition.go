@@ -81,7 +81,7 @@ func (c *partitionCopy) list() (segments []int64, indexes []string, err error) {
 		base, segment := log.IsSegment(e.Name())
 		switch {
 		case strings.HasSuffix(e.Name(), log.SwapSuffix):
-			return nil, nil, fmt.Errorf("%s was being put in place by a compaction: start the node that wrote it once more, and stop it in order",
+			return nil, nil, fmt.Errorf("%s was being put in place by a compaction: start the source node and shut it down cleanly",
 				filepath.Join(c.from, e.Name()))
 		case segment:
 			segments = append(segments, base)
@@ -113,7 +113,7 @@ func (c *partitionCopy) index(name string) error {
 func (c *partitionCopy) segment(base int64) error {
 	name := log.SegmentName(base)
 	if base < c.done.End && !c.clean {
-		return fmt.Errorf("%s was being joined to the segment before by a compaction: start the node that wrote it once more, and stop it in order",
+		return fmt.Errorf("%s was being joined to the segment before by a compaction: start the source node and shut it down cleanly",
 			filepath.Join(c.from, name))
 	}
 	source, err := os.Open(filepath.Join(c.from, name))
@@ -222,7 +222,7 @@ func (c *partitionCopy) adopt(b record.Batch) error {
 // read_committed consumers would wait for that for ever.
 func (c *partitionCopy) ended() error {
 	for id, first := range c.open {
-		return fmt.Errorf("%s: producer %d has had a transaction open since offset %d: start the node that wrote it once more, and stop it in order when that has ended, after transaction.timeout.ms at the latest",
+		return fmt.Errorf("%s: producer %d has had a transaction open since offset %d: start the source node, wait until the transaction ends (at most transaction.timeout.ms), and shut it down cleanly",
 			c.from, id, first)
 	}
 	return nil

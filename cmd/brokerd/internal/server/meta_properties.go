@@ -15,13 +15,20 @@ type metaProperties struct {
 	ClusterID   string
 	NodeID      int32
 	DirectoryID [16]byte // KIP-858
+	// Voters is ours: the first voters of a quorum without controller.quorum.voters.
+	Voters string
 }
+
+const votersKey = "windtunnel.initial.controllers"
 
 // encode writes the file as Java's Properties would, keys in name order.
 func (p *metaProperties) encode() []byte {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "%s\ndirectory.id=%s\nnode.id=%d\nversion=1\n",
 		properties.Line("cluster.id", p.ClusterID), base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID)
+	if p.Voters != "" {
+		fmt.Fprintln(&out, properties.Line(votersKey, p.Voters))
+	}
 	return out.Bytes()
 }
 
@@ -37,10 +44,12 @@ func parseMetaProperties(b []byte) (metaProperties, error) {
 		switch key {
 		case "version":
 			if value != "1" {
-				return p, fmt.Errorf("meta.properties has version %q, want 1", value)
+				return p, fmt.Errorf("meta.properties has version %q; only version 1 is supported", value)
 			}
 		case "cluster.id":
 			p.ClusterID = value
+		case votersKey:
+			p.Voters = value
 		case "node.id":
 			n, err := strconv.ParseInt(value, 10, 32)
 			if err != nil || n < 0 {

@@ -43,7 +43,7 @@ func (s *Server) sasl() (out broker.Security, err error) {
 		out.Bootstrap, out.Tokens = of.Bootstrap, of.Tokens
 	}
 	if _, err := rand.Read(out.Secret[:]); err != nil {
-		return out, fmt.Errorf("draw a secret: %w", err)
+		return out, fmt.Errorf("generate a secret: %w", err)
 	}
 	return out, nil
 }
@@ -75,7 +75,7 @@ func (s *Server) followKeys(ctx context.Context) {
 		go k.source.Follow(ctx, func(keys *jwt.KeySet) {
 			_ = s.setKeys(ctx, k.listener, keys) // a node that has ended needs none
 		}, func(err error) {
-			s.options.Logger.Warn("keys of tokens were not fetched again; the old ones stay", "cause", err)
+			s.options.Logger.Warn("cannot refresh the JWKS; the previous keys stay active", "cause", err)
 		})
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -22,7 +21,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/controller"
-	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/clock"
@@ -36,7 +34,13 @@ type Options struct {
 	// ClusterID is given to an empty data directory; it must be that of any other.
 	// Empty draws one for a node that is its own quorum.
 	ClusterID string
-	Logger    *slog.Logger
+	// DefaultClusterID is given to an empty data directory if there is no ClusterID.
+	DefaultClusterID string
+	// Standalone and InitialControllers name the first voters, as the flags of Kafka's format
+	// tool do. The data directory remembers them.
+	Standalone         bool
+	InitialControllers string
+	Logger             *slog.Logger
 }
 
 // Server is one node that is about to run.
@@ -65,11 +69,13 @@ func Open(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	s = &Server{options: o, listeners: set}
+	s.preferPlaintextBetweenBrokers()
+	s.warnOfUnmappedControllers()
 	security, err := s.security(binds)
 	if err != nil {
 		return nil, err
 	}
-	dir, err := dataDirectory(n)
+	dir, err := dataDirectory(n, isBroker, isController)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +99,7 @@ func Open(o Options) (s *Server, err error) {
 		return nil, errors.Join(err, closeAll(sockets))
 	}
 	s.host.SetDiskBytes(n.LogDirsBytesMax)
-	cfg, err := s.core(dir, isBroker, isController)
+	cfg, err := s.core(dir, binds, isBroker, isController)
 	if err != nil {
 		return nil, errors.Join(err, s.host.Close())
 	}
@@ -105,11 +111,19 @@ func Open(o Options) (s *Server, err error) {
 }
 
 // core is the configuration of the core.
-func (s *Server) core(dir string, isBroker, isController bool) (*broker.Config, error) {
+func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController bool) (*broker.Config, error) {
 	n := &s.options.Settings.Node
-	voters, err := s.voters(isController)
+	stored, err := readIdentity(dir, int32(n.NodeID), s.options.ClusterID)
 	if err != nil {
 		return nil, err
+	}
+	q, err := s.quorumInput(binds, isController, stored).resolve()
+	if err != nil {
+		return nil, err
+	}
+	if stored == nil && s.options.ClusterID != "" && n.QuorumVoters == "" && q.first == "" && isController {
+		s.options.Logger.Warn("no property names the controllers, so this node forms a cluster of its own",
+			"fix", "for a cluster of several nodes, set "+votersProperty+" and start again with an empty data directory")
 	}
 	seed, err := randomSeed()
 	if err != nil {
@@ -117,8 +131,8 @@ func (s *Server) core(dir string, isBroker, isController bool) (*broker.Config, 
 	}
 	cfg := &broker.Config{
 		NodeID: int32(n.NodeID), IsBroker: isBroker, IsController: isController,
-		Listeners: *s.listeners, LogDir: dir, Voters: voters, Broker: s.options.Settings.Broker,
-		Overrides: s.options.Settings.Overrides, Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes,
+		Listeners: *s.listeners, LogDir: dir, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
+		Overrides: s.options.Settings.Described(), Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes,
 	}
 	if cfg.Security, err = s.sasl(); err != nil {
 		return nil, err
@@ -128,14 +142,31 @@ func (s *Server) core(dir string, isBroker, isController bool) (*broker.Config, 
 	}
 	// Last, since a new directory is claimed with it: a start that fails for its
 	// settings must leave none taken.
-	alone := len(voters) == 1 && isController
-	identity, err := identify(dir, cfg.NodeID, s.options.ClusterID, alone)
-	if err != nil {
-		return nil, err
-	}
-	cfg.ClusterID = identity.ClusterID
-	return cfg, nil
+	cfg.ClusterID, err = s.options.claim(dir, stored, &q)
+	return cfg, err
 }
+
+func (s *Server) quorumInput(binds []listener.Bind, isController bool, stored *metaProperties) *quorumInput {
+	n, own := &s.options.Settings.Node, s.listeners.Of(s.listeners.Controllers)
+	in := &quorumInput{
+		isController: isController, self: controller.Voter{ID: int32(n.NodeID), Host: own.Host, Port: own.Port},
+		voters: n.QuorumVoters, bootstrap: n.QuorumBootstrapServers, standalone: s.options.Standalone, initial: s.options.InitialControllers,
+	}
+	if stored != nil {
+		in.stored = stored.Voters
+	}
+	for _, b := range binds {
+		if b.Number != s.listeners.Controllers {
+			continue
+		}
+		if in.bindPort = b.Port; !isWildcard(b.Host) {
+			in.bindHost = b.Host
+		}
+	}
+	return in
+}
+
+func isWildcard(host string) bool { return host == "" || host == "0.0.0.0" || host == "::" }
 
 // Run serves until ctx ends and the node has shut down. ready is called once,
 // when the node does what it is for.
@@ -176,6 +207,16 @@ func (s *Server) Addresses() (list []string) {
 		list = append(list, net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
 	}
 	return list
+}
+
+// OpenAddress is the first address that clients can use without TLS or a login; empty if there is none.
+func (s *Server) OpenAddress() string {
+	for i, e := range s.listeners.Endpoints() {
+		if listener.Protocol(e.Protocol) == listener.Plaintext {
+			return s.Addresses()[i]
+		}
+	}
+	return ""
 }
 
 // ReloadedProperty is the one whose new value Reload takes.
@@ -221,6 +262,10 @@ func wrong(name, value, problem string) *config.Error {
 }
 
 func roles(n *config.Node) (isBroker, isController bool, err error) {
+	if n.ProcessRoles == "" {
+		return false, false, wrong("process.roles", "", "must be broker, controller or broker,controller. There is no ZooKeeper mode: "+
+			"also set node.id and controller.quorum.voters, and add a CONTROLLER listener on the controllers")
+	}
 	for _, role := range strings.Split(n.ProcessRoles, ",") {
 		switch strings.TrimSpace(role) {
 		case "broker":
@@ -232,22 +277,33 @@ func roles(n *config.Node) (isBroker, isController bool, err error) {
 		}
 	}
 	if n.NodeID < 0 {
-		return false, false, wrong("node.id", "", "must be set: a number from 0 up, of its own for each node")
+		return false, false, wrong("node.id", "", "must be set to a non-negative number that is unique in the cluster")
 	}
 	return isBroker, isController, nil
 }
 
-// dataDirectory makes the node's directory if there is none.
-func dataDirectory(n *config.Node) (string, error) {
-	if strings.Contains(n.LogDirs, ",") {
-		return "", wrong("log.dirs", n.LogDirs, "must be one directory")
+// dataDirectory creates the node's directory if there is none.
+func dataDirectory(n *config.Node, isBroker, isController bool) (string, error) {
+	dirs := items(n.LogDirs)
+	switch {
+	case !isBroker && n.MetadataLogDir != "":
+		dirs = []string{n.MetadataLogDir}
+	case len(dirs) == 0:
+		dirs = []string{"."}
+	case len(dirs) > 1:
+		return "", wrong("log.dirs", n.LogDirs, "must be one directory: join several disks into one volume (LVM, RAID), or run a broker for each")
+	case isController && n.MetadataLogDir != "":
+		if inside, err := filepath.Rel(dirs[0], n.MetadataLogDir); err != nil || !filepath.IsLocal(inside) {
+			return "", wrong("metadata.log.dir", n.MetadataLogDir, "is not supported on a node that is both broker and controller: "+
+				"remove it to keep the metadata log in log.dirs, or run the controller as a node of its own")
+		}
 	}
-	dir, err := filepath.Abs(strings.TrimSpace(n.LogDirs))
+	dir, err := filepath.Abs(dirs[0])
 	if err != nil {
 		return "", fmt.Errorf("find the data directory: %w", err)
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("make the data directory: %w", err)
+		return "", fmt.Errorf("create the data directory: %w", err)
 	}
 	return dir, nil
 }
@@ -273,7 +329,7 @@ func bind(set *listener.Set, binds []listener.Bind, settings *config.Settings) (
 		if l.Port == 0 {
 			l.Port = int32(socket.Addr().(*net.TCPAddr).Port)
 		}
-		if l.Host == "" || l.Host == "0.0.0.0" || l.Host == "::" {
+		if isWildcard(l.Host) {
 			if l.Host, err = os.Hostname(); err != nil {
 				return nil, errors.Join(fmt.Errorf("find a name to advertise for %s: %w", l.Name, err), closeAll(sockets))
 			}
@@ -290,78 +346,6 @@ func closeAll(sockets []host.Listener) error {
 	return errors.Join(errs...)
 }
 
-// voters reads controller.quorum.voters. A controller without it is a quorum of
-// its own.
-func (s *Server) voters(isController bool) ([]controller.Voter, error) {
-	const property = "controller.quorum.voters"
-	n := &s.options.Settings.Node
-	self := s.listeners.Of(s.listeners.Controllers)
-	if n.QuorumVoters == "" {
-		if !isController {
-			return nil, wrong(property, "", "must name the controllers, as id@host:port,...")
-		}
-		return []controller.Voter{{ID: int32(n.NodeID), Host: self.Host, Port: self.Port}}, nil
-	}
-	var voters []controller.Voter
-	for _, item := range strings.Split(n.QuorumVoters, ",") {
-		id, address, ok := strings.Cut(strings.TrimSpace(item), "@")
-		number, err1 := strconv.ParseInt(id, 10, 32)
-		name, port, err2 := net.SplitHostPort(address)
-		portNumber, err3 := strconv.ParseUint(port, 10, 16)
-		if !ok || err1 != nil || err2 != nil || err3 != nil || number < 0 || name == "" || portNumber == 0 {
-			return nil, wrong(property, item, "must be id@host:port")
-		}
-		if slices.ContainsFunc(voters, func(v controller.Voter) bool { return v.ID == int32(number) }) {
-			return nil, wrong(property, n.QuorumVoters, fmt.Sprintf("names node %d twice", number))
-		}
-		voters = append(voters, controller.Voter{ID: int32(number), Host: name, Port: int32(portNumber)})
-	}
-	if isController != slices.ContainsFunc(voters, func(v controller.Voter) bool { return v.ID == int32(n.NodeID) }) {
-		problem := fmt.Sprintf("has node %d, and its process.roles has no controller", n.NodeID)
-		if isController {
-			problem = fmt.Sprintf("has no node %d, and its process.roles has controller", n.NodeID)
-		}
-		return nil, wrong(property, n.QuorumVoters, problem)
-	}
-	return voters, nil
-}
-
-// security loads what the listeners need that are encrypted.
-func (s *Server) security(binds []listener.Bind) (map[edge.Listener]*host.Security, error) {
-	out := make(map[edge.Listener]*host.Security)
-	for i := range s.listeners.All {
-		l, number := &s.listeners.All[i], edge.Listener(i)
-		if !l.Protocol.TLS() {
-			continue
-		}
-		settings, err := s.options.Settings.TLS(l.Name, l.Protocol.SASL())
-		if err != nil {
-			return nil, err
-		}
-		if all, err := s.options.Settings.TLS(l.Name, false); err == nil && all.ClientAuth != settings.ClientAuth {
-			s.options.Logger.Warn("ssl.client.auth is not for listeners at which clients log in", "listener", l.Name,
-				"cure", "listener.name."+strings.ToLower(l.Name)+".ssl.client.auth asks for certificates there, too")
-		}
-		files, err := tlsfiles.Load(settings)
-		if err != nil {
-			return nil, fmt.Errorf("listener %s: %w", l.Name, err)
-		}
-		ours := slices.ContainsFunc(binds, func(b listener.Bind) bool { return b.Number == number })
-		if ours && !files.HasKey() {
-			return nil, fmt.Errorf("listener %s is %s: ssl.keystore.location must name a PEM file with its certificate and key", l.Name, l.Protocol)
-		}
-		s.files = append(s.files, files)
-		out[number] = &host.Security{Server: files.Server, Client: files.Client, Principal: files.Principal}
-	}
-	names, properties := s.options.Settings.ListenersNamed()
-	for i, name := range names {
-		if !slices.ContainsFunc(s.listeners.All, func(l listener.Listener) bool { return strings.EqualFold(l.Name, name) }) {
-			return nil, &config.Error{What: "property", Name: properties[i], NameWrong: true, Problem: "is of a listener that does not exist"}
-		}
-	}
-	return out, nil
-}
-
 func limits(s *config.Settings) host.Limits {
 	return host.Limits{
 		FrameBytes:       int(s.Broker.SocketRequestMaxBytes),
@@ -375,7 +359,7 @@ func limits(s *config.Settings) host.Limits {
 func randomSeed() (uint64, error) {
 	var b [8]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		return 0, fmt.Errorf("draw a seed: %w", err)
+		return 0, fmt.Errorf("generate a seed: %w", err)
 	}
 	return binary.LittleEndian.Uint64(b[:]), nil
 }

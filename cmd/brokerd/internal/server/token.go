@@ -100,7 +100,7 @@ func (s *Server) followTokens(ctx context.Context) {
 		}
 		err := s.reloadTokens(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			s.options.Logger.Warn("the node's token was not read again; the old one stays", "cause", err)
+			s.options.Logger.Warn("cannot reload the node's token; the previous one stays active", "cause", err)
 		}
 		failing = err != nil
 	}

@@ -4,11 +4,9 @@
 package settings
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
@@ -77,115 +75,9 @@ func Flags(overrides []string) ([]Given, error) {
 	for _, text := range overrides {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok || name == "" {
-			return nil, fmt.Errorf("--override %s: want key=value", text)
+			return nil, fmt.Errorf("--override %s: expected key=value", text)
 		}
 		out = append(out, Given{config.KV{Name: strings.TrimSpace(name), Value: value}, "--override"})
 	}
 	return out, nil
-}
-
-// Parse reads the properties of several sources, a later one replacing what an
-// earlier one says. Within one source a property is given once. The error tells
-// of every property that cannot be used: a file that Kafka comes with has ten.
-func Parse(sources ...[]Given) (*config.Settings, error) {
-	where := make(map[string]string)
-	var all []config.KV
-	for _, source := range sources {
-		once := make(map[string]string)
-		for _, g := range source {
-			if before, twice := once[g.Name]; twice {
-				return nil, fmt.Errorf("%s: property %s is given twice, before at %s", g.Where, g.Name, before)
-			}
-			once[g.Name] = g.Where
-			if _, earlier := where[g.Name]; earlier {
-				all = drop(all, g.Name)
-			}
-			where[g.Name] = g.Where
-			all = append(all, g.KV)
-		}
-	}
-	s, err := config.ParseSettings(all)
-	if err != nil {
-		return nil, mistakes(all, err, where)
-	}
-	return s, nil
-}
-
-// mistakesMax is how many are told at once.
-const mistakesMax = 50
-
-// mistakes finds what else is wrong with the properties by leaving out, one by one,
-// those that are refused.
-func mistakes(all []config.KV, err error, where map[string]string) error {
-	var found []error
-	for err != nil && len(found) < mistakesMax {
-		found = append(found, Locate(err, where))
-		var e *config.Error
-		if !errors.As(err, &e) || where[e.Name] == "" {
-			break
-		}
-		all = drop(all, e.Name)
-		_, err = config.ParseSettings(all)
-	}
-	return errors.Join(found...)
-}
-
-// Locate puts the place of the property at fault before an error.
-func Locate(err error, where map[string]string) error {
-	var e *config.Error
-	if errors.As(err, &e) {
-		if place := where[e.Name]; place != "" {
-			return fmt.Errorf("%s: %w", place, err)
-		}
-	}
-	return err
-}
-
-// Where says where each property of some sources is given; of several places,
-// the last.
-func Where(sources ...[]Given) map[string]string {
-	where := make(map[string]string)
-	for _, source := range sources {
-		for _, g := range source {
-			where[g.Name] = g.Where
-		}
-	}
-	return where
-}
-
-// Changed lists the properties that some sources give otherwise than others did.
-func Changed(before, after [][]Given) (names []string) {
-	old, values := valuesOf(before), valuesOf(after)
-	for name, value := range values { //lint:maporder sorted below
-		if was, given := old[name]; !given || was != value {
-			names = append(names, name)
-		}
-	}
-	for name := range old { //lint:maporder sorted below
-		if _, given := values[name]; !given {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-func valuesOf(sources [][]Given) map[string]string {
-	values := make(map[string]string)
-	for _, source := range sources {
-		for _, g := range source {
-			values[g.Name] = g.Value
-		}
-	}
-	return values
-}
-
-func drop(list []config.KV, name string) []config.KV {
-	out := list[:0]
-	for _, kv := range list {
-		if kv.Name != name {
-			out = append(out, kv)
-		}
-	}
-	return out
 }

@@ -34,7 +34,7 @@ func TestFormsOfOneFile(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		s, err := Parse(given)
+		s, err := Parser{}.Parse(given)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -57,7 +57,7 @@ func TestTheStrongerSourceWins(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := Parse(file, environment, flags)
+	s, err := Parser{}.Parse(file, environment, flags)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,20 +114,21 @@ func TestErrorsNameThePlaceAndTheCure(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"a.properties", "\nlog.retentoin.ms=1\n", `a.properties:2: broker property "log.retentoin.ms" is unknown to Kafka 4.4; did you mean "log.retention.ms"?`},
 		{"a.properties", "listenres=PLAINTEXT://:1\n", `a.properties:1: broker property "listenres" is unknown to Kafka 4.4; did you mean "listeners"?`},
-		{"a.properties", "num.io.threads=8\n", `a.properties:1: broker property "num.io.threads" is known to Kafka but without effect here`},
+		{"a.properties", "num.io.thread=8\n", `a.properties:1: broker property "num.io.thread" is unknown to Kafka 4.4; did you mean "num.io.threads"?`},
+		{"a.properties", "log.cleaner.enable=false\n", `a.properties:1: broker property "log.cleaner.enable" is not supported (compaction is always on): remove it, and set cleanup.policy=delete`},
+		{"a.properties", "\nssl.key.password=${env:PW}\n", `a.properties:2: ssl.key.password: the config provider "env" is not declared`},
 		{"a.yaml", "a: 1\nnum.partitions: many\n", `a.yaml:`},
 		{"a.yaml", "num.partitions: many\n", `a.yaml:1: broker property num.partitions="many" must be a whole number in 1 .. 2147483647`},
 		{"a.yaml", "num:\n  partitions: {a: [b]}\n  x: 1\n", `a.yaml:2: broker property "num.partitions.a" is unknown`},
-		{"a.yaml", "- a\n", "a.yaml:1: want a mapping"},
-		{"a.properties", "node.id=1\nnode.id=2\n", "a.properties:2: property node.id is given twice, before at"},
-		{"a.properties", "node.id=1\nbroker.id=1\n", "a.properties:2: node property \"broker.id\" is another name of node.id"},
+		{"a.yaml", "- a\n", "a.yaml:1: expected a mapping"},
+		{"a.properties", "node.id=1\nbroker.id=2\n", "a.properties:2: node property \"broker.id\" is another name of node.id"},
 		{"a.properties", "listener.name.x.num.partitions=1\n", `cannot be set for one listener`},
 		{"a.properties", "ssl.client.auth=maybe\n", `a.properties:1: ssl property ssl.client.auth="maybe" must be one of: none, requested, required`},
 		{"a.properties", "a=\\uzzzz\n", "a.properties:1: \\u needs four hexadecimal digits"},
 	} {
 		given, err := File(written(t, c.name, c.text))
 		if err == nil {
-			_, err = Parse(given)
+			_, err = Parser{}.Parse(given)
 		}
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: %v\nwant %s", c.text, err, c.want)
@@ -139,11 +140,11 @@ func TestErrorsNameThePlaceAndTheCure(t *testing.T) {
 // one line with each start.
 func TestAllMistakesAreTold(t *testing.T) {
 	given, err := File(written(t, "a.properties",
-		"node.id=x\nnum.network.threads=3\nlog.dirs=/data\ncontroller.quorum.bootstrap.servers=a:9093\nlog.retentoin.ms=1\nssl.client.auth=maybe\n"))
+		"node.id=x\nremote.log.storage.system.enable=true\nlog.dirs=/data\nbroker.rack=${env:ZONE}\nlog.retentoin.ms=1\nssl.client.auth=maybe\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = Parse(given)
+	_, err = Parser{}.Parse(given)
 	if err == nil {
 		t.Fatal("nothing is wrong")
 	}
@@ -154,6 +155,51 @@ func TestAllMistakesAreTold(t *testing.T) {
 	}
 	slices.Sort(lines)
 	if diff := cmp.Diff([]string{"1", "2", "4", "5", "6"}, lines); diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+// Goal: harmless lines and repeated keys are reported by default, and refused with their
+// place in strict mode.
+func TestWarningsAndStrictMode(t *testing.T) {
+	path := written(t, "a.properties", "num.partitions=1\nnum.io.threads=8\nnode.id=1\nbroker.id=1\nnum.partitions=6\n")
+	given, err := File(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Parser{}.Parse(given)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := [][]string{{"num.io.threads", "broker.id"}, {"num.partitions (" + path + ":1, replaced by " + path + ":5)"}}
+	if diff := cmp.Diff(want, [][]string{s.Ignored, s.Repeated}); diff != "" || s.Broker.NumPartitions != 6 {
+		t.Errorf("num.partitions=%d\n%s", s.Broker.NumPartitions, diff)
+	}
+	_, err = Parser{Strict: true}.Parse(given)
+	for _, want := range []string{`:2: property "num.io.threads" has no effect`, `:4: property "broker.id"`, ":5) is set twice"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("strict: %v\nwant %s", err, want)
+		}
+	}
+}
+
+// Goal: KAFKA_* variables become the properties that Kafka's container image makes of them,
+// and those for the JVM, for Kubernetes and for clients become none.
+func TestKafkaEnvironment(t *testing.T) {
+	secrets := filepath.Dir(written(t, "password", "hush\n"))
+	given, err := KafkaEnvironment([]string{
+		"KAFKA_NODE_ID=1", "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___256_SASL_JAAS_CONFIG=a=b",
+		"KAFKA_SSL_KEYSTORE_FILENAME=node.jks", "KAFKA_SSL_KEYSTORE_CREDENTIALS=password",
+		"KAFKA_OPTS=-Da", "KAFKA_HEAP_OPTS=-Xmx1G", "KAFKA_LOG4J_ROOT_LOGLEVEL=WARN", "KAFKA_JMX_PORT=1", "KAFKA_VERSION=4",
+		"KAFKA_PORT=tcp://10.0.0.1:9092", "KAFKA_SERVICE_HOST=10.0.0.1", "KAFKA_URL=kafka://a:1", "KAFKA_CLIENT_CERT_KEY=k", "CLUSTER_ID=c",
+	}, secrets)
+	var got []string
+	for _, g := range given {
+		got = append(got, g.Name+" is "+g.Value)
+	}
+	want := []string{"node.id is 1", "listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config is a=b",
+		"ssl.keystore.location is " + filepath.Join(secrets, "node.jks"), "ssl.keystore.password is hush"}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v\n%s", err, diff)
 	}
 }

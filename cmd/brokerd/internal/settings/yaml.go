@@ -53,7 +53,7 @@ func (y *yamlReader) mapping(n ast.Node, prefix string, depth int) error {
 		entries = []*ast.MappingValueNode{n}
 	case *ast.CommentGroupNode, *ast.NullNode:
 	default:
-		return fmt.Errorf("%s: want a mapping of properties", y.place(n))
+		return fmt.Errorf("%s: expected a mapping of properties", y.place(n))
 	}
 	for _, e := range entries {
 		if err := y.entry(e, prefix, depth); err != nil {
@@ -73,7 +73,7 @@ func (y *yamlReader) entry(e *ast.MappingValueNode, prefix string, depth int) er
 		for _, item := range v.Values {
 			text, ok := scalar(item)
 			if !ok {
-				return fmt.Errorf("%s: an item of %s is no plain value", y.place(item), name)
+				return fmt.Errorf("%s: an item of %s is not a plain value", y.place(item), name)
 			}
 			list = append(list, text)
 		}
@@ -81,7 +81,7 @@ func (y *yamlReader) entry(e *ast.MappingValueNode, prefix string, depth int) er
 	default:
 		text, ok := scalar(v)
 		if !ok {
-			return fmt.Errorf("%s: the value of %s is no plain value", y.place(v), name)
+			return fmt.Errorf("%s: the value of %s is not a plain value", y.place(v), name)
 		}
 		y.add(e, name, text)
 	}

@@ -40,14 +40,14 @@ func ParseRules(text string) (Rules, error) {
 			rules = append(rules, rule{})
 			rest = rest[len("DEFAULT"):]
 		default:
-			return nil, fmt.Errorf("%q: want DEFAULT or RULE:pattern/replacement/ with L or U behind it", rest)
+			return nil, fmt.Errorf("%q: expected DEFAULT or RULE:pattern/replacement/, optionally followed by L or U", rest)
 		}
 		rest = strings.TrimSpace(rest)
 		if rest == "" {
 			break
 		}
 		if rest[0] != ',' {
-			return nil, fmt.Errorf("%q: want a comma between two rules", rest)
+			return nil, fmt.Errorf("%q: expected a comma between two rules", rest)
 		}
 		rest = strings.TrimSpace(rest[1:])
 	}

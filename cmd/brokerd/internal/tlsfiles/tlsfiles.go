@@ -17,6 +17,7 @@ import (
 type Files struct {
 	settings config.TLS
 	rules    Rules
+	policy   policy
 	current  atomic.Pointer[material]
 }
 
@@ -33,17 +34,28 @@ func Load(settings config.TLS) (*Files, error) {
 		return nil, fmt.Errorf("ssl.principal.mapping.rules: %w", err)
 	}
 	f := &Files{settings: settings, rules: rules}
+	if f.policy, err = parsePolicy(&settings); err != nil {
+		return nil, err
+	}
 	return f, f.Reload()
 }
+
+// Warning says why ssl.cipher.suites rules out TLS 1.3, if the user cannot have meant that.
+func (f *Files) Warning() string { return f.policy.warning }
 
 // Reload reads the files again. If that fails, the previous keys stay active.
 func (f *Files) Reload() error {
 	s := &f.settings
-	certificate, err := keystore.Keystore{Location: s.KeystoreLocation, KeyPassword: string(s.KeyPassword)}.Load()
+	certificate, err := keystore.Keystore{
+		Location: s.KeystoreLocation, Password: string(s.KeystorePassword), KeyPassword: string(s.KeyPassword),
+		Key: string(s.KeystoreKey), CertificateChain: string(s.KeystoreChain),
+	}.Load()
 	if err != nil {
 		return err
 	}
-	authorities, err := keystore.Truststore{Location: s.TruststoreLocation}.Load()
+	authorities, err := keystore.Truststore{
+		Location: s.TruststoreLocation, Password: string(s.TruststorePassword), Certificates: string(s.TruststoreCertificates),
+	}.Load()
 	if err != nil {
 		return err
 	}
@@ -57,7 +69,8 @@ func (f *Files) HasKey() bool { return f.current.Load().certificate != nil }
 // Server is the configuration of a listener, as the files are now.
 func (f *Files) Server() *tls.Config {
 	m := f.current.Load()
-	c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{*m.certificate}, ClientCAs: m.authorities}
+	c := f.policy.config()
+	c.Certificates, c.ClientCAs = []tls.Certificate{*m.certificate}, m.authorities
 	switch f.settings.ClientAuth {
 	case config.ClientAuthRequested:
 		c.ClientAuth = tls.VerifyClientCertIfGiven
@@ -71,7 +84,8 @@ func (f *Files) Server() *tls.Config {
 // now. The node shows its own certificate if it is asked for one.
 func (f *Files) Client(host string) *tls.Config {
 	m := f.current.Load()
-	c := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: host, RootCAs: m.authorities}
+	c := f.policy.config()
+	c.ServerName, c.RootCAs = host, m.authorities
 	if m.certificate != nil {
 		c.Certificates = []tls.Certificate{*m.certificate}
 	}

@@ -1,0 +1,143 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/properties"
+)
+
+// Parser turns the properties of several sources into a node's settings.
+type Parser struct {
+	// Strict refuses what is otherwise only reported: properties without effect, and repeated keys.
+	Strict bool
+	// Environ is what the env config provider reads, as NAME=value.
+	Environ []string
+}
+
+// Parsed is a node's settings, and what the user should be warned about.
+type Parsed struct {
+	*config.Settings
+	Ignored  []string // names of properties that have no effect
+	Repeated []string // "name (place, replaced by place)" for keys that one source sets twice
+	// Given holds every property's last value, with placeholders resolved.
+	Given []Given
+}
+
+// Parse merges the sources, in which a later property replaces an earlier one. The error
+// lists every property that cannot be used, each with its place.
+func (p Parser) Parse(sources ...[]Given) (*Parsed, error) {
+	merged, repeated := merge(sources)
+	var problems []error
+	if p.Strict {
+		for _, text := range repeated {
+			problems = append(problems, fmt.Errorf("property %s is set twice, which --strict refuses", text))
+		}
+	}
+	given, unresolved := resolve(merged, p.Environ)
+	problems = append(problems, unresolved...)
+	all := make([]config.KV, len(given))
+	for i, g := range given {
+		all[i] = g.KV
+	}
+	applied, ignored := config.SplitSettings(all)
+	if p.Strict {
+		for _, name := range ignored {
+			problems = append(problems, Locate(&config.Error{What: "property", Name: name, NameWrong: true,
+				Problem: "has no effect here, which --strict refuses: remove it"}, given))
+		}
+	}
+	s, err := config.ParseSettings(applied)
+	if err = errors.Join(append(problems, allErrors(applied, err, given))...); err != nil {
+		return nil, err
+	}
+	s.Broker.Strict = p.Strict
+	return &Parsed{Settings: s, Ignored: ignored, Repeated: repeated, Given: given}, nil
+}
+
+// merge keeps the last value of each property.
+func merge(sources [][]Given) (merged []Given, repeated []string) {
+	index := make(map[string]int)
+	for _, source := range sources {
+		inSource := make(map[string]bool)
+		for _, g := range source {
+			i, seen := index[g.Name]
+			if inSource[g.Name] {
+				repeated = append(repeated, fmt.Sprintf("%s (%s, replaced by %s)", g.Name, merged[i].Where, g.Where))
+			}
+			inSource[g.Name] = true
+			if seen {
+				merged[i] = g
+				continue
+			}
+			index[g.Name] = len(merged)
+			merged = append(merged, g)
+		}
+	}
+	return merged, repeated
+}
+
+// errorsMax is how many errors of one kind are reported at once.
+const errorsMax = 50
+
+// resolve replaces the placeholders of config providers. It leaves out the providers' own
+// properties, and those that cannot be resolved.
+func resolve(given []Given, environ []string) (resolved []Given, problems []error) {
+	entries := make([]properties.Entry, len(given))
+	for i, g := range given {
+		entries[i] = properties.Entry{Key: g.Name, Value: g.Value, Line: i}
+	}
+	for len(problems) < errorsMax {
+		done, err := properties.Resolve(entries, environ)
+		failed, ok := errors.AsType[*properties.ResolveError](err)
+		if !ok {
+			for _, e := range done {
+				resolved = append(resolved, Given{config.KV{Name: e.Key, Value: e.Value}, given[e.Line].Where})
+			}
+			break
+		}
+		problems = append(problems, fmt.Errorf("%s: %w", given[failed.Entry.Line].Where, err))
+		entries = slices.DeleteFunc(entries, func(e properties.Entry) bool { return e.Line == failed.Entry.Line })
+	}
+	return resolved, problems
+}
+
+// allErrors finds the errors behind the first by leaving out the refused properties one by one.
+func allErrors(all []config.KV, err error, given []Given) error {
+	var found []error
+	for err != nil && len(found) < errorsMax {
+		found = append(found, Locate(err, given))
+		e, ok := errors.AsType[*config.Error](err)
+		before := len(all)
+		if all = slices.DeleteFunc(all, func(kv config.KV) bool { return ok && kv.Name == e.Name }); len(all) == before {
+			break
+		}
+		_, err = config.ParseSettings(all)
+	}
+	return errors.Join(found...)
+}
+
+// Locate puts the place of the property at fault before an error.
+func Locate(err error, given []Given) error {
+	if e, ok := errors.AsType[*config.Error](err); ok {
+		if i := slices.IndexFunc(given, func(g Given) bool { return g.Name == e.Name }); i >= 0 {
+			return fmt.Errorf("%s: %w", given[i].Where, err)
+		}
+	}
+	return err
+}
+
+// Changed lists the properties whose values differ, or that only one side has.
+func Changed(before, after *Parsed) (names []string) {
+	for _, sides := range [][2][]Given{{before.Given, after.Given}, {after.Given, before.Given}} {
+		for _, g := range sides[0] {
+			if !slices.ContainsFunc(sides[1], func(other Given) bool { return other.KV == g.KV }) {
+				names = append(names, g.Name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
