@@ -1,18 +1,18 @@
-// Package jwt owns the check of bearer tokens: signed JSON Web Tokens (RFC 7519)
-// against a set of public keys (RFC 7517) that the configuration brings. It
-// knows two algorithms, RS256 and ES256, and takes nothing unsigned. It performs
-// no I/O and is told the time.
+// Package jwt validates bearer tokens: signed JSON Web Tokens (RFC 7519) against a set
+// of public keys (RFC 7517) from the configuration. go-jose parses and verifies them; this
+// package adds Kafka's rules. It accepts RS256 and ES256, and nothing unsigned. It performs
+// no I/O and reads no clock.
 package jwt
 
 import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rsa"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/json"
 )
 
 const (
@@ -23,33 +23,15 @@ const (
 )
 
 // KeySet is a set of public keys.
-type KeySet struct{ keys []publicKey }
-
-type publicKey struct {
-	id        string // empty: none
-	algorithm string
-	rsa       *rsa.PublicKey
-	ecdsa     *ecdsa.PublicKey
+type KeySet struct {
+	keys []jose.JSONWebKey // each with its Algorithm set
 }
 
-type jsonKey struct {
-	Kty string `json:"kty"`
-	Kid string `json:"kid"`
-	Alg string `json:"alg"`
-	Use string `json:"use"`
-	N   string `json:"n"`
-	E   string `json:"e"`
-	Crv string `json:"crv"`
-	X   string `json:"x"`
-	Y   string `json:"y"`
-}
-
-// ParseKeySet reads a JWKS. Keys for encryption, those of kinds that are not known
-// here, and those that are refused are passed over: the issuer signs with others. A set
-// without any key of use is an error.
+// ParseKeySet reads a JWKS. It skips encryption keys, keys of other algorithms and invalid
+// keys, since the issuer may sign with the others. A set without a usable key is an error.
 func ParseKeySet(text []byte) (*KeySet, error) {
-	var set struct {
-		Keys []jsonKey `json:"keys"`
+	var set struct { // not jose.JSONWebKeySet, which one bad key would fail as a whole
+		Keys []json.RawMessage `json:"keys"`
 	}
 	if err := json.Unmarshal(text, &set); err != nil {
 		return nil, fmt.Errorf("parse the JWKS: %w", err)
@@ -59,18 +41,13 @@ func ParseKeySet(text []byte) (*KeySet, error) {
 	}
 	out := &KeySet{}
 	var refused error
-	for i := range set.Keys {
-		k := &set.Keys[i]
-		if k.Use != "" && k.Use != "sig" {
+	for i, raw := range set.Keys {
+		key, err := signatureKey(raw)
+		if err != nil {
+			refused = errors.Join(refused, fmt.Errorf("key %d: %w", i, err))
 			continue
 		}
-		key, err := k.publicKey()
-		switch {
-		case err != nil:
-			refused = errors.Join(refused, fmt.Errorf("key %d (kid %q): %w", i, k.Kid, err))
-		case key != nil:
-			out.keys = append(out.keys, *key)
-		}
+		out.keys = append(out.keys, key)
 	}
 	if len(out.keys) == 0 {
 		return nil, errors.Join(errors.New("the JWKS has no key for RS256 or ES256 signatures"), refused)
@@ -78,41 +55,26 @@ func ParseKeySet(text []byte) (*KeySet, error) {
 	return out, nil
 }
 
-func (k *jsonKey) publicKey() (*publicKey, error) {
-	switch {
-	case k.Kty == "RSA" && (k.Alg == "" || k.Alg == rs256):
-		n, err := decode(k.N)
-		if err != nil {
-			return nil, fmt.Errorf("modulus: %w", err)
-		}
-		e, err := decode(k.E)
-		if err != nil || len(e) > 4 {
-			return nil, errors.New("malformed exponent")
-		}
-		key := &rsa.PublicKey{N: new(big.Int).SetBytes(n), E: int(new(big.Int).SetBytes(e).Int64())}
-		if bits := key.N.BitLen(); bits < rsaBitsMin || bits > rsaBitsMax || key.E < 3 || key.E%2 == 0 {
-			return nil, fmt.Errorf("an RSA key of %d bits with exponent %d is refused", bits, key.E)
-		}
-		return &publicKey{id: k.Kid, algorithm: rs256, rsa: key}, nil
-	case k.Kty == "EC" && k.Crv == "P-256" && (k.Alg == "" || k.Alg == es256):
-		x, err := decode(k.X)
-		y, err2 := decode(k.Y)
-		if err != nil || err2 != nil || len(x) != 32 || len(y) != 32 {
-			return nil, errors.New("malformed coordinates")
-		}
-		key, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), append(append([]byte{4}, x...), y...))
-		if err != nil {
-			return nil, fmt.Errorf("point: %w", err)
-		}
-		return &publicKey{id: k.Kid, algorithm: es256, ecdsa: key}, nil
+func signatureKey(raw json.RawMessage) (key jose.JSONWebKey, err error) {
+	if err := key.UnmarshalJSON(raw); err != nil {
+		return key, err
 	}
-	return nil, nil
-}
-
-func decode(text string) ([]byte, error) {
-	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	if err == nil && len(b) == 0 {
-		err = errors.New("is missing")
+	key = key.Public()
+	var algorithm jose.SignatureAlgorithm
+	switch public := key.Key.(type) {
+	case *rsa.PublicKey:
+		if bits := public.N.BitLen(); bits < rsaBitsMin || bits > rsaBitsMax || public.E < 3 || public.E%2 == 0 {
+			return key, fmt.Errorf("an RSA key of %d bits with exponent %d is refused", bits, public.E)
+		}
+		algorithm = jose.RS256
+	case *ecdsa.PublicKey:
+		if public.Curve == elliptic.P256() {
+			algorithm = jose.ES256
+		}
 	}
-	return b, err
+	if algorithm == "" || key.Algorithm != "" && key.Algorithm != string(algorithm) || key.Use != "" && key.Use != "sig" {
+		return key, errors.New("it is meant for another algorithm or use")
+	}
+	key.Algorithm = string(algorithm)
+	return key, nil
 }

@@ -1,24 +1,17 @@
 package jwt
 
 import (
-	"crypto"
-	"crypto/ecdsa"
-	"crypto/rsa"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/json"
+	josejwt "github.com/go-jose/go-jose/v4/jwt"
 )
 
 const (
-	rs256 = "RS256"
-	es256 = "ES256"
-	// es256Bytes is the length of an ES256 signature: two numbers of 256 bits.
-	es256Bytes = 64
 	// tokenBytesMax bounds a token.
 	tokenBytesMax = 64 << 10
 	// secondsMax bounds times in a token: the year 9999.
@@ -44,16 +37,9 @@ func (v *Validator) Validate(token string, nowMillis int64) (name string, expire
 	if len(token) > tokenBytesMax {
 		return "", 0, errors.New("the token is too long")
 	}
-	parts := strings.Split(token, ".")
-	if len(parts) != 3 {
-		return "", 0, errors.New("a signed token has three parts")
-	}
-	if err := v.Keys.verify(parts); err != nil {
-		return "", 0, err
-	}
-	payload, err := decode(parts[1])
+	payload, err := v.Keys.verify(token)
 	if err != nil {
-		return "", 0, errors.New("malformed claims")
+		return "", 0, err
 	}
 	claims, err := object(payload)
 	if err != nil {
@@ -62,46 +48,29 @@ func (v *Validator) Validate(token string, nowMillis int64) (name string, expire
 	return v.check(claims, nowMillis)
 }
 
-// verify checks the signature before anything else of the token is believed.
-func (s *KeySet) verify(parts []string) error {
-	var header struct {
-		Alg  string   `json:"alg"`
-		Kid  string   `json:"kid"`
-		Crit []string `json:"crit"`
+// verify returns the payload of a token that one of the keys has signed.
+func (s *KeySet) verify(token string) ([]byte, error) {
+	signed, err := jose.ParseSignedCompact(token, []jose.SignatureAlgorithm{jose.RS256, jose.ES256})
+	if other, ok := errors.AsType[*jose.ErrUnexpectedSignatureAlgorithm](err); ok {
+		return nil, fmt.Errorf("algorithm %q is not accepted", other.Got)
 	}
-	text, err := decode(parts[0])
-	if err != nil || json.Unmarshal(text, &header) != nil {
-		return errors.New("malformed header")
-	}
-	if len(header.Crit) > 0 {
-		return errors.New("the header names extensions that must be understood")
-	}
-	if header.Alg != rs256 && header.Alg != es256 {
-		return fmt.Errorf("algorithm %q is not accepted", header.Alg)
-	}
-	signature, err := decode(parts[2])
 	if err != nil {
-		return errors.New("malformed signature")
+		return nil, fmt.Errorf("malformed token: %w", err)
 	}
-	hash := sha256.Sum256([]byte(parts[0] + "." + parts[1]))
+	header := &signed.Signatures[0].Header // the compact form has exactly one
+	if _, critical := header.ExtraHeaders["crit"]; critical {
+		return nil, errors.New("the header names extensions that must be understood")
+	}
 	for i := range s.keys {
-		k := &s.keys[i]
-		if k.algorithm == header.Alg && (header.Kid == "" || header.Kid == k.id) && k.verify(hash[:], signature) {
-			return nil
+		key := &s.keys[i]
+		if key.Algorithm != header.Algorithm || header.KeyID != "" && header.KeyID != key.KeyID {
+			continue
+		}
+		if payload, err := signed.Verify(key.Key); err == nil {
+			return payload, nil
 		}
 	}
-	return errors.New("no key of the JWKS has made the signature")
-}
-
-func (k *publicKey) verify(hash, signature []byte) bool {
-	if k.rsa != nil {
-		return rsa.VerifyPKCS1v15(k.rsa, crypto.SHA256, hash, signature) == nil
-	}
-	if len(signature) != es256Bytes {
-		return false
-	}
-	r, s := new(big.Int).SetBytes(signature[:es256Bytes/2]), new(big.Int).SetBytes(signature[es256Bytes/2:])
-	return ecdsa.Verify(k.ecdsa, hash, r, s)
+	return nil, errors.New("no key of the JWKS has made the signature")
 }
 
 func (v *Validator) check(claims map[string]json.RawMessage, nowMillis int64) (string, int64, error) {
@@ -161,8 +130,9 @@ func object(b []byte) (map[string]json.RawMessage, error) {
 
 // seconds reads a NumericDate, which may have an exponent; its fraction is dropped.
 func seconds(raw json.RawMessage) (int64, bool) {
-	n, err := strconv.ParseFloat(string(raw), 64)
-	return int64(n), err == nil && n >= 0 && n <= secondsMax //lint:float seconds of these centuries are exact
+	var date josejwt.NumericDate
+	err := date.UnmarshalJSON(raw)
+	return int64(date), err == nil && date >= 0 && date <= secondsMax
 }
 
 func text(raw json.RawMessage) (string, bool) {
@@ -175,12 +145,7 @@ func text(raw json.RawMessage) (string, bool) {
 
 // texts reads one text or a list of them.
 func texts(raw json.RawMessage) ([]string, bool) {
-	if s, ok := text(raw); ok {
-		return []string{s}, true
-	}
-	var list []string
-	if raw == nil || json.Unmarshal(raw, &list) != nil || list == nil {
-		return nil, false
-	}
-	return list, true
+	var list josejwt.Audience
+	err := list.UnmarshalJSON(raw)
+	return list, err == nil
 }

@@ -152,9 +152,9 @@ func TestKeySets(t *testing.T) {
 		{`{"keys":[]}`, "no key"},
 		{`{"keys":[{"kty":"oct","k":"AA"}]}`, "no key"},
 		{`{"keys":[{"kty":"RSA","n":"AQAB","e":"AQAB"}]}`, "17 bits"},
-		{`{"keys":[{"kty":"RSA","n":"!","e":"AQAB"}]}`, "modulus"},
-		{`{"keys":[{"kty":"EC","crv":"P-256","x":"AQ","y":"AQ"}]}`, "coordinates"},
-		{`{"keys":[{"kty":"EC","crv":"P-256","x":"` + b64(make([]byte, 32)) + `","y":"` + b64(make([]byte, 32)) + `"}]}`, "point"},
+		{`{"keys":[{"kty":"RSA","n":"!","e":"AQAB"}]}`, "base64"},
+		{`{"keys":[{"kty":"EC","crv":"P-256","x":"AQ","y":"AQ"}]}`, "wrong length"},
+		{`{"keys":[{"kty":"EC","crv":"P-256","x":"` + b64(make([]byte, 32)) + `","y":"` + b64(make([]byte, 32)) + `"}]}`, "curve"},
 		{`{"keys":[` + strings.Repeat("{},", 100) + `{}]}`, "at most 100"},
 	} {
 		if _, err := ParseKeySet([]byte(test.text)); err == nil || !strings.Contains(err.Error(), test.problem) {
