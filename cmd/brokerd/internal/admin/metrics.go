@@ -24,10 +24,10 @@ var (
 	groupLabels     = []string{"consumergroup", "topic", "partition"}
 	sumLabels       = []string{"consumergroup", "topic"}
 	brokers         = desc("kafka_brokers", "Brokers that are alive.")
-	topicPartitions = desc("kafka_topic_partitions", "Partitions of a topic that this broker leads.", "topic")
+	topicPartitions = desc("kafka_topic_partitions", "Partitions of a topic that this broker leads; the active controller adds the offline ones.", "topic")
 	currentOffset   = desc("kafka_topic_partition_current_offset", "High watermark: the next offset that consumers will read.", topicLabels...)
-	oldestOffset    = desc("kafka_topic_partition_oldest_offset", "First offset that is there.", topicLabels...)
-	leaderOf        = desc("kafka_topic_partition_leader", "Id of the leader.", topicLabels...)
+	oldestOffset    = desc("kafka_topic_partition_oldest_offset", "Log start offset.", topicLabels...)
+	leaderOf        = desc("kafka_topic_partition_leader", "Id of the leader; -1 if the partition is offline.", topicLabels...)
 	replicasOf      = desc("kafka_topic_partition_replicas", "Replicas of the partition.", topicLabels...)
 	inSyncOf        = desc("kafka_topic_partition_in_sync_replica", "Replicas that are in sync.", topicLabels...)
 	preferredOf     = desc("kafka_topic_partition_leader_is_preferred", "Whether the first replica leads.", topicLabels...)
@@ -45,15 +45,15 @@ var (
 	replicaIn      = desc("kafka_server_brokertopicmetrics_replicationbytesin_total", "Bytes fetched from leaders.", "topic")
 	replicaOut     = desc("kafka_server_brokertopicmetrics_replicationbytesout_total", "Bytes sent to followers.", "topic")
 	produces       = desc("kafka_server_brokertopicmetrics_totalproducerequests_total", "Parts of produce requests, one for each partition.", "topic")
-	fetches        = desc("kafka_server_brokertopicmetrics_totalfetchrequests_total", "Parts of answers to fetches, one for each partition.", "topic")
+	fetches        = desc("kafka_server_brokertopicmetrics_totalfetchrequests_total", "Parts of fetch responses, one for each partition.", "topic")
 	partitionCount = desc("kafka_server_replicamanager_partitioncount", "Replicas on this broker.")
 	leaderCount    = desc("kafka_server_replicamanager_leadercount", "Partitions that this broker leads.")
 	underCount     = desc("kafka_server_replicamanager_underreplicatedpartitions", "Led partitions with a replica that is not in sync; those that a reassignment adds do not count.")
-	isrShrinks     = desc("kafka_server_replicamanager_isrshrinks_total", "Times that this broker, as a leader, has proposed the in-sync replicas without one that fell behind.")
-	isrExpands     = desc("kafka_server_replicamanager_isrexpands_total", "Times that it has proposed one that has caught up.")
+	isrShrinks     = desc("kafka_server_replicamanager_isrshrinks_total", "ISR shrinks that this broker has proposed as a leader.")
+	isrExpands     = desc("kafka_server_replicamanager_isrexpands_total", "ISR expansions that this broker has proposed as a leader.")
 	atMinISR       = desc("kafka_server_replicamanager_atminisrpartitioncount", "Led partitions with as many replicas in sync as a write needs with acks=all.")
 	underMinISR    = desc("kafka_server_replicamanager_underminisrpartitioncount", "Led partitions with fewer replicas in sync than a write needs with acks=all.")
-	brokerState    = desc("kafka_server_kafkaserver_brokerstate", "Where the broker stands, in Kafka's numbers.")
+	brokerState    = desc("kafka_server_kafkaserver_brokerstate", "The broker's state, in Kafka's numbers (3 is running).")
 	activeCount    = desc("kafka_controller_kafkacontroller_activecontrollercount", "1 on the active controller.")
 	offlineCount   = desc("kafka_controller_kafkacontroller_offlinepartitionscount", "Partitions without a leader, on the active controller.")
 	topicCount     = desc("kafka_controller_kafkacontroller_globaltopiccount", "Topics, on the active controller.")
@@ -61,16 +61,16 @@ var (
 	imbalanceCount = desc("kafka_controller_kafkacontroller_preferredreplicaimbalancecount", "Partitions whose first replica does not lead, on the active controller.")
 	brokersActive  = desc("kafka_controller_kafkacontroller_activebrokercount", "Brokers that are alive, on the active controller.")
 	brokersFenced  = desc("kafka_controller_kafkacontroller_fencedbrokercount", "Brokers that are registered and not alive, on the active controller.")
-	requestsTotal  = desc("kafka_network_requestmetrics_requests_total", "Requests begun.", "request")
-	throttleTime   = desc("kafka_network_requestmetrics_throttletimems_total", "Milliseconds for which clients above a quota were silenced after requests.", "request")
+	requestsTotal  = desc("kafka_network_requestmetrics_requests_total", "Requests received.", "request")
+	throttleTime   = desc("kafka_network_requestmetrics_throttletimems_total", "Milliseconds for which clients over a quota were throttled.", "request")
 	connections    = desc("kafka_server_socket_server_metrics_connection_count", "Open connections.")
-	inFlight       = desc("kafka_network_requestchannel_requestqueuesize", "Requests that have not been answered.")
+	inFlight       = desc("kafka_network_requestchannel_requestqueuesize", "Requests in flight.")
 	shareSessions  = desc("kafka_server_sharesessioncache_sharesessionscount", "Share sessions.")
 	sharePartCount = desc("kafka_server_sharesessioncache_sharepartitionscount", "Partitions of all share sessions.")
 	shareEvictions = desc("kafka_server_sharesessioncache_sharesessionevictions_total", "Share sessions that have ended with their connection.")
 	shareAcks      = desc("kafka_server_sharegroupmetrics_recordacknowledgements_total", "Records that members of share groups have acknowledged.", "ackType")
-	shareInFlight  = desc("kafka_server_sharepartitionmetrics_inflightmessagecount", "Records from the first that a share group is not done with to the last that it has been given.", "group", "topic", "partition")
-	shareExpired   = desc("kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total", "Records that members of a share group have had for too long.", "group", "topic", "partition")
+	shareInFlight  = desc("kafka_server_sharepartitionmetrics_inflightmessagecount", "Records between a share group's start offset and the last one delivered.", "group", "topic", "partition")
+	shareExpired   = desc("kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total", "Records whose acquisition lock has timed out.", "group", "topic", "partition")
 	logStart       = desc("kafka_log_log_logstartoffset", "First offset of a replica.", topicLabels...)
 	logEnd         = desc("kafka_log_log_logendoffset", "Next offset that a replica will hold.", topicLabels...)
 	logSize        = desc("kafka_log_log_size", "Bytes of a replica's log.", topicLabels...)
@@ -165,6 +165,7 @@ func (e emitter) partitions(s *snapshot) {
 	leads, under, atMin, underMin := 0, 0, 0, 0
 	led := make(map[string]int)
 	traffic := make(map[string]partition.Traffic)
+	offline := e.offline(s.offline, led)
 	for i := range s.partitions {
 		p := &s.partitions[i]
 		index := strconv.Itoa(int(p.index))
@@ -172,7 +173,7 @@ func (e emitter) partitions(s *snapshot) {
 		e.gauge(logStart, float64(p.start), p.topic, index)
 		e.gauge(logEnd, float64(p.end), p.topic, index)
 		traffic[p.topic] = traffic[p.topic].Plus(p.traffic)
-		if !p.leading {
+		if !p.leading || offline[[2]string{p.topic, index}] { // this node's broker may lag behind its controller
 			continue
 		}
 		leads++
@@ -205,6 +206,23 @@ func (e emitter) partitions(s *snapshot) {
 	for topic, t := range traffic {
 		e.traffic(t, topic)
 	}
+}
+
+// offline reports partitions without a leader as kafka_exporter does: with leader -1, and
+// without offsets, which are unknown. It counts them in topics, and returns their labels.
+func (e emitter) offline(partitions []offlinePartition, topics map[string]int) map[[2]string]bool {
+	reported := make(map[[2]string]bool)
+	for _, p := range partitions {
+		index := strconv.Itoa(int(p.index))
+		reported[[2]string{p.topic, index}] = true
+		topics[p.topic]++
+		e.gauge(leaderOf, -1, p.topic, index)
+		e.gauge(replicasOf, float64(p.replicas), p.topic, index)
+		e.gauge(inSyncOf, float64(p.inSync), p.topic, index)
+		e.flag(preferredOf, false, p.topic, index)
+		e.flag(underReplicated, true, p.topic, index)
+	}
+	return reported
 }
 
 func (e emitter) groups(s *snapshot) {

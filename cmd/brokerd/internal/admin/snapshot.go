@@ -34,6 +34,7 @@ type snapshot struct {
 	connections int
 	inFlight    int
 	partitions  []partitionState
+	offline     []offlinePartition // on the active controller
 	groups      []groupState
 	shares      share.Stats
 	shareParts  []share.Partition
@@ -61,6 +62,13 @@ type partitionState struct {
 	minISR     int
 	bytes      int64
 	traffic    partition.Traffic
+}
+
+// offlinePartition has no leader to report it, so the active controller does.
+type offlinePartition struct {
+	topic            string
+	index            int32
+	replicas, inSync int
 }
 
 type groupState struct {
@@ -127,10 +135,11 @@ var kafkasSpelling = strings.NewReplacer("SASL", "Sasl", "ACLs", "Acls", "SCRAM"
 func (s *snapshot) takeCluster(image *meta.Image) {
 	for _, t := range image.Topics {
 		s.cluster.topics++
-		for _, p := range t.Partitions {
+		for i, p := range t.Partitions {
 			s.cluster.partitions++
 			if p.Leader == meta.NoLeader {
 				s.cluster.leaderless++
+				s.offline = append(s.offline, offlinePartition{t.Name, int32(i), len(p.Replicas), len(p.ISR)})
 			}
 			if p.Leader != p.Replicas[0] {
 				s.cluster.misled++

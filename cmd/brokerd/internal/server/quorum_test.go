@@ -27,6 +27,7 @@ func TestResolveQuorum(t *testing.T) {
 		"restart without the line":   {in: quorumInput{stored: voters}, want: "voters [1 2 3]"},
 		"a part of the controllers":  {in: quorumInput{bootstrap: "127.0.0.1:9002", initial: voters}, want: "voters [1 2 3]"},
 		"only itself":                {in: quorumInput{bootstrap: "localhost:9001"}, want: "voters [1]"},
+		"itself, on every address":   {in: quorumInput{bootstrap: "localhost:9001"}, want: "voters [1]"},
 		"standalone":                 {in: quorumInput{bootstrap: "CONTROLLER://127.0.0.1:9001", standalone: true}, want: "voters [1]"},
 		"no first voters":            {in: quorumInput{bootstrap: three}, want: "--initial-controllers ID@127.0.0.1:9001,ID@127.0.0.1:9002,"},
 		"only another":               {in: quorumInput{bootstrap: "127.0.0.1:9002"}, want: "does not say who the first voters are"},
@@ -49,6 +50,9 @@ func TestResolveQuorum(t *testing.T) {
 		in := c.in
 		in.isController, in.self = !c.broker, controller.Voter{ID: 1, Host: "127.0.0.1", Port: 9001}
 		in.bindHost, in.bindPort = in.self.Host, in.self.Port
+		if strings.HasSuffix(name, "on every address") {
+			in.self.Host, in.bindHost = "its-name", ""
+		}
 		q, err := in.resolve()
 		got := fmt.Sprintf("voters %v bootstrap %d", idsOf(q.voters), len(q.bootstrap))
 		if err != nil {

@@ -44,7 +44,7 @@ func (a *App) execCommand() *cobra.Command {
 		Use:   "exec [flags] FILE -- COMMAND [ARGUMENT...]",
 		Short: "Run a program of yours on real brokers while the scenario happens to them",
 		Long: "exec starts the scenario's cluster as brokerd processes, with its topics, and then your program, which finds the\n" +
-			"brokers in " + bootstrapVariable + ". The timeline begins with the program, and the run ends with it. The\n" +
+			"brokers in " + bootstrapVariable + " and KAFKA_URL. The timeline begins with the program, and the run ends with it. The\n" +
 			"scenario's own load runs beside it and is judged, as with --real.\n\n" +
 			"Your program can also have events happen when it wants them: it posts them, written as in a timeline but\n" +
 			"without a time, to the URL in " + eventsVariable + ". The answer has a number, and DELETE on the URL, or on /NUMBER\n" +
@@ -126,6 +126,9 @@ func (a *App) guest(command []string) func(ctx context.Context, v Visit) error {
 		defer func() { _ = events.Shutdown(context.WithoutCancel(ctx)) }() // what has begun to happen does
 		cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 		cmd.Env = append(os.Environ(), bootstrapVariable+"="+strings.Join(v.Bootstrap(), ","), eventsVariable+"=http://"+l.Addr().String())
+		// The certificates are emptied: those of another cluster would turn TLS on.
+		cmd.Env = append(cmd.Env, "KAFKA_URL=kafka://"+strings.Join(v.Bootstrap(), ",kafka://"),
+			"KAFKA_TRUSTED_CERT=", "KAFKA_CLIENT_CERT=", "KAFKA_CLIENT_CERT_KEY=")
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = a.Stdin, a.Stdout, a.Stderr
 		cmd.Cancel = func() error { return terminate(cmd.Process) }
 		cmd.WaitDelay = guestGrace
