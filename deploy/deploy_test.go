@@ -53,7 +53,7 @@ func (in installed) testAction(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(in.work, "my scenarios"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	strict := strings.Replace(mustRun(t, in.command(t.Context(), "simrun", "init", "-")), "p50<50ms", "p50<1us", 1)
+	strict := strings.Replace(mustRun(t, in.command(t.Context(), "simrun", "init", "-")), "p50<50ms", "p50<10us", 1)
 	writeFile(t, filepath.Join(in.work, "my scenarios", "strict.yaml"), strict)
 	script, err := filepath.Abs("action.sh")
 	if err != nil {
@@ -132,7 +132,7 @@ func (in installed) testCompose(t *testing.T) {
 			t.Fatal("no topic with three replicas can be created")
 		}
 	}
-	wantText(t, mustRun(t, brokerctl("cluster", "info")), address["zone-b:9092"], address["zone-c:9092"])
+	wantText(t, mustRun(t, brokerctl("cluster", "info")), "3/3", "  a  ", "  b  ", "  c  ") // in sync, and the racks
 }
 
 // command runs an installed program without Go on its PATH.
