@@ -87,11 +87,12 @@ func TestBroken(t *testing.T) {
 // Files made to be slow: the bounds must keep each well under a second, which
 // the test's own time-out would notice if they grew with the square.
 func TestHostile(t *testing.T) {
+	const size = 64 << 10
 	for name, text := range map[string]string{
-		"list":    strings.Repeat("- a\n", fileBytesMax/4),
-		"flow":    "a: [" + strings.Repeat("b,\n ", fileBytesMax/5),
-		"keys":    "a:\n" + strings.Repeat("  b: 1\n", fileBytesMax/8),
-		"flowmap": "a: {" + strings.Repeat("b: 1,\n", fileBytesMax/7) + "}",
+		"list":    strings.Repeat("- a\n", size/4),
+		"flow":    "a: [" + strings.Repeat("b,\n ", size/5),
+		"keys":    "a:\n" + strings.Repeat("  b: 1\n", size/8),
+		"flowmap": "a: {" + strings.Repeat("b: 1,\n", size/7) + "}",
 		"indents": nested(500),
 		"dashes":  strings.Repeat(strings.Repeat("- ", 1000)+"\n", 60),
 		"quotes":  "a: " + strings.Repeat("\"", 4000),
@@ -112,8 +113,8 @@ func nested(depth int) string {
 }
 
 func TestTooLarge(t *testing.T) {
-	_, err := Load(bytes.Repeat([]byte("a: 1\n"), fileBytesMax), "large.yaml")
-	if want := "large.yaml:1:1: the file has more than 65536 bytes"; err == nil || err.Error() != want {
+	_, err := Load(bytes.Repeat([]byte("a: 1\n"), fileBytesMax/4), "large.yaml")
+	if want := "large.yaml:1:1: the file has more than 4194304 bytes"; err == nil || err.Error() != want {
 		t.Errorf("got %v", err)
 	}
 }

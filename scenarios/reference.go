@@ -87,6 +87,7 @@ func Reference() []byte {
 		"effect and faults that are aimed at nothing. A fault that meets nothing when its time comes makes the run\n" +
 		"inconclusive. Kafka's own property names stand verbatim under `config`. Begin with the\n" +
 		"[short one in the README](../README.md#your-own-scenario); [what is shipped](shipped.md) has an example of nearly everything.\n")
+	b.WriteString("\n" + limitsText())
 	for _, section := range sections {
 		fmt.Fprintf(&b, "\n## %s\n\n| key | type | default | meaning |\n| --- | --- | --- | --- |\n", section.title)
 		for _, f := range fieldsOf(section.of) {

@@ -9,17 +9,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 )
 
-// Bounds of a scenario file. They are far above what a person writes, and small
-// because the YAML library is quadratic in the number of keys.
-const (
-	fileBytesMax = 64 << 10
-	lineBytesMax = 4096
-	depthMax     = 24
-	nodesMax     = 10_000
-)
+const noAnchors = "anchors, aliases, tags and directives are not used in scenario files"
 
 // nodeKind is what a node of the tree is.
 type nodeKind uint8
@@ -48,7 +42,6 @@ type node struct {
 type source struct {
 	file  string
 	lines []string
-	count int
 }
 
 // fail says what is wrong at a node, with the offending text and, where there is one,
@@ -90,7 +83,11 @@ func (s *source) parse(data []byte) (root *node, problem *Error) {
 			root, problem = nil, s.failAt(place(1, 1), "the file cannot be read as YAML")
 		}
 	}()
-	file, err := parser.ParseBytes([]byte(text), 0, parser.AllowDuplicateMapKey())
+	tokens := lexer.Tokenize(text)
+	if problem := s.checkTokens(tokens); problem != nil {
+		return nil, problem
+	}
+	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		var at yaml.Error
 		if errors.As(err, &at) && at.GetToken() != nil && at.GetToken().Position != nil {
@@ -123,30 +120,7 @@ func (s *source) scan(text string) *Error {
 	if at := strings.IndexByte(text, 0); at >= 0 {
 		return s.failIn(text, at, "a NUL byte in the file; save it as plain text in UTF-8")
 	}
-	depth := 0
-	for i, line := range s.lines {
-		if len(line) > lineBytesMax {
-			return s.failAt(place(i+1, 1), fmt.Sprintf("the line is too long: %d bytes, at most %d", len(line), lineBytesMax))
-		}
-		if comment := strings.Index(line, " #"); comment >= 0 {
-			line = line[:comment]
-		}
-		if strings.HasPrefix(strings.TrimSpace(line), "#") {
-			continue
-		}
-		for column, r := range line {
-			switch r {
-			case '[', '{':
-				depth++
-			case ']', '}':
-				depth = max(0, depth-1)
-			}
-			if depth > depthMax || r == '-' && column > 4*depthMax && strings.Trim(line[:column], "- ?:") == "" {
-				return s.failAt(place(i+1, column+1), fmt.Sprintf("nested more than %d deep", depthMax))
-			}
-		}
-	}
-	return nil
+	return s.checkLines()
 }
 
 // failIn is an error at a place of the whole text.
@@ -158,23 +132,21 @@ func (s *source) failIn(text string, at int, message string) *Error {
 
 func (s *source) build(from ast.Node, depth int) (*node, *Error) {
 	n := placeOf(from)
-	if s.count++; s.count > nodesMax {
-		return nil, s.failAt(n, fmt.Sprintf("more than %d values in the file", nodesMax))
-	}
 	if depth > depthMax {
 		return nil, s.failAt(n, fmt.Sprintf("nested more than %d deep", depthMax))
 	}
 	switch from := from.(type) {
 	case *ast.MappingNode:
 		n.kind = nodeMapping
+		lines := make(map[string]int, len(from.Values))
 		for _, pair := range from.Values {
-			if err := s.buildPair(n, pair, depth); err != nil {
+			if err := s.buildPair(n, pair, depth, lines); err != nil {
 				return nil, err
 			}
 		}
 	case *ast.MappingValueNode:
 		n.kind = nodeMapping
-		if err := s.buildPair(n, from, depth); err != nil {
+		if err := s.buildPair(n, from, depth, map[string]int{}); err != nil {
 			return nil, err
 		}
 	case *ast.SequenceNode:
@@ -191,7 +163,7 @@ func (s *source) build(from ast.Node, depth int) (*node, *Error) {
 	case *ast.LiteralNode:
 		n.text = from.Value.Value
 	case *ast.AnchorNode, *ast.AliasNode, *ast.TagNode, *ast.MergeKeyNode, *ast.DirectiveNode:
-		return nil, s.fail(n, "anchors, aliases, tags and directives are not used in scenario files", from.GetToken().Value)
+		return nil, s.fail(n, noAnchors, from.GetToken().Value)
 	default:
 		if from == nil || from.GetToken() == nil {
 			return nil, s.failAt(n, "the file cannot be read as YAML")
@@ -201,7 +173,8 @@ func (s *source) build(from ast.Node, depth int) (*node, *Error) {
 	return n, nil
 }
 
-func (s *source) buildPair(n *node, pair *ast.MappingValueNode, depth int) *Error {
+// buildPair adds a key and its value to a mapping. lines has the line of each earlier key.
+func (s *source) buildPair(n *node, pair *ast.MappingValueNode, depth int, lines map[string]int) *Error {
 	key, err := s.build(pair.Key, depth+1)
 	if err != nil {
 		return err
@@ -216,11 +189,10 @@ func (s *source) buildPair(n *node, pair *ast.MappingValueNode, depth int) *Erro
 	if len(n.keys) == 0 {
 		n.line, n.column = key.line, key.column
 	}
-	for _, earlier := range n.keys {
-		if earlier.text == key.text {
-			return s.failAt(key, fmt.Sprintf("the key is already on line %d", earlier.line))
-		}
+	if line, repeated := lines[key.text]; repeated {
+		return s.failAt(key, fmt.Sprintf("the key is already on line %d", line))
 	}
+	lines[key.text] = key.line
 	n.keys, n.values = append(n.keys, key), append(n.values, value)
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 
 // sourceBytesMax is more than the loader accepts: enough of any file for it to
 // say so, and little enough for /dev/zero.
-const sourceBytesMax = 1 << 20
+const sourceBytesMax = 8 << 20
 
 // source is a scenario's text and the name under which it was asked for.
 type source struct {
