@@ -102,7 +102,7 @@ func (a *App) complain(err error) {
 }
 
 // commandNames are those that a user may mistype, which makes them look like files.
-var commandNames = []string{"validate", "list", "schema", "replay", "shrink", "exec", "init", "show", "completion", "help"}
+var commandNames = []string{"validate", "list", "schema", "replay", "shrink", "exec", "import", "init", "show", "completion", "help"}
 
 const longHelp = `simrun runs scenarios against a deterministic Kafka cluster and judges them.
 
@@ -135,7 +135,7 @@ func (a *App) rootCommand() *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w; %s --help lists the flags", err, cmd.CommandPath())
 	})
-	root.AddCommand(a.validateCommand(), a.listCommand(), a.schemaCommand(), a.replayCommand(), a.shrinkCommand(), a.execCommand(), a.childCommand())
+	root.AddCommand(a.validateCommand(), a.listCommand(), a.schemaCommand(), a.replayCommand(), a.shrinkCommand(), a.execCommand(), a.importCommand(), a.childCommand())
 	root.AddCommand(a.initCommand(), a.showCommand())
 	root.ValidArgsFunction = completeScenario
 	for _, cmd := range root.Commands() {

@@ -1,0 +1,69 @@
+// Package importer turns a live Kafka cluster into a scenario file. It sends only read-only
+// requests and never fetches a record. The file holds no address, credential or payload, and
+// its comments list everything that was guessed or left out.
+package importer
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Cluster is what was read from a cluster.
+type Cluster struct {
+	// The rates are those between the snapshots. Everything else comes from after.
+	before, after *survey.Snapshot
+	// A topic, broker or group whose properties could not be read is missing. Brokers are keyed by id.
+	topics, brokers, groups map[string]survey.Config
+	voters                  []int32
+}
+
+// Read completes two snapshots of a cluster with its configuration. What the cluster does
+// not return before ctx ends is named in the scenario's comments.
+func Read(ctx context.Context, client *kgo.Client, before, after *survey.Snapshot) *Cluster {
+	c := &Cluster{before: before, after: after}
+	var brokers, groups []string
+	for _, b := range after.Metadata.Brokers {
+		if after.Unreachable[b.NodeID] == nil {
+			brokers = append(brokers, strconv.Itoa(int(b.NodeID)))
+		}
+	}
+	for name, g := range after.Groups {
+		if g.Type() == survey.TypeConsumer || g.Type() == survey.TypeShare { // a classic group has no properties
+			groups = append(groups, name)
+		}
+	}
+	c.topics, _ = survey.Configs(ctx, client, kmsg.ConfigResourceTypeTopic, after.Metadata.Topics.Names())
+	c.brokers, _ = survey.Configs(ctx, client, kmsg.ConfigResourceTypeBroker, brokers)
+	c.groups, _ = survey.Configs(ctx, client, kmsg.ConfigResourceTypeGroupConfig, groups)
+	c.voters = survey.Voters(ctx, client) // last: without an active controller it uses up the time
+	return c
+}
+
+// Outage is what fails in the scenario's timeline, by the cluster's own rack names and broker ids.
+// The zero value picks the zone that leads the most partitions or, in a cluster of one zone, that broker.
+type Outage struct {
+	Zones   []string
+	Brokers []int32
+}
+
+// Scenario returns the text of a scenario file that the loader accepts.
+func (c *Cluster) Scenario(outage Outage) ([]byte, error) {
+	m := &model{Cluster: c}
+	m.addNodes()
+	m.addBrokerConfig()
+	m.addTopics()
+	m.addProducers()
+	m.addConsumers()
+	m.addTimeline(outage)
+	text := m.yaml()
+	if _, err := scenarios.Load(text, "the imported scenario"); err != nil {
+		return nil, fmt.Errorf("this cluster cannot be written as a scenario: %w", err)
+	}
+	return text, nil
+}

@@ -1,0 +1,161 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// The loader's limits. Past them the quietest topics are left out.
+const (
+	topicsMax     = 10_000
+	partitionsMax = 10_000
+	replicasMax   = 100_000
+)
+
+type topic struct {
+	name string
+	// replicas has the scenario's broker numbers for each partition, the preferred leader first.
+	replicas        [][]int
+	config          []config.KV
+	settings        config.Topic
+	stored, written survey.Volume
+}
+
+func (t *topic) replicationFactor() int { return len(t.replicas[0]) }
+
+func (t *topic) compacted() bool { return (&scenarios.Topic{Settings: t.settings}).Compacted() }
+
+func (m *model) addTopics() {
+	var reserved, tooLarge, moving, behind []string
+	var all []*topic
+	for _, detail := range m.after.Metadata.Topics.Sorted() {
+		switch {
+		case detail.IsInternal:
+		case strings.HasPrefix(detail.Topic, "__"):
+			reserved = append(reserved, detail.Topic)
+		case len(detail.Partitions) > partitionsMax:
+			tooLarge = append(tooLarge, detail.Topic)
+		default:
+			t := &topic{name: detail.Topic, stored: m.after.Stored(detail.Topic), written: m.after.WrittenSince(m.before, detail.Topic)}
+			if m.place(t, detail.Partitions.Sorted()) {
+				moving = append(moving, t.name)
+			}
+			if slices.ContainsFunc(detail.Partitions.Sorted(), func(p kadm.PartitionDetail) bool { return p.Leader < 0 || len(p.ISR) < len(p.Replicas) }) {
+				behind = append(behind, t.name)
+			}
+			all = append(all, t)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *topic) int { return cmp.Compare(b.written.Records.Value, a.written.Records.Value) })
+	replicas := 0
+	for _, t := range all {
+		if n := len(t.replicas) * t.replicationFactor(); replicas+n <= replicasMax && len(m.topicList) < topicsMax {
+			replicas += n
+			m.topicList = append(m.topicList, t)
+		} else {
+			tooLarge = append(tooLarge, t.name)
+		}
+	}
+	if len(m.topicList) == 0 {
+		example := &topic{name: "example"}
+		for partition := range m.nodes {
+			var brokers []int
+			for i := range min(len(m.nodes), 3) {
+				brokers = append(brokers, 1+(partition+i)%len(m.nodes))
+			}
+			example.replicas = append(example.replicas, brokers)
+		}
+		m.topicList = append(m.topicList, example)
+		m.guess("The cluster has no topic that this user may see, so the topic example stands in.")
+	}
+	slices.SortFunc(m.topicList, func(a, b *topic) int { return strings.Compare(a.name, b.name) })
+	m.omit("Topics whose names a scenario reserves", reserved)
+	m.omit("Topics past a scenario's limits of topics, partitions or replicas", tooLarge)
+	m.omit("The extra replicas of topics whose partitions have different numbers of them, as during a reassignment", moving)
+	m.omit("That replicas are out of sync or offline now; the scenario begins healthy. Topics", behind)
+	m.omitted = append(m.omitted, "Replica placement and existing records, which a scenario cannot express. The topics begin empty, "+
+		"and the simulated controller spreads their replicas over the zones, which may be safer than your placement.")
+	m.addTopicConfigs()
+}
+
+// place copies the replica placement, and reports whether it had to cut any partition's list.
+func (m *model) place(t *topic, partitions []kadm.PartitionDetail) (cut bool) {
+	factor := len(m.nodes)
+	for _, p := range partitions {
+		factor = min(factor, len(p.Replicas))
+	}
+	for _, p := range partitions {
+		brokers := make([]int, factor)
+		for i := range brokers {
+			brokers[i] = number(m.nodes, p.Replicas[i])
+		}
+		t.replicas, cut = append(t.replicas, brokers), cut || len(p.Replicas) > factor
+	}
+	return cut
+}
+
+func (m *model) addTopicConfigs() {
+	var unread, refused, lowered []string
+	parse := func(properties []config.KV) (config.Topic, error) {
+		return config.ParseTopic(properties, m.settings.TopicDefaults)
+	}
+	for _, t := range m.topicList {
+		own, ok := m.topics[t.name]
+		if !ok && m.after.Metadata.Topics.Has(t.name) {
+			unread = append(unread, t.name)
+		}
+		properties := selected(own, func(_ string, p survey.Property) bool {
+			// What a topic inherits is in the brokers' properties, if those could be read.
+			return p.Source == kmsg.ConfigSourceDynamicTopicConfig || len(m.brokers) == 0 && p.Source != kmsg.ConfigSourceDefaultConfig
+		})
+		var names []string
+		t.config, t.settings, names = accepted(properties, parse)
+		refused = append(refused, names...)
+		if factor := int64(t.replicationFactor()); t.settings.MinInsyncReplicas > factor {
+			t.config = setProperty(t.config, "min.insync.replicas", factor)
+			lowered = append(lowered, t.name)
+		}
+	}
+	m.omit("The properties of these topics, which could not be read", unread)
+	m.omit("Topic properties that the simulator does not model", refused)
+	if len(lowered) > 0 {
+		m.guess("min.insync.replicas was above the replication factor and is lowered to it, as current brokers do: %s.", nameList(lowered))
+	}
+}
+
+// The range of a record's size in a scenario, and the size of one that could not be measured.
+const (
+	recordBytesMin     = 32
+	recordBytesDefault = 1 << 10
+	// recordBytesMax leaves room for a batch's header in the producer's default max.request.size.
+	recordBytesMax = 1<<20 - batchOverhead
+	batchOverhead  = 256
+)
+
+// recordBytes is the average stored size of the records in the sample or else in the log.
+func (t *topic) recordBytes() (bytes int64, measured bool) {
+	bytes = recordBytesDefault
+	for _, v := range []survey.Volume{t.stored, t.written} {
+		if v.Records.Value > 0 && v.Bytes.Value > 0 && v.Bytes.Missing == v.Records.Missing {
+			bytes, measured = v.Bytes.Value/v.Records.Value, true
+		}
+	}
+	limit := min(t.settings.MaxMessageBytes, t.settings.SegmentBytes) - batchOverhead
+	return max(min(bytes, recordBytesMax, limit), recordBytesMin), measured
+}
+
+// roundDown keeps three significant digits.
+func roundDown(n int64) int64 {
+	scale := int64(1)
+	for n/scale >= 1000 {
+		scale *= 10
+	}
+	return n / scale * scale
+}

@@ -1,0 +1,187 @@
+package importer
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/units"
+)
+
+// lineWidth is where comments and lists are wrapped.
+const lineWidth = 118
+
+// writer writes YAML with comments, which no encoder does.
+type writer struct{ bytes.Buffer }
+
+func (w *writer) line(format string, args ...any) { fmt.Fprintf(w, format+"\n", args...) }
+
+// wrap writes words after a prefix, and begins each further line with indent.
+func (w *writer) wrap(prefix, indent string, words []string) {
+	line := prefix
+	for i, word := range words {
+		switch {
+		case i == 0:
+			line += word
+		case len(line)+1+len(word) > lineWidth:
+			w.line("%s", line)
+			line = indent + word
+		default:
+			line += " " + word
+		}
+	}
+	w.line("%s", line)
+}
+
+// flow writes a key with a list or a mapping between brackets, on as many lines as it takes.
+func (w *writer) flow(indent, key, open string, items []string, closing string) {
+	if len(items) == 0 {
+		return
+	}
+	words := slices.Clone(items)
+	for i := range len(words) - 1 {
+		words[i] += ","
+	}
+	words[len(words)-1] += closing
+	w.wrap(indent+key+": "+open, indent+"  ", words)
+}
+
+func (w *writer) list(indent, key string, items []string) { w.flow(indent, key, "[", items, "]") }
+
+func (w *writer) config(indent string, properties []config.KV) {
+	w.flow(indent, "config", "{ ", each(properties, property), " }")
+}
+
+func each[T config.KV | node | string | []int | int](items []T, text func(T) string) []string {
+	texts := make([]string, len(items))
+	for i, item := range items {
+		texts[i] = text(item)
+	}
+	return texts
+}
+
+func property(kv config.KV) string { return scalar(kv.Name) + ": " + scalar(kv.Value) }
+
+var plainScalar = regexp.MustCompile(`^-?[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
+
+// scalar quotes any text that YAML could read as something else. The result is printable ASCII.
+func scalar(text string) string {
+	if plainScalar.MatchString(text) && !strings.EqualFold(text, "null") {
+		return text
+	}
+	return strconv.QuoteToASCII(text)
+}
+
+func (m *model) yaml() []byte {
+	w := &writer{}
+	w.line("# Written by simrun import on %s. The load was sampled for %s.",
+		m.after.At.UTC().Format("2006-01-02 15:04 UTC"), m.after.At.Sub(m.before.At).Round(100*time.Millisecond))
+	m.guess("The network and the disks have the simulator's defaults, since Kafka does not report them. Set cluster.network and cluster.disks to yours.")
+	w.notes("Guessed", m.guessed)
+	w.notes("Left out", append(m.omitted, "Users, ACLs and quotas."))
+	w.line("\nname: my-cluster\ndescription: %s\nduration: 3m", m.description)
+	m.writeCluster(w)
+	m.writeTopics(w)
+	m.writeWorkload(w)
+	w.line("\ntimeline:")
+	for _, event := range m.timeline {
+		w.line("  - %s", event)
+	}
+	w.line(`
+# A starting point: write your own objectives. Loss, duplicates and order are checked in any case.
+expect:
+  during_fault:
+    produce_unavailability: { per_partition: "max<=45s" }
+    produce_errors: { count: "==0" }
+  after_heal:
+    in_sync_replicas: { reach: 100%%, within: 90s }`)
+	return w.Bytes()
+}
+
+func (w *writer) notes(title string, notes []string) {
+	w.line("#\n# %s:", title)
+	for _, note := range notes {
+		w.wrap("# - ", "#   ", strings.Fields(note))
+	}
+}
+
+func (m *model) writeCluster(w *writer) {
+	zoneOf := func(n node) string { return scalar(n.zone) }
+	w.line("\ncluster:")
+	if m.behavior != "" {
+		w.line("  behavior: %s # the cluster runs brokerd", scalar(m.behavior))
+	}
+	w.list("  ", "zones", each(m.zones, scalar))
+	w.line("  controllers: { nodes: [%s] }\n  brokers:", strings.Join(each(m.controllers, zoneOf), ", "))
+	if m.nodes[0].id != 1 || int(m.nodes[len(m.nodes)-1].id) != len(m.nodes) {
+		ids := strings.Join(each(m.nodes, func(n node) string { return strconv.Itoa(int(n.id)) }), ", ")
+		w.wrap("    # ", "    # ", strings.Fields("Brokers are numbered from 1 here. In that order, their real ids are "+ids+"."))
+	}
+	w.list("    ", "nodes", each(m.nodes, zoneOf))
+	w.config("    ", m.brokerConfig)
+	if slices.ContainsFunc(m.nodes, func(n node) bool { return len(n.overrides) > 0 }) {
+		w.line("    overrides:")
+	}
+	for i, n := range m.nodes {
+		if len(n.overrides) > 0 {
+			w.line("      - nodes: [broker-%d]", i+1)
+			w.config("        ", n.overrides)
+		}
+	}
+}
+
+func (m *model) writeTopics(w *writer) {
+	w.line("\ntopics:")
+	for _, t := range m.topicList {
+		w.line("  %s:\n    partitions: %d\n    replication.factor: %d", scalar(t.name), len(t.replicas), t.replicationFactor())
+		w.config("    ", t.config)
+		if t.stored.Bytes.Value > 0 {
+			w.line("    # holds %s", units.Format(roundDown(t.stored.Bytes.Value), decimalSizes))
+		}
+	}
+	if slices.ContainsFunc(m.consumers, func(c consumer) bool { return len(c.groupConfig) > 0 }) {
+		w.line("\ngroups:")
+	}
+	for _, c := range m.consumers {
+		if len(c.groupConfig) > 0 {
+			w.line("  %s:", scalar(c.group))
+			w.config("    ", c.groupConfig)
+		}
+	}
+}
+
+var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
+
+func (m *model) writeWorkload(w *writer) {
+	w.line("\nworkload:\n  producers:")
+	for _, p := range m.producers {
+		keys := ""
+		if p.topic.compacted() {
+			keys = ", keys: { distribution: uniform }"
+		}
+		w.line("    - { name: %s, topic: %s, count: %d, executor: constant-arrival-rate, rate: %s, message_size: %dB%s }",
+			scalar(p.name), scalar(p.topic.name), p.count, p.rate(), p.recordBytes, keys)
+	}
+	if len(m.consumers) > 0 {
+		w.line("  consumers:")
+	}
+	for _, c := range m.consumers {
+		w.line("    - name: %s\n      group: %s\n      count: %d", scalar(c.name), scalar(c.group), c.count)
+		w.list("      ", "topic", each(c.topics, scalar))
+		if c.share {
+			w.line("      share: true")
+		}
+		if c.static {
+			w.line("      instance_ids: true")
+		}
+		if c.racks {
+			w.line("      racks: true")
+		}
+		w.config("      ", c.config)
+	}
+}
