@@ -12,7 +12,7 @@ RELEASE       ?= 75d17af9
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
 .PHONY: dist dist-test cross bench-cluster at-size
-.PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-packages bench-peers bench-kafka \
+.PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-console bench-packages bench-peers bench-kafka \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
 .PHONY: lint-nested apidiff compat compat-record upgrade
 
@@ -89,6 +89,9 @@ fuzz: ## each fuzz target for FUZZTIME
 bench: ## speed, memory and allocations of whole runs, a minute or two
 	$(GO) test -run '^$$' -bench '^Benchmark(Smoke|Idle|Batches|Singles|Memory|Allocations)$$' -benchtime 1x ./bench
 
+bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
+	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
+
 bench-packages: ## what single packages cost
 	$(GO) test -run '^$$' -bench . -benchmem $$($(GO) list ./... | grep -v /bench$$)
 
@@ -131,7 +134,7 @@ conformance-python: ## clients for Python against real brokers; needs Python 3
 	cd conformance && $(GO) vet -tags python . && $(GO) test -tags python -count=1 -timeout 20m -v -run Python .
 
 conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, its answers and its speed beside ours; needs Java 17 and Maven
-	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle' .
+	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle|OnKafka' .
 	$(MAKE) bench-kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
 kill-loop: ## kill -9 of three brokers under load, N times, half of it to preallocated files

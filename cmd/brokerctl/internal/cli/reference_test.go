@@ -124,7 +124,7 @@ func TestEveryKeyHasAMeaning(t *testing.T) {
 			}
 		}
 	}
-	silent := map[string]bool{"brokerctl profile create": true, "brokerctl profile use": true, "brokerctl profile delete": true}
+	silent := map[string]bool{"brokerctl console": true, "brokerctl profile create": true, "brokerctl profile use": true, "brokerctl profile delete": true}
 	var check func(*cobra.Command)
 	check = func(cmd *cobra.Command) {
 		for _, child := range cmd.Commands() {

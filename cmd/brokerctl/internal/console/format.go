@@ -1,0 +1,97 @@
+package console
+
+import (
+	"fmt"
+	"html/template"
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+var templateFuncs = template.FuncMap{
+	"int":        func(n int) string { return grouped(int64(n)) },
+	"number":     grouped,
+	"count":      count,
+	"total":      total,
+	"size":       size,
+	"recordRate": recordRate,
+	"byteRate":   byteRate,
+	"offset":     offsetText,
+	"clock":      func(t time.Time) string { return t.UTC().Format("15:04:05 UTC") },
+	"timestamp":  func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05.000") },
+	"join":       strings.Join,
+	"topicURL":   topicURL,
+	"groupURL":   groupURL,
+}
+
+const unknown = "unknown"
+
+// grouped writes 1234567 as 1,234,567.
+func grouped(n int64) string {
+	text := strconv.FormatInt(n, 10)
+	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
+
+// count writes "1 topic" or "1,200 topics".
+func count(n int, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return grouped(int64(n)) + " " + thing + "s"
+}
+
+// sumText writes a sum so that a missing term never passes for zero.
+func sumText(sum survey.Sum, text string) string {
+	switch {
+	case sum.Missing == 0:
+		return text
+	case sum.Value == 0:
+		return unknown
+	}
+	return "≥ " + text
+}
+
+func total(sum survey.Sum) string { return sumText(sum, grouped(sum.Value)) }
+
+func size(sum survey.Sum) string { return sumText(sum, show.Bytes(sum.Value).String()) }
+
+func recordRate(sum survey.Sum) string {
+	if sum.Value > 0 && sum.Value < 10*rateScale {
+		return sumText(sum, fmt.Sprintf("%.2g/s", float64(sum.Value)/rateScale))
+	}
+	return sumText(sum, grouped((sum.Value+rateScale/2)/rateScale)+"/s")
+}
+
+func byteRate(sum survey.Sum) string {
+	return sumText(sum, show.Bytes(sum.Value/rateScale).String()+"/s")
+}
+
+// offsetText writes an offset without separators, since people copy it. A negative one is not known.
+func offsetText(offset int64) string {
+	if offset < 0 {
+		return unknown
+	}
+	return strconv.FormatInt(offset, 10)
+}
+
+func address(b kadm.BrokerDetail) string { return net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))) }
+
+func brokerName(id int32) string { return fmt.Sprintf("broker %d", id) }
+
+func topicURL(name string) string { return "/topics/" + url.PathEscape(name) }
+
+func groupURL(name string) string { return "/group?name=" + url.QueryEscape(name) }
+
+// containsFold reports whether text contains a search term, in any case.
+func containsFold(text, term string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.TrimSpace(term)))
+}

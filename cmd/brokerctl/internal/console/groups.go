@@ -1,0 +1,196 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/problem"
+)
+
+type groupsView struct {
+	frame
+	Search, Sort string
+	Rows         []groupRow
+	Pager        pager
+	// Problem is why groups may be missing.
+	Problem string
+}
+
+func byLag(a, b groupRow) int { return cmp.Compare(b.Lag.Value, a.Lag.Value) }
+
+func (c *Console) groupsPage(r *http.Request, s *state) (view, error) {
+	v := &groupsView{frame: frame{Template: "groups", Title: "Groups", Section: "groups"}, Search: r.URL.Query().Get("q"), Sort: r.URL.Query().Get("sort")}
+	if err := s.snapshot.GroupsErr; err != nil {
+		v.Problem = c.client.Explain(err).Error()
+	}
+	matches := func(name string) bool { return containsFold(name, v.Search) }
+	var rows []groupRow
+	for _, g := range s.groups {
+		if matches(g.Name) || slices.ContainsFunc(g.Topics, matches) {
+			rows = append(rows, g)
+		}
+	}
+	if v.Sort == "lag" {
+		slices.SortStableFunc(rows, byLag)
+	}
+	v.Rows, v.Pager = paginate(r, rows)
+	return v, nil
+}
+
+type groupView struct {
+	frame
+	Group   groupRow
+	Charts  []chart
+	Members []memberRow
+	Rows    []lagRow
+	Pager   pager
+	// LagMax is the largest lag of a partition, the full length of a bar.
+	LagMax int64
+}
+
+type memberRow struct{ Client, Instance, Host, Partitions string }
+
+type lagRow struct {
+	Topic     string
+	Partition int32
+	// Committed is -1 if the group has committed nothing, and End if it is not known.
+	Committed, End int64
+	Lag            survey.Sum
+	Client         string
+}
+
+func (c *Console) groupPage(r *http.Request, s *state) (view, error) {
+	name := r.URL.Query().Get("name")
+	v := &groupView{frame: frame{Template: "group", Title: name, Section: "groups"}}
+	if i := slices.IndexFunc(s.groups, func(g groupRow) bool { return g.Name == name }); i >= 0 {
+		v.Group = s.groups[i]
+	} else if err := s.snapshot.GroupsErr; err != nil {
+		v.Group = groupRow{Name: name, Lag: survey.Sum{Missing: 1}, Problem: c.client.Explain(err).Error()}
+	} else {
+		return nil, problem.Missing("group %q does not exist", name)
+	}
+	g := s.snapshot.Groups[name]
+	v.Charts = []chart{{ID: "lag", Title: "Lag", Now: total(v.Group.Lag), Data: c.monitor.history.json(series{groupLag, name})}}
+	for i, m := range g.Members {
+		row := memberRow{Client: m.ClientID, Host: strings.TrimPrefix(m.ClientHost, "/")}
+		if m.InstanceID != nil {
+			row.Instance = *m.InstanceID
+		}
+		for _, topic := range g.Assignment(i).Sorted() {
+			row.Partitions += topic.Topic + ":" + ops.Runs(topic.Partitions) + " "
+		}
+		v.Members = append(v.Members, row)
+	}
+	var rows []lagRow
+	for _, p := range g.Lag.Sorted() {
+		row := lagRow{Topic: p.Topic, Partition: p.Partition, Committed: p.Commit.At, End: -1}
+		if p.End.Err == nil {
+			row.End = p.End.Offset
+		}
+		if p.Member != nil {
+			row.Client = p.Member.ClientID
+		}
+		row.Lag.Add(p.Lag, p.Err == nil)
+		v.LagMax = max(v.LagMax, p.Lag)
+		rows = append(rows, row)
+	}
+	v.Rows, v.Pager = paginate(r, rows)
+	return v, nil
+}
+
+type resetView struct {
+	frame
+	Group string
+	Rows  []ops.ResetRow
+	// Replayed and Skipped count the records that the group would read again, and never read.
+	Replayed, Skipped int64
+	// Plan has a line for each partition. Applying it commits exactly the offsets that were shown.
+	Plan string
+}
+
+const planLine = "%s %d %d\n"
+
+// previewReset computes new offsets and changes nothing.
+func (c *Console) previewReset(ch *change) (outcome, error) {
+	reset, err := c.resetOf(ch)
+	if err != nil {
+		return outcome{}, err
+	}
+	v := &resetView{frame: frame{Template: "group"}, Group: ch.form.Get("group")}
+	if v.Rows, err = ch.ResetOffsets(v.Group, reset); err != nil {
+		return outcome{}, err
+	}
+	var plan strings.Builder
+	for _, row := range v.Rows {
+		fmt.Fprintf(&plan, planLine, row.Topic, row.Partition, row.After)
+		if row.Before != nil {
+			v.Replayed += max(*row.Before-row.After, 0)
+			v.Skipped += max(row.After-*row.Before, 0)
+		}
+	}
+	v.Plan = plan.String()
+	return outcome{preview: v}, nil
+}
+
+func (c *Console) resetOf(ch *change) (reset ops.Reset, err error) {
+	reset.Dry = true
+	if reset.Topics, err = ops.ChosenTopics(strings.Fields(ch.text("topics"))); err != nil {
+		return reset, err
+	}
+	at := ch.text("at")
+	number, numberErr := strconv.ParseInt(at, 10, 62) // two of them can be added
+	switch ch.text("to") {
+	case "earliest":
+		reset.Target.From = ops.FromStart
+	case "latest":
+		reset.Target.From = ops.FromEnd
+	case "time":
+		reset.Target.From = ops.FromTime
+		reset.Target.At, err = ops.ParseMoment(isoTime(at), c.monitor.now())
+	case "offset":
+		if reset.Target.Number = number; numberErr != nil || number < 0 {
+			err = problem.Input("offset %q: write a whole number from 0", at)
+		}
+	case "shift":
+		if reset.Shift = &number; numberErr != nil {
+			err = problem.Input("shift %q: write a number of records such as 100 or -100", at)
+		}
+	default:
+		err = problem.Input("choose where to move the offsets")
+	}
+	return reset, err
+}
+
+// applyReset commits the offsets of a preview.
+func (c *Console) applyReset(ch *change) (outcome, error) {
+	group := ch.form.Get("group")
+	reset := ops.Reset{Offsets: map[ops.TopicPartition]int64{}}
+	for line := range strings.Lines(ch.text("plan")) {
+		var p ops.TopicPartition
+		var offset int64
+		if _, err := fmt.Sscanf(line, planLine, &p.Topic, &p.Partition, &offset); err != nil {
+			return outcome{}, problem.Input("the preview is damaged; preview the reset again")
+		}
+		reset.Offsets[p] = offset
+		if n := len(reset.Topics); n == 0 || reset.Topics[n-1].Name != p.Topic {
+			reset.Topics = append(reset.Topics, ops.ChosenTopic{Name: p.Topic})
+		}
+		last := &reset.Topics[len(reset.Topics)-1]
+		last.Partitions = append(last.Partitions, p.Partition)
+	}
+	if len(reset.Offsets) == 0 {
+		return outcome{}, problem.Input("preview the reset first")
+	}
+	rows, err := ch.ResetOffsets(group, reset)
+	if err != nil {
+		return outcome{}, err
+	}
+	c.monitor.await(c.ctx, func(*state) bool { return true }) // the coordinator has the offsets once it acknowledges them
+	return outcome{next: groupURL(group), notice: fmt.Sprintf("Reset the offsets of %s.", count(len(rows), "partition"))}, nil
+}

@@ -1,0 +1,98 @@
+package console
+
+import (
+	"bytes"
+	"encoding/hex"
+	"encoding/json"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// How much of a record a page shows.
+const (
+	previewBytesMax = 200
+	textBytesMax    = 32 << 10
+	dumpBytesMax    = 2 << 10
+	headersMax      = 50
+)
+
+type recordView struct {
+	Partition  int32
+	Offset     int64
+	Time       time.Time
+	Key, Value content
+	// Headers are the first of HeaderCount.
+	Headers     []headerView
+	HeaderCount int
+}
+
+type headerView struct{ Name, Value content }
+
+// content is a key, a value or a header as text.
+type content struct {
+	// Format is null, empty, JSON, text or binary.
+	Format string
+	Size   show.Bytes
+	// Preview is the beginning on one line. Full is indented JSON, the text, or a hex dump.
+	Preview, Full string
+	// Cut is set if Full is only the beginning.
+	Cut bool
+}
+
+func viewRecord(r *kgo.Record) recordView {
+	v := recordView{Partition: r.Partition, Offset: r.Offset, Time: r.Timestamp, Key: viewContent(r.Key), Value: viewContent(r.Value), HeaderCount: len(r.Headers)}
+	for _, h := range r.Headers[:min(len(r.Headers), headersMax)] {
+		name, value := viewContent([]byte(h.Key)), viewContent(h.Value)
+		name.Full, value.Full = "", "" // a header is shown on one line
+		v.Headers = append(v.Headers, headerView{name, value})
+	}
+	return v
+}
+
+func viewContent(data []byte) content {
+	c := content{Format: "text", Size: show.Bytes(len(data))}
+	switch {
+	case data == nil:
+		c.Format = "null"
+	case len(data) == 0:
+		c.Format = "empty"
+	case !utf8.Valid(data) || bytes.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }):
+		c.Format, c.Cut = "binary", len(data) > dumpBytesMax
+		c.Preview = "0x" + beginning([]byte(hex.EncodeToString(data[:min(len(data), previewBytesMax)])), previewBytesMax)
+		c.Full = hex.Dump(data[:min(len(data), dumpBytesMax)])
+	default:
+		c.Preview = beginning(data, previewBytesMax)
+		if indented, ok := indentJSON(data); ok {
+			c.Format, data = "JSON", indented
+		}
+		c.Full, c.Cut = beginning(data, textBytesMax), len(data) > textBytesMax
+	}
+	return c
+}
+
+// indentJSON indents an object or array. Numbers and the order of keys stay as they were written.
+func indentJSON(data []byte) ([]byte, bool) {
+	trimmed := bytes.TrimSpace(data)
+	// Each level of nesting adds to every line, so a run of brackets would grow to its length squared.
+	const bracketsMax = 1000
+	if len(trimmed) == 0 || len(trimmed) > textBytesMax || trimmed[0] != '{' && trimmed[0] != '[' ||
+		bytes.Count(trimmed, []byte("["))+bytes.Count(trimmed, []byte("{")) > bracketsMax {
+		return nil, false
+	}
+	var out bytes.Buffer
+	err := json.Indent(&out, trimmed, "", "  ")
+	return out.Bytes(), err == nil
+}
+
+// beginning returns at most limit bytes of valid UTF-8, and an ellipsis if there are more.
+func beginning(text []byte, limit int) string {
+	if len(text) <= limit {
+		return string(text)
+	}
+	return strings.ToValidUTF8(string(text[:limit]), "") + "…"
+}
