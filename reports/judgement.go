@@ -50,9 +50,25 @@ func (r *Result) contradicts(claim string) bool {
 	return slices.ContainsFunc(r.Anomalies, func(a Anomaly) bool { return a.Claim == claim })
 }
 
+// checks is false for permitted_anomalies, which only lists what is legal, and so cannot pass or fail.
+func (c *Claim) checks() bool { return c.Name != "permitted_anomalies" }
+
+func (r *Result) claimsNotMade() (n int) {
+	for i := range r.Claims {
+		if !r.Claims[i].Made {
+			n++
+		}
+	}
+	return n
+}
+
+func (r *Result) hasReason(kind ReasonKind) bool {
+	return slices.ContainsFunc(r.TypedReasons, func(reason Reason) bool { return reason.Kind == kind })
+}
+
 func (r *Result) claimTally() (made, held int) {
 	for i := range r.Claims {
-		if r.Claims[i].Made {
+		if r.Claims[i].Made && r.Claims[i].checks() {
 			made++
 			if r.Claims[i].Held {
 				held++
@@ -86,7 +102,7 @@ func (a *Anomaly) sentence() string {
 // gives away: exactly as many as the elections explain, if they can explain it.
 func (r *Result) lossPermitted() bool {
 	p := r.PermittedLoss
-	return p != nil && r.Records.Lost > 0 && p.Observed == r.Records.Lost && (p.Predicted == p.Observed || p.Unpredictable)
+	return p != nil && !r.hasReason(RecordsLost) && r.Records.Lost > 0 && p.Observed == r.Records.Lost && (p.Predicted == p.Observed || p.Unpredictable)
 }
 
 func (v Verdict) mark() mark {

@@ -19,9 +19,10 @@ const (
 	RecordsLost       ReasonKind = "records_lost"       // and expect.loss is none
 	LossMispredicted  ReasonKind = "loss_mispredicted"  // the elections explain more or less loss than there is
 	MetadataLost      ReasonKind = "metadata_lost"
-	NoProgress        ReasonKind = "no_progress"    // the cluster or a group did not recover after the last heal
-	BootstrapLost     ReasonKind = "bootstrap_lost" // all of a group's bootstrap servers were decommissioned
-	ProgramFailed     ReasonKind = "program_failed" // the program of simrun exec
+	InjectedDamage    ReasonKind = "injected_damage" // the timeline changed stored bytes, and readers or replicas met them
+	NoProgress        ReasonKind = "no_progress"     // the cluster or a group did not recover after the last heal
+	BootstrapLost     ReasonKind = "bootstrap_lost"  // all of a group's bootstrap servers were decommissioned
+	ProgramFailed     ReasonKind = "program_failed"  // the program of simrun exec
 )
 
 // The kinds of reason that make a run inconclusive.

@@ -40,7 +40,7 @@ type Result struct {
 	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 
 	// TypedReasons are Reasons with their kinds.
-	TypedReasons []Reason `json:"-"`
+	TypedReasons []Reason `json:"typed_reasons,omitempty"`
 	// NotChecked lists what the verdict does not cover, one sentence each.
 	NotChecked []string `json:"not_checked,omitempty"`
 
@@ -68,6 +68,8 @@ type Result struct {
 	// had lost, as the configuration permits, the member id that it had given them.
 	FencedMembers int   `json:"fenced_members,omitempty"`
 	ProduceErrors int64 `json:"produce_errors"` // shown to the application
+	// CallErrors counts the other errors that applications saw: commits and transaction calls that threw.
+	CallErrors int64 `json:"call_errors,omitempty"`
 	// ClientErrors counts what clients were told, by text: in the simulation ProduceErrors by
 	// Kafka's name or the setting that ended them, in the real world whatever franz-go said.
 	ClientErrors map[string]int64 `json:"client_errors,omitempty"`

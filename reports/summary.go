@@ -154,7 +154,7 @@ func (c *scenarioSummary) add(r *Result) {
 	_, across := zoneBytes(r.ZoneTraffic)
 	c.across.add(float64(across), r.Seed)
 	c.rebalances.add(float64(r.Rebalances), r.Seed)
-	c.errors.add(float64(r.ProduceErrors), r.Seed)
+	c.errors.add(float64(r.ProduceErrors+r.CallErrors), r.Seed)
 }
 
 // Text is the summary in at most 80 columns: one block per scenario with its

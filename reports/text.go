@@ -124,14 +124,14 @@ func (t *terminal) claims(r *Result) {
 	}
 	made, held := r.claimTally()
 	facts := []string{fmt.Sprintf("%d of %d held", held, made)}
-	if n := len(r.Claims) - made; n > 0 {
+	if n := r.claimsNotMade(); n > 0 {
 		facts = append(facts, fmt.Sprintf("%d not made", n))
 	}
 	t.section("Claims", glued(facts...))
 	names := map[string][]string{} // by their topics, which are in the order of the first claim
 	var topics []string
 	for i := range r.Claims {
-		if c := &r.Claims[i]; c.Made && c.Held {
+		if c := &r.Claims[i]; c.Made && c.Held && c.checks() {
 			if names[c.of()] == nil {
 				topics = append(topics, c.of())
 			}
@@ -206,7 +206,7 @@ func (t *terminal) records(r *Result) {
 	for _, f := range r.fates() {
 		t.labelled(f.Name, clean(f.Value))
 	}
-	if p := r.PermittedLoss; p != nil {
+	if p := r.PermittedLoss; p != nil && !r.hasReason(RecordsLost) { // whose text explains the loss
 		verb := "as predicted from the elections"
 		switch {
 		case p.Unpredictable:
@@ -316,7 +316,7 @@ func (t *terminal) unavailability(r *Result) {
 
 func (t *terminal) churn(r *Result) {
 	rebalances := plural(int64(r.Rebalances), "rebalance", "rebalances")
-	errors := plural(r.ProduceErrors, "error shown to applications", "errors shown to applications")
+	errors := plural(r.ProduceErrors+r.CallErrors, "error shown to applications", "errors shown to applications")
 	facts := glued(plural(int64(r.Elections), "leader election", "leader elections"),
 		plural(int64(r.ControllerElections), "controller election", "controller elections"), rebalances,
 		fmt.Sprintf("ISR %s out, %s in", count(int64(r.ISRShrinks)), count(int64(r.ISRExpands))),

@@ -45,15 +45,18 @@ var requests = []struct {
 }{
 	{controllers, controllers, nil}, // raft, under a key of our own
 	{brokers, controllers, []string{"AllocateProducerIDs", "AlterPartition", "BrokerHeartbeat", "BrokerRegistration", "CreateTopics", "Envelope"}},
-	{brokers, brokers, []string{"DeleteShareGroupState", "Fetch", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
+	{brokers, brokers, []string{"AddPartitionsToTxn", "WriteTxnMarkers", "Produce", "DeleteShareGroupState", "Fetch", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
 		"ReadShareGroupStateSummary", "WriteShareGroupState"}},
 	{producers | consumers | operators, brokers, []string{"ApiVersions", "Metadata"}},
-	{producers, brokers, []string{"InitProducerID", "Produce"}},
+	// A consumer that copies has a transactional producer.
+	{producers | consumers, brokers, []string{"InitProducerID", "Produce", "FindCoordinator", "AddPartitionsToTxn", "EndTxn"}},
+	{consumers, brokers, []string{"AddOffsetsToTxn", "TxnOffsetCommit"}},
 	{consumers | operators, brokers, []string{"Fetch", "ListOffsets", "OffsetForLeaderEpoch"}},
-	{consumers, brokers, []string{"FindCoordinator", "Heartbeat", "JoinGroup", "LeaveGroup", "OffsetCommit", "OffsetFetch", "SyncGroup",
+	{consumers, brokers, []string{"Heartbeat", "JoinGroup", "LeaveGroup", "OffsetCommit", "OffsetFetch", "SyncGroup",
 		"ConsumerGroupHeartbeat", "ShareAcknowledge", "ShareFetch", "ShareGroupHeartbeat"}},
 	{operators, brokers, []string{"AlterPartitionAssignments", "CreatePartitions", "CreateTopics", "DeleteTopics", "ElectLeaders",
-		"IncrementalAlterConfigs", "UnregisterBroker"}},
+		"IncrementalAlterConfigs", "UnregisterBroker", "AlterClientQuotas", "DeleteRecords", "UpdateFeatures",
+		"FindCoordinator", "OffsetCommit", "OffsetFetch"}},
 }
 
 // Sends tells whether a request of this name may go from one role to another, as

@@ -151,6 +151,7 @@ func (l *ledger) broken(r *reader, p lin.Partition, offset int64, what string) {
 // told counts an error that a client has shown its application, other than that of a record.
 func (l *ledger) told(what string, err error) {
 	defer l.observe()()
+	l.Counts.CallErrors++
 	l.Counts.Errors[what+": "+err.Error()]++
 }
 

@@ -20,7 +20,11 @@ const stuckAfter = 2 * time.Minute
 // every partition has a leader and a whole ISR, and every group receives what there is. A slow group may be behind, but
 // must make progress. It also waits for the operator's actions to complete.
 func (r *run) awaitLiveness() {
-	deadline := r.World.Now().Add(drainMax)
+	deadline, patience := r.World.Now().Add(drainMax), r.patience()
+	groupDeadline := deadline
+	if patience > stuckAfter {
+		groupDeadline = r.World.Now().Add(max(drainMax, 3*patience)) // long enough to tell a slow group from a stuck one
+	}
 	moved, progress := r.World.Now(), r.History.Progress()
 	defer r.checkBootstrap()
 	for {
@@ -32,19 +36,31 @@ func (r *run) awaitLiveness() {
 		switch problem := r.unhealthy(); {
 		case problem == "" && behind == "" && len(r.faults.Unfinished()) == 0:
 			return
-		case behind != "" && now.Sub(moved) >= stuckAfter:
-			r.fail(reports.NoProgress, fmt.Sprintf("%s, and got nothing new for %s after everything had settled%s", behind, stuckAfter, r.explainRepeats(group)))
+		case behind != "" && now.Sub(moved) >= patience:
+			r.fail(reports.NoProgress, fmt.Sprintf("%s, and got nothing new for %s after everything had settled%s", behind, patience, r.explainRepeats(group)))
 			return
 		case problem != "" && now >= deadline:
 			r.fail(reports.NoProgress, fmt.Sprintf("%s, %s after everything had settled", problem, drainMax))
 			return
-		case now >= deadline:
+		case now >= deadline && (behind == "" || now >= groupDeadline):
 			return // slow, but making progress
 		}
 		if !r.until(now.Add(time.Second)) {
 			return
 		}
 	}
+}
+
+// patience is how long a healthy group may receive nothing new: twice what its configuration allows for one poll's
+// work or for a session, and at least stuckAfter.
+func (r *run) patience() time.Duration {
+	longest := stuckAfter
+	for i := range r.Scenario.Workload.Consumers {
+		c := &r.Scenario.Workload.Consumers[i]
+		work := min(time.Duration(c.Settings.MaxPollRecords)*c.ProcessingTime, time.Duration(c.Settings.MaxPollIntervalMillis)*time.Millisecond)
+		longest = max(longest, 2*work, 2*time.Duration(c.Settings.SessionTimeoutMillis)*time.Millisecond)
+	}
+	return longest
 }
 
 func (r *run) fail(kind reports.ReasonKind, text string) {

@@ -119,7 +119,7 @@ func (r *run) outcome() *Outcome {
 		Faults: r.faults.Report(), FaultsInjected: faults + actions,
 	}
 	r.Describe(res)
-	e.FaultsInjected = faults
+	e.FaultsInjected, e.Damage = faults, r.faults.Damage()
 	e.Unhealed = e.Partial && (!r.faults.Done() || r.History.Faults.LastHeal() > r.World.Now())
 	e.Doubts, e.Timeline = append(e.Doubts, r.Observer.Refusals()...), r.faults.Missed
 	if !e.Partial {

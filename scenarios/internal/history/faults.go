@@ -95,14 +95,27 @@ func (f *Faults) Overlap(from, to clock.Instant) (sum time.Duration) {
 }
 
 // cause is when the fault began to which a stall is attributed: the newest fault that was active when the stall
-// began, give or take StallMin, or else the first that began during the stall.
+// began, give or take StallMin, or else the first that began during the stall, or else the one that ended last before
+// it: a returning broker can stall a partition long after the heal.
 func (f *Faults) cause(from, to clock.Instant) (began clock.Instant, found bool) {
 	for _, w := range f.Windows {
 		if w.From <= to && f.end(w) >= from && (!found || w.From <= from.Add(StallMin)) {
 			began, found = w.From, true
 		}
 	}
-	return began, found
+	if found {
+		return began, true
+	}
+	var last *Window
+	for _, w := range f.Windows {
+		if w.From <= from && (last == nil || w.To >= last.To) {
+			last = w
+		}
+	}
+	if last == nil {
+		return 0, false
+	}
+	return last.From, true
 }
 
 // quietAfter is how long after a fault every broker knows the leaders: a session (9 s) for fencing, and time

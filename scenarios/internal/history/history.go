@@ -91,6 +91,7 @@ type Counts struct {
 	Dropped                   int64 // never sent
 	Retries                   int64 // of batches
 	Phantoms                  int64 // delivered after they had been lost
+	CallErrors                int64 // commits and transaction calls that threw
 	FencedMembers             int   // static members that a coordinator knew by another member id
 	ProduceErrors             Tally // by the intended send
 	// Errors counts the errors that applications saw, by their text.
@@ -334,5 +335,5 @@ func (h *History) Close() {
 	for _, s := range []*Stall{&h.Cluster.Admin, &h.Cluster.UnderReplicated, &h.Cluster.UnderMinISR} {
 		s.Close(now, clock.Never, h.Faults)
 	}
-	h.transactions.close()
+	h.closeTransactions()
 }

@@ -54,13 +54,13 @@ func (h *History) Lag(g *Group) (total, worst int64, counts bool) {
 	return total, worst, true
 }
 
-// Unread is how many records lie behind everything that a group has read, or that a share group has not finished.
+// Unread is how many records lie behind everything that a group has read or skipped, or that a share group has not finished.
 func (h *History) Unread(g *Group) (records int64) {
 	for p := range h.PartitionsOf(g) {
 		if x, end := g.Partition(p), h.Partition(p).AckedEnd; g.Share {
 			records += h.Unfinished(g, p, end)
 		} else {
-			records += max(0, end-max(x.Frontier, x.skips.byOperator))
+			records += max(0, end-max(x.Frontier, h.skippedTo(g, p)))
 		}
 	}
 	return records

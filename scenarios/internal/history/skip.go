@@ -77,8 +77,8 @@ func (h *History) Skipped(g *Group) (p reports.PassedOver) {
 		for i := range g.Partitions[t] {
 			s := &g.Partitions[t][i].skips
 			spans := s.spans
-			if at := g.Partitions[t][i].Frontier; s.byOperator > at { // and it has read nothing since
-				spans = append(slices.Clip(spans), Offsets{at, s.byOperator})
+			if at, to := g.Partitions[t][i].Frontier, h.skippedTo(g, At(t, i)); to > at { // and it has read nothing since
+				spans = append(slices.Clip(spans), Offsets{at, to})
 			}
 			for _, x := range spans {
 				markers := h.Checkers.Transactions.Markers(At(t, i), x.From, x.To)
@@ -89,11 +89,27 @@ func (h *History) Skipped(g *Group) (p reports.PassedOver) {
 					p.Why = "reset_offsets took it to a later offset"
 				case g.Earliest && x.To <= h.Topics[t].Partitions[i].Deleted:
 					p.Why = "delete_records had taken them away"
+				case !g.Earliest && x.From < h.Topics[t].Partitions[i].LogStart && x.From > 0:
+					p.Why = "its next record had been deleted, and auto.offset.reset took it to a later offset"
 				}
 			}
 		}
 	}
 	return p
+}
+
+// skippedTo is the offset below which a group will receive nothing more: an operator or auto.offset.reset has moved it
+// there, or the log starts there.
+func (h *History) skippedTo(g *Group, at lin.Partition) int64 {
+	s, p := &g.Partition(at).skips, h.Partition(at)
+	if g.Share || !g.Subscribed[at.Topic] {
+		return s.byOperator
+	}
+	to := p.LogStart
+	if !s.isCarried(s.to) { // a consumer that carries a position may be waiting there, and return
+		to = max(to, s.to)
+	}
+	return max(s.byOperator, min(to, p.AckedEnd))
 }
 
 // deletedUnread is how many records of a deleted topic a group has not read.

@@ -28,6 +28,8 @@ type Stall struct {
 	InFault, Outside time.Duration
 	// Recovery is the longest time from the start of a fault to the end of a stall that it caused.
 	Recovery time.Duration
+	// Aftermath is the longest part of such a stall that lay outside faults.
+	Aftermath time.Duration
 	// Unending is set if the run ended during a stall.
 	Unending bool
 }
@@ -84,7 +86,7 @@ func (s *Stall) record(from, now clock.Instant, f *Faults) {
 		s.InFault = max(s.InFault, d)
 	}
 	if began, found := f.cause(from, now); found && d >= StallMin+s.own {
-		s.Recovery = max(s.Recovery, now.Sub(began))
+		s.Recovery, s.Aftermath = max(s.Recovery, now.Sub(began)), max(s.Aftermath, d-in-s.own)
 	}
 	s.Outside = max(s.Outside, d-in)
 }

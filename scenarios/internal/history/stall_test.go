@@ -68,7 +68,8 @@ func TestRecoveryIsFromTheFaultThatStruck(t *testing.T) {
 		{60100 * time.Millisecond, 80 * time.Second, 20 * time.Second},
 		{5 * time.Second, 20 * time.Second, 10 * time.Second},
 		{599 * time.Second, 605 * time.Second, 5 * time.Second},
-		{601 * time.Second, 605 * time.Second, 0},
+		{601 * time.Second, 605 * time.Second, 5 * time.Second},
+		{time.Second, 5 * time.Second, 0},
 		{70 * time.Second, 70500 * time.Millisecond, 0},
 	} {
 		var s Stall

@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -29,9 +30,10 @@ type Grant struct {
 // transactor is a transactional producer.
 type transactor struct {
 	lastEvent  uint64
-	open       bool  // as far as the producer knows
-	committing bool  // it has requested the commit
-	acked      int64 // records of the open transaction
+	deadline   clock.Instant // of the open transaction, by transaction.timeout.ms
+	open       bool          // as far as the producer knows
+	committing bool          // it has requested the commit
+	acked      int64         // records of the open transaction
 }
 
 func (t *transactions) of(producer int32) *transactor {
@@ -64,10 +66,25 @@ func (t *transactions) notCommitted(p *transactor, timedOut bool) {
 	p.open = false
 }
 
-func (t *transactions) close() {
-	for i := range t.producers {
-		t.notCommitted(&t.producers[i], false)
+// endAbandoned ends a transaction that a killed producer has left open. Unless a new process took over in time, the
+// coordinator has aborted it at its deadline.
+func (h *History) endAbandoned(p *transactor) { h.transactions.notCommitted(p, h.Now() > p.deadline) }
+
+func (h *History) closeTransactions() {
+	for i := range h.transactions.producers {
+		h.endAbandoned(&h.transactions.producers[i])
 	}
+}
+
+// transactionTimeout is a producer's transaction.timeout.ms.
+func (h *History) transactionTimeout(producer int32) time.Duration {
+	for i := range h.Scenario.Workload.Producers {
+		p := &h.Scenario.Workload.Producers[i]
+		if producer -= int32(p.Count); producer < 0 {
+			return time.Duration(p.Settings.TransactionTimeoutMillis) * time.Millisecond
+		}
+	}
+	return time.Duration(h.Readers[producer].Consumer.CopyProducer().TransactionTimeoutMillis) * time.Millisecond
 }
 
 // Transactions counts the transactions that have ended.
@@ -103,8 +120,8 @@ type Transaction struct {
 func (h *History) TransactionBegun(t Transaction) {
 	p := h.transactions.of(t.Producer)
 	h.Checkers.Transactions.Begun(t.First)
-	h.transactions.notCommitted(p, false) // left open by a producer that was killed
-	*p = transactor{open: true, lastEvent: h.Event()}
+	h.endAbandoned(p)
+	*p = transactor{open: true, lastEvent: h.Event(), deadline: h.Now().Add(h.transactionTimeout(t.Producer))}
 }
 
 // TransactionEnding records that a producer is about to request the commit or the abort.

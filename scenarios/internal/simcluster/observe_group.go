@@ -129,3 +129,9 @@ func (o *Observer) FetchAnswered(reader int32, p client.TopicPartition, offset i
 	fetched.Coordinator, fetched.CoordinatorSince = o.cluster.coordinatorSince(o.history.GroupOf(reader).Name)
 	o.history.OffsetFetched(fetched)
 }
+
+// CallFailed implements client.FailureObserver.
+func (o *Observer) CallFailed(f *client.CallFailure) {
+	o.history.Counts.CallErrors++
+	o.history.Counts.Errors[f.Call.String()+": "+f.Reason]++
+}

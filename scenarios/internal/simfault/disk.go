@@ -2,11 +2,13 @@ package simfault
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
@@ -121,4 +123,15 @@ func disturbedOperations(w *sim.World, h netsim.HostID, e *scenarios.Event) (n i
 		n += int64(stats.Refused)
 	}
 	return n
+}
+
+// Damage describes the stored bytes that faults have changed; "" if none.
+func (in *Injector) Damage() string {
+	var all []string
+	for _, f := range in.Begun {
+		if f.Event.Damages() && len(f.Notes) > 0 {
+			all = append(all, fmt.Sprintf("at %s, %s", f.From.Sub(history.Origin), strings.Join(f.Notes, ", ")))
+		}
+	}
+	return strings.Join(all, "; ")
 }

@@ -77,6 +77,7 @@ type Injector struct {
 	random     *rand.PCG
 	actions    []action // by time, then in the order of the file
 	next       int
+	actedAt    clock.Instant
 	roll       *rollingRestart
 	restarts   []*groupRestart
 	operations operations
@@ -124,6 +125,7 @@ func (in *Injector) Next() clock.Instant {
 
 // Act implements sim.Timeline.
 func (in *Injector) Act(now clock.Instant, _ *sim.World) {
+	in.actedAt = now
 	for in.next < len(in.actions) && in.actions[in.next].at <= now {
 		a := in.actions[in.next]
 		in.next++
@@ -138,7 +140,8 @@ func (in *Injector) Act(now clock.Instant, _ *sim.World) {
 // Done reports whether every event has begun, and has ended if the scenario says when.
 func (in *Injector) Done() bool { return in.next == len(in.actions) }
 
-func (in *Injector) now() clock.Instant { return in.World.Now() }
+// now is the time of the current action. A caller that steps the network alone leaves the world's clock behind.
+func (in *Injector) now() clock.Instant { return max(in.World.Now(), in.actedAt) }
 
 func (in *Injector) begin(f *Fault) {
 	e := f.Event

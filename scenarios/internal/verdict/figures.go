@@ -25,6 +25,7 @@ func (d *decision) reportCounts() {
 	res.Elections, res.ControllerElections = int(c.LeaderElections.Total()), int(c.ControllerElections.Total())
 	res.ISRShrinks, res.ISRExpands = int(c.ISRShrinks.Total()), int(c.ISRExpands.Total())
 	res.FencedMembers, res.ProduceRetries, res.ProduceErrors, res.ClientErrors = n.FencedMembers, n.Retries, n.ProduceErrors.Total(), n.Errors
+	res.CallErrors = n.CallErrors
 	res.Series, res.PeakLagRecords = d.Sampler.Series, d.Sampler.PeakLag()
 	if h.Real {
 		return // whose clients do not report their traffic
@@ -43,7 +44,7 @@ func (d *decision) reportGroups() {
 			Group: g.Name, PausedPartitionSeconds: g.Paused.Seconds(), Rebalances: g.Rebalances.Total(), Redelivered: g.Redelivered,
 			LatePolls: g.LatePolls, LateAcknowledgements: g.LateAcks,
 		}
-		if g.Earliest {
+		if g.Earliest || !g.Share {
 			group.Unread = h.Unread(g)
 		} else { // without what was there before it started
 			group.Unread, _, _ = h.Lag(g)

@@ -53,8 +53,12 @@ func (d *decision) finishTransactions() {
 		}
 	}
 	if h.Guarantees.Made(lin.ClaimExactlyOnce) && !d.Partial {
-		if !h.CheckCopies() && h.Real {
+		switch {
+		case h.CheckCopies():
+		case h.Real:
 			d.doubt(reports.CheckerUndecided, "retention deleted records before the final read, so their copies could not be checked")
+		default:
+			d.notChecked("whether every record has its copy (exactly_once): records were deleted that the final read may not have seen.")
 		}
 		copies, reasons := h.Checkers.Copies.Finish()
 		d.addFindings(copies)

@@ -35,7 +35,9 @@ func (d *decision) checkGuarantees() {
 		if n := h.Counts.FencedMembers; n > 0 && c.Name == lin.ClaimSingleOwner {
 			why += fmt.Sprintf(" %d static members were fenced by a coordinator that knew them by other ids, and stopped.", n)
 		}
-		res.Claims = append(res.Claims, reports.Claim{Name: c.Name, Topics: c.Topics, Made: c.Made, Held: !d.contradicted(c.Name), Why: why})
+		// A record that compaction should have kept is lost too, though its finding names another guarantee.
+		lost := c.Name == lin.ClaimNoLostAcks && c.Made && d.log.Lost > d.log.PermittedLost && h.Guarantees.MadeOfAll(c.Name)
+		res.Claims = append(res.Claims, reports.Claim{Name: c.Name, Topics: c.Topics, Made: c.Made, Held: !lost && !d.contradicted(c.Name), Why: why})
 	}
 	for _, name := range h.Scenario.Expect.Safety {
 		switch name {

@@ -6,6 +6,7 @@ import (
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 )
 
@@ -58,8 +59,21 @@ func (d *decision) reportRPO() {
 func (d *decision) checkExpectedLoss() {
 	switch loss := d.History.Scenario.Expect.Loss; {
 	case loss == "none" && d.log.Lost > 0:
-		d.fail(reports.RecordsLost, fmt.Sprintf("%d acknowledged records were lost, the scenario expects none", d.log.Lost))
+		d.fail(reports.RecordsLost, fmt.Sprintf("%d acknowledged records were lost, the scenario expects none%s", d.log.Lost, d.explainLoss()))
 	case loss == "some" && d.log.Lost == 0:
 		d.doubt(reports.MinimumNotReached, "no acknowledged record was lost, the scenario is meant to show some")
 	}
+}
+
+// explainLoss says why the configuration does not prevent a loss, and what would; "" if it should have.
+func (d *decision) explainLoss() string {
+	s, permitted := d.History.Scenario, d.result.PermittedLoss
+	if permitted == nil {
+		return ""
+	}
+	text := ". " + permitted.Why
+	if !d.History.Real && s.Cluster.Disks.Flush.Mode != scenarios.FlushBeforeAck && d.History.Faults.Any((*scenarios.Event).LosesPower) {
+		text += " Kafka does not fsync before it acknowledges, so a power loss drops unsynced writes: disks.flush: before_ack (flush.messages=1) prevents that."
+	}
+	return text + " To accept the loss, set expect.loss: predicted."
 }

@@ -32,6 +32,9 @@ type Run struct {
 	// FaultsInjected counts the faults, without operators' actions, that had an effect.
 	FaultsInjected int
 
+	// Damage describes the stored bytes that faults have changed; "" if none.
+	Damage string
+
 	// What the driver has noticed:
 	RootCauses []reports.Reason // fail the run, and explain its other reasons
 	Failures   []reports.Reason // fail the run
@@ -103,6 +106,7 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 		return d.files
 	}
 	d.checkThresholds()
+	d.reportAftermath()
 	if !run.Partial {
 		d.checkMinimums()
 		d.checkExpectedLoss()
@@ -128,6 +132,12 @@ func (d *decision) notChecked(text string) { d.result.NotChecked = append(d.resu
 func (d *decision) conclude() {
 	res := d.result
 	d.failures = slices.Concat(d.RootCauses, d.failures, d.Failures)
+	if d.Damage != "" && (res.AnomaliesTotal > 0 || len(d.failures) > 0) {
+		d.failures = slices.Insert(d.failures, 0, reports.Reason{
+			Kind: reports.InjectedDamage,
+			Text: "the timeline damaged stored data (" + d.Damage + "), and Kafka does not repair a damaged replica: the findings below may all follow from that",
+		})
+	}
 	for _, c := range res.Claims {
 		if c.Made && !c.Held {
 			d.fail(reports.GuaranteeViolated, "the claim "+c.Name+" was violated")

@@ -1,0 +1,44 @@
+package runner
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+// Goal: the summary tells one true story, in cases where a verdict or a count is easy to get wrong.
+func TestVerdictCases(t *testing.T) {
+	for name, c := range map[string]struct {
+		verdict   reports.Verdict
+		says, not []string
+	}{
+		"aftermath-outside-the-fault": {reports.Pass, []string{"of under-replication that fell after the fault's window", "expect.recovery"}, nil},
+		"commit-fails":                {reports.Pass, []string{"commitSync: default.api.timeout.ms"}, []string{" 0 errors shown"}},
+		"hold-endtxn":                 {reports.Pass, []string{"hold_rpc EndTxn"}, nil},
+		"one-flipped-bit":             {reports.Fail, []string{"the timeline damaged stored data (at 15s, broker-1: t-0/"}, []string{"under every configuration did not"}},
+		"open-transaction":            {reports.Fail, []string{"1 of them after more than transaction.timeout.ms"}, nil},
+		"power-loss-says-permitted":   {reports.Fail, []string{"fsync", "disks.flush", "expect.loss: predicted"}, []string{"permitted"}},
+		"retention-while-away":        {reports.Pass, []string{"passed over 9,600 never given to group bridge"}, nil},
+		"slow-healthy-consumer":       {reports.Pass, nil, nil},
+		"stall-after-heal":            {reports.Fail, []string{"recovery_time max<=10s (whole) was"}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			res := runSeed(t, scenariotest.Open(t, "../testdata/verdicts/"+name+".yaml"), 1)
+			res.Scenario, res.Replay = "", "" // the file's name is not what the summary says
+			text := strings.Join(strings.Fields(reports.Text(res, false)), " ")
+			wrong := res.Verdict != c.verdict
+			for _, want := range c.says {
+				wrong = wrong || !strings.Contains(text, want)
+			}
+			for _, unwanted := range c.not {
+				wrong = wrong || strings.Contains(text, unwanted)
+			}
+			if wrong {
+				t.Errorf("want %s with %q and without %q:\n%s", c.verdict, c.says, c.not, reports.Text(res, false))
+			}
+		})
+	}
+}
