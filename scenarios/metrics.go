@@ -52,7 +52,7 @@ var metrics = []metric{
 	{name: "admin_unavailability", unit: UnitDuration, stats: longest,
 		doc: "The longest time in which an administrator in the first zone could change nothing. It is probed, if asserted, by setting a topic's property once a second, with request.timeout.ms of 2 s."},
 	{name: "recovery_time", unit: UnitDuration, stats: longest, whole: true,
-		doc: "From the start of a fault until every partition takes writes and every group is given records again, of the fault for which it took longest; where several are in force, from the start of the newest. Stalls of less than a second do not count, on top of linger.ms, of what applications work on what they were given and, to readers of committed records, of a transaction. A partition that nobody writes to any more takes writes when its leader and min.insync.replicas are there."},
+		doc: "From the start of a fault until every partition takes writes and every group is given records again, of the fault for which it took longest; where several are active, from the start of the newest. A stall that begins after a heal counts towards the fault that ended last. Stalls of less than a second do not count, on top of linger.ms, of what applications work on what they were given and, to readers of committed records, of a transaction. A partition that nobody writes to any more takes writes when its leader and min.insync.replicas are there."},
 	{name: "under_replicated_time", unit: UnitDuration, stats: longest,
 		doc: "The longest time with any partition short of in-sync replicas; those that a reassignment adds do not count."},
 	{name: "under_min_isr_time", unit: UnitDuration, stats: longest,

@@ -6,7 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
@@ -50,7 +52,41 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 	is := func(name string, s sim.State) func(glimpse) bool {
 		return func(g glimpse) bool { return g.state(name) == s }
 	}
-	always := func(glimpse) bool { return true }
+	// calm runs on to 38 s, when connections have recovered: every record of the last second is acknowledged quickly.
+	calm := func(g glimpse) bool {
+		g.until(history.Origin.Add(38 * time.Second))
+		last := g.sampler.Series[len(g.sampler.Series)-1]
+		return last.Acked >= 45 && last.ProduceMax < 40 && last.UnderReplicated == 0
+	}
+	halts := func(g glimpse) int {
+		n, _ := g.World.Halts(g.host("reader-1"))
+		m, _ := g.World.Halts(g.host("reader-2"))
+		return n + m
+	}
+	active := func(g glimpse) bool {
+		return g.faults.Begun[0].From <= g.World.Now() && !g.faults.Begun[0].Over(g.World.Now())
+	}
+	done := func(result func(glimpse) bool) func(glimpse) bool {
+		return func(g glimpse) bool { return result(g) && !active(g) }
+	}
+	rebooted := func(g glimpse) bool {
+		return g.World.Boots(g.host("broker-2")) == 2 || g.state("broker-2") != sim.Running
+	}
+	level := func(want int16) func(glimpse) bool {
+		return func(g glimpse) bool { return g.Image().FeatureLevel("transaction.version") == want }
+	}
+	ledBy := func(id int32) func(glimpse) bool {
+		return func(g glimpse) bool { return g.PartitionNamed("orders", 0).Leader == id }
+	}
+	twoReplicas := func(g glimpse) bool { return slices.Equal(g.PartitionNamed("orders", 0).Replicas, []int32{2, 3}) }
+	grown := func(g glimpse) bool { return g.PartitionNamed("orders", 4) != nil }
+	altered := func(g glimpse) bool {
+		return slices.Contains(g.Image().TopicConfig("orders"), scenarios.KV{Name: "segment.ms", Value: "9000"})
+	}
+	trimmed := func(g glimpse) bool { return g.LeaderNamed("orders", 0).StartOffset() == 20 }
+	stormTopics := func(g glimpse) bool {
+		return slices.ContainsFunc(g.Image().Topics, func(t *meta.Topic) bool { return strings.HasPrefix(t.Name, scenarios.StormPrefix) })
+	}
 	retransmits := func(g glimpse) bool {
 		return g.stat(func(s netsim.Stats) int64 { return s.Retransmissions }) > 0
 	}
@@ -60,7 +96,7 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		}
 	}
 	ops := func(g glimpse) bool { return g.World.Disk(g.host("broker-1")).Stats().Errors > 0 }
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		timeline      string
 		during, later func(glimpse) bool
 	}{
@@ -68,44 +104,40 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		"restart after": {"{ at: 10s, fault: kill, target: { node: broker-1 }, restart_after: 8s }", is("broker-1", sim.Exited), up("broker-1")},
 		"for good":      {"{ at: 10s, fault: kill, target: { node: broker-1 } }", is("broker-1", sim.Exited), is("broker-1", sim.Exited)},
 		"power loss":    {"{ at: 10s, for: 8s, fault: power_loss, target: { node: controller-1 } }", is("controller-1", sim.Off), up("controller-1")},
-		"restart": {"{ at: 10s, operator: restart, target: { zone: b } }", always, func(g glimpse) bool {
+		"restart": {"{ at: 10s, operator: restart, target: { zone: b } }", rebooted, func(g glimpse) bool {
 			return g.World.Boots(g.host("broker-2")) == 2 && g.World.Boots(g.host("controller-2")) == 2 && up("broker-2", "controller-2")(g)
 		}},
 		"pause":       {"{ at: 10s, for: 8s, fault: pause, target: { node: broker-1 } }", is("broker-1", sim.Paused), up("broker-1")},
 		"zone":        {"{ at: 10s, for: 8s, fault: zone_outage, target: { zone: b } }", is("broker-2", sim.Off), up("broker-2", "controller-2")},
 		"zone killed": {"{ at: 10s, for: 8s, fault: zone_outage, target: { zone: b }, mode: kill }", is("controller-2", sim.Exited), up("broker-2")},
 		"zone cut":    {"{ at: 10s, for: 8s, fault: zone_outage, target: { zone: b }, mode: network }", retransmits, up("broker-2")},
-		"partition":   {"{ at: 10s, for: 8s, fault: partition, between: [[a], [b, c]] }", retransmits, always},
-		"to":          {"{ at: 10s, for: 8s, fault: partition, between: [[a], [b, c]], direction: to }", retransmits, always},
-		"from":        {"{ at: 10s, for: 8s, fault: partition, shape: isolate, target: { node: broker-2 }, direction: from }", retransmits, always},
-		"halves":      {"{ at: 10s, for: 8s, fault: partition, shape: halves }", retransmits, always},
-		"majority":    {"{ at: 10s, for: 8s, fault: partition, shape: majority }", retransmits, always},
-		"bridge":      {"{ at: 10s, for: 8s, fault: partition, shape: bridge }", retransmits, always},
-		"ring":        {"{ at: 10s, for: 8s, fault: partition, shape: majorities-ring }", retransmits, always},
-		"latency":     {"{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 300ms }", slow(300 * time.Millisecond), always},
-		"jitter":      {"{ at: 10s, for: 8s, fault: link, between: [[broker-1], [broker-2, broker-3]], jitter: 400ms }", slow(100 * time.Millisecond), always},
-		"loss":        {"{ at: 10s, for: 8s, fault: link, zones: [a, b], loss: 20% }", func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesLost }) > 0 }, always},
-		"duplicate":   {"{ at: 10s, for: 8s, fault: link, zones: [a, b], duplicate: 100%, bandwidth: 200kbit }", slow(100 * time.Millisecond), always},
-		"reorder":     {"{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 50ms, reorder: 100% }", slow(100 * time.Millisecond), always},
-		"bandwidth":   {"{ at: 10s, for: 8s, fault: link, between: [[broker-1], [broker-2, broker-3]], bandwidth: 20kbit }", slow(300 * time.Millisecond), always},
-		"poison pill": {"{ at: 10s, fault: poison_pill, partition: orders/1 }", func(g glimpse) bool {
-			n, _ := g.World.Halts(g.host("reader-1"))
-			m, _ := g.World.Halts(g.host("reader-2"))
-			return n+m > 0
-		}, always},
-		"resets": {"{ at: 10s, fault: reset_connections, target: brokers }", func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.Resets }) > 10 }, always},
+		"partition":   {"{ at: 10s, for: 8s, fault: partition, between: [[a], [b, c]] }", retransmits, calm},
+		"to":          {"{ at: 10s, for: 8s, fault: partition, between: [[a], [b, c]], direction: to }", retransmits, calm},
+		"from":        {"{ at: 10s, for: 8s, fault: partition, shape: isolate, target: { node: broker-2 }, direction: from }", retransmits, calm},
+		"halves":      {"{ at: 10s, for: 8s, fault: partition, shape: halves }", retransmits, calm},
+		"majority":    {"{ at: 10s, for: 8s, fault: partition, shape: majority }", retransmits, calm},
+		"bridge":      {"{ at: 10s, for: 8s, fault: partition, shape: bridge }", retransmits, calm},
+		"ring":        {"{ at: 10s, for: 8s, fault: partition, shape: majorities-ring }", retransmits, calm},
+		"latency":     {"{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 300ms }", slow(300 * time.Millisecond), calm},
+		"jitter":      {"{ at: 10s, for: 8s, fault: link, between: [[broker-1], [broker-2, broker-3]], jitter: 400ms }", slow(100 * time.Millisecond), calm},
+		"loss":        {"{ at: 10s, for: 8s, fault: link, zones: [a, b], loss: 20% }", func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesLost }) > 0 }, calm},
+		"duplicate":   {"{ at: 10s, for: 8s, fault: link, zones: [a, b], duplicate: 100%, bandwidth: 200kbit }", slow(100 * time.Millisecond), calm},
+		"reorder":     {"{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 50ms, reorder: 100% }", slow(100 * time.Millisecond), calm},
+		"bandwidth":   {"{ at: 10s, for: 8s, fault: link, between: [[broker-1], [broker-2, broker-3]], bandwidth: 20kbit }", slow(300 * time.Millisecond), calm},
+		"poison pill": {"{ at: 10s, fault: poison_pill, partition: orders/1 }", func(g glimpse) bool { return halts(g) > 0 }, func(g glimpse) bool { return halts(g) > 1 }},
+		"resets":      {"{ at: 10s, fault: reset_connections, target: brokers }", func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.Resets }) > 10 }, calm},
 		"hold": {"{ at: 10s, for: 8s, fault: hold_rpc, api: Fetch, from: { node: broker-2 }, to: { node: broker-1 } }",
 			func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesHeld }) > 0 },
 			func(g glimpse) bool { return !strings.HasPrefix(g.faults.Begun[0].Notes[0], "0 ") }},
-		"slow disk": {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, latency: 250ms }", slow(250 * time.Millisecond), always},
+		"slow disk": {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, latency: 250ms }", slow(250 * time.Millisecond), calm},
 		"full disk": {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, full: true }", ops, up("broker-1")},
 		"bad disk":  {"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, error: 50% }", ops, up("broker-1")},
 		"bit flip": {"{ at: 10s, fault: disk, target: { node: broker-1 }, bitflip: 5 }", func(g glimpse) bool {
 			return g.World.Disk(g.host("broker-1")).Stats().BitsFlipped == 5 && g.faults.Begun[0].Notes[simfault.FlipsNamedMax] == "broker-1: 2 more"
-		}, always},
+		}, func(g glimpse) bool { return g.World.Disk(g.host("broker-1")).Stats().BitsFlipped == 5 }},
 		"truncate": {"{ at: 10s, fault: disk, target: { node: broker-1 }, truncate: 7B }", func(g glimpse) bool {
 			return g.World.Disk(g.host("broker-1")).Stats().FilesTruncated == 1 && len(g.faults.Begun[0].Notes) == 1
-		}, always},
+		}, func(g glimpse) bool { return g.World.Disk(g.host("broker-1")).Stats().FilesTruncated == 1 }},
 		"lost disk": {"{ at: 9s, for: 9s, fault: kill, target: { node: broker-1 } }, { at: 10s, fault: disk, target: { node: broker-1 }, lose: true }", func(g glimpse) bool {
 			_, there := g.World.Disk(g.host("broker-1")).Contents("orders-0/00000000000000000000.log")
 			return !there
@@ -119,16 +151,16 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		}},
 		"drift": {"{ at: 10s, for: 8s, fault: clock, target: { node: broker-1 }, drift: -500ms }", wallOff(time.Second), wallOff(4 * time.Second)},
 		"lookups": {"{ at: 10s, for: 8s, fault: dns, target: { zone: a }, fail: true }, { at: 11s, fault: reset_connections, target: { zone: a } }",
-			always, slow(4 * time.Second)},
+			func(g glimpse) bool { return g.sampler.Series[13].Acked < 40 }, slow(4 * time.Second)},
 		"new address": {"{ at: 10s, fault: dns, target: { node: broker-1 }, change_ip: true }", retransmits, up("broker-1")},
-		"stress":      {"{ at: 10s, for: 8s, fault: stress, target: brokers, cpu: 99.9% }", slow(50 * time.Millisecond), always},
+		"stress":      {"{ at: 10s, for: 8s, fault: stress, target: brokers, cpu: 99.9% }", slow(50 * time.Millisecond), calm},
 		"corrupt": {"{ at: 10s, for: 8s, fault: link, zones: [a, b], corrupt: 20% }",
-			func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesLost }) > 0 }, always},
+			func(g glimpse) bool { return g.stat(func(s netsim.Stats) int64 { return s.FramesLost }) > 0 }, calm},
 		"added": {"{ at: 10s, operator: add_brokers, zones: [b, b] }", up("broker-4", "broker-5"), func(g glimpse) bool {
 			return g.faults.Begun[0].Over(g.World.Now()) && g.Image().Broker(5) != nil
 		}},
 		"all replaced": {"{ at: 9s, operator: add_brokers, zones: [a, b, c] }, { at: 10s, operator: decommission, target: { node: broker-1 } }, { at: 11s, operator: decommission, target: { node: broker-2 } }, { at: 12s, operator: decommission, target: { node: broker-3 } }",
-			always, func(g glimpse) bool {
+			up("broker-4", "broker-5", "broker-6"), func(g glimpse) bool {
 				return is("broker-1", sim.Exited)(g) && is("broker-2", sim.Exited)(g) && is("broker-3", sim.Exited)(g) && len(g.Image().Brokers) == 3
 			}},
 		"not added yet": {"{ at: 10s, for: 8s, fault: kill, target: brokers }, { at: 22s, operator: add_brokers, zones: [b] }",
@@ -145,16 +177,37 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 			func(g glimpse) bool {
 				return len(g.Image().Topic("orders").Partitions) == 5 && g.faults.Begun[0].Over(g.World.Now())
 			}},
-		"levels": {"{ at: 10s, operator: downgrade, features: { transaction.version: 1 } }", always, func(g glimpse) bool {
-			return g.Image().FeatureLevel("transaction.version") == 1
-		}},
+		"levels": {"{ at: 10s, operator: downgrade, features: { transaction.version: 1 } }", level(1), done(level(1))},
+		"levels back": {"{ at: 10s, operator: downgrade, features: { transaction.version: 1 } }, { at: 15s, operator: upgrade, features: { transaction.version: 2 } }",
+			level(1), done(level(2))},
+		"leader moved": {"{ at: 10s, operator: move_leader, partition: orders/0, to: { follower_of: orders/0 } }",
+			func(g glimpse) bool { return ledBy(g.Hosts[g.faults.Begun[0].Hosts[0]].NodeID)(g) }, done(calm)},
+		"reassigned":       {"{ at: 10s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-3] } }", twoReplicas, done(twoReplicas)},
+		"partitions added": {"{ at: 10s, operator: add_partitions, topic: orders, partitions: 5 }", grown, done(grown)},
+		"config altered":   {"{ at: 10s, operator: alter_config, topic: orders, config: { segment.ms: 9000 } }", altered, done(altered)},
+		"records deleted":  {"{ at: 10s, operator: delete_records, partition: orders/0, offset: 20 }", trimmed, done(trimmed)},
+		"storm": {"{ at: 10s, for: 8s, operator: admin_storm, rate: 5/s, partitions: 1 }", stormTopics,
+			done(func(g glimpse) bool { return !stormTopics(g) })},
+		"offsets reset": {"{ at: 12s, operator: reset_offsets, group: readers, to_earliest: true }",
+			func(g glimpse) bool { return g.History.Committed(firstKey) == 0 },
+			done(func(g glimpse) bool { return g.History.Groups[0].Redelivered > 400 })},
 		"rolling restart": {"{ at: 10s, operator: rolling_restart, target: { zone: a } }", func(g glimpse) bool {
 			return g.state("broker-1") != sim.Running
 		}, up("broker-1", "controller-1")},
-	} {
+	}
+	untested := scenarios.Verbs()
+	for name, c := range cases {
+		text := small
+		if name == "offsets reset" { // which needs an empty group
+			text = strings.Replace(small, "group: readers", "group: readers\n      pauses: [{ at: 10s, for: 6s }]", 1)
+		}
+		s := loadText(t, text, safe, "["+c.timeline+"]", "{}")
+		for i := range s.Timeline {
+			untested = slices.DeleteFunc(untested, func(verb string) bool { return verb == s.Timeline[i].Verb() })
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := prepare(t, load(t, safe, "["+c.timeline+"]", "{}"), 3)
+			r := prepare(t, s, 3)
 			g := glimpse{t, r}
 			r.until(history.Origin.Add(14 * time.Second))
 			if !c.during(g) {
@@ -169,6 +222,9 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 				t.Errorf("%d done, missed: %q", len(r.faults.Begun), r.faults.Missed)
 			}
 		})
+	}
+	if len(untested) > 0 {
+		t.Errorf("no case runs %v", untested)
 	}
 }
 

@@ -10,12 +10,46 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
+
+// Goal: no metric is a constant 0. Method: runs that provoke everything assert of every metric that it is above 0,
+// and each must be so in one of them.
+func TestEveryMetricIsMeasured(t *testing.T) {
+	const hasty = "{ acks: all, delivery.timeout.ms: 4000, request.timeout.ms: 3000 }"
+	seen := map[string]bool{}
+	for _, s := range []*scenarios.Scenario{
+		load(t, hasty, `[{ at: 2s, operator: alter_quota, quota: { client: writer, producer_byte_rate: 500B } },
+  { at: 2s, operator: alter_quota, quota: { client: reader, consumer_byte_rate: 100B } }, { at: 12s, for: 5s, fault: kill, target: active_controller },
+  { at: 14s, for: 2s, fault: kill, target: { clients: reader-1 } }, { at: 15s, for: 20s, fault: kill, target: { nodes: [broker-1, broker-2] } }]`, "{}"),
+		scenariotest.Open(t, "../allowed-unclean-election.yaml"),
+		load(t, "{ acks: all, enable.idempotence: false, request.timeout.ms: 500, linger.ms: 0 }",
+			"[{ at: 5s, for: 20s, fault: link, zones: [a, b], latency: 100ms, loss: 30% }]", "{}"),
+	} {
+		s.Expect.DuringFault, s.Expect.Thresholds, s.Expect.AfterHeal = nil, nil, nil
+		for _, m := range scenarios.Metrics() {
+			a := scenarios.Assertion{Metric: m.Name, Unit: m.Unit, Compare: scenarios.Greater}
+			if len(m.Statistics) > 0 {
+				a.Stat = "max"
+			}
+			s.Expect.DuringFault, s.Expect.Thresholds = append(s.Expect.DuringFault, a), append(s.Expect.Thresholds, a)
+		}
+		for i, h := range runSeed(t, s, 1).Thresholds {
+			name := s.Expect.Thresholds[i%len(s.Expect.Thresholds)].Metric
+			seen[name] = seen[name] || h.Held
+		}
+	}
+	for _, m := range scenarios.Metrics() {
+		if !seen[m.Name] {
+			t.Errorf("%s was never above 0", m.Name)
+		}
+	}
+}
 
 // Goal: every metric of the vocabulary is measured, in every statistic, series and
 // phase that the loader accepts. Method: one run under a fault asserts all of them
 // with limits that hold, and no threshold may be without a value.
-func TestEveryMetricIsMeasured(t *testing.T) {
+func TestEveryStatisticIsMeasured(t *testing.T) {
 	var lines []string
 	for _, m := range scenarios.Metrics() {
 		stats := m.Statistics
