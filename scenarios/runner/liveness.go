@@ -25,7 +25,8 @@ func (r *run) awaitLiveness() {
 	if patience > stuckAfter {
 		groupDeadline = r.World.Now().Add(max(drainMax, 3*patience)) // long enough to tell a slow group from a stuck one
 	}
-	moved, progress := r.World.Now(), r.History.Progress()
+	began := r.World.Now()
+	moved, progress := began, r.History.Progress()
 	defer r.checkBootstrap()
 	for {
 		now := r.World.Now()
@@ -42,7 +43,7 @@ func (r *run) awaitLiveness() {
 		case problem != "" && now >= deadline:
 			r.fail(reports.NoProgress, fmt.Sprintf("%s, %s after everything had settled", problem, drainMax))
 			return
-		case now >= deadline && (behind == "" || now >= groupDeadline):
+		case now >= deadline && (behind == "" || moved > began && group.Redelivered == 0 || now >= groupDeadline):
 			return // slow, but making progress
 		}
 		if !r.until(now.Add(time.Second)) {

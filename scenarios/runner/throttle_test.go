@@ -18,7 +18,7 @@ func TestThrottledMove(t *testing.T) {
 	s := load(t, safe, "[{ at: 8s, operator: add_brokers, zones: [a] }, { at: 10s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-3, broker-4] }, throttle: 2MB }]", "{}")
 	s.Workload.Producers[0].MessageSize, s.Workload.Producers[0].For = 50<<10, 10*time.Second
 	r := prepare(t, s, 3)
-	throttle := scenarios.KV{Name: "follower.replication.Throttled.rate", Value: "2000000"}
+	throttle := scenarios.KV{Name: "follower.replication.throttled.rate", Value: "2000000"}
 	r.until(history.Origin.Add(14 * time.Second))
 	if !slices.Contains(r.Image().BrokerConfig("4"), throttle) || r.faults.Begun[1].Over(r.World.Now()) {
 		t.Errorf("after 4 s: %v, %+v", r.Image().BrokerConfig("4"), r.faults.Begun[1])
