@@ -9,6 +9,15 @@ type SocketBuffers struct {
 	ReplicaReceive int64
 }
 
+// NetworkThreads returns how many threads serve the node's connections, where one that waits for
+// the disk stalls the others that it serves. It is 0 for a node that never waits like that.
+func (c *Config) NetworkThreads() int {
+	if c.IsBroker && c.Broker.Behavior.IsKafka() {
+		return int(c.Broker.NetworkThreads)
+	}
+	return 0
+}
+
 // SocketBuffers returns the sizes for the node's host to apply. Apache Kafka fixes them,
 // which limits a connection to one buffer for each round trip; Windtunnel sets none.
 func (c *Config) SocketBuffers() SocketBuffers {

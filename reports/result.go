@@ -41,6 +41,10 @@ type Result struct {
 
 	// TypedReasons are Reasons with their kinds.
 	TypedReasons []Reason `json:"typed_reasons,omitempty"`
+	// Warnings name the machines that cannot sustain the scenario's load. They do not change the verdict.
+	Warnings []string `json:"warnings,omitempty"`
+	// History counts the records that topics held before the run; nil if there were none.
+	History *History `json:"history,omitempty"`
 	// NotChecked lists what the verdict does not cover, one sentence each.
 	NotChecked []string `json:"not_checked,omitempty"`
 
@@ -100,6 +104,12 @@ func (r *Result) Time() string {
 		return "real"
 	}
 	return "virtual"
+}
+
+// History counts the records that topics held before the run. Of Records only Lost and Redelivered include them.
+type History struct {
+	Records   int64 `json:"records"`
+	Delivered int64 `json:"delivered"`
 }
 
 // Records counts records by fate.

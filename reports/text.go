@@ -89,6 +89,9 @@ func (t *terminal) verdict(r *Result) {
 		}
 		t.hang(t.paint(s, "→ "), 2, plain, clean(reason))
 	}
+	for _, text := range r.Warnings {
+		t.hang("", 0, yellow, "Warning: "+clean(text))
+	}
 	t.notChecked("", r)
 	if r.Real {
 		t.hang("", 0, dim, secondsText(r.VirtualSeconds)+" on real processes")

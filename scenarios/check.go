@@ -35,7 +35,8 @@ func (l *loader) check(s *Scenario) *Error {
 		return l.refuse("name", "name is made of a-z, 0-9, - and _, at most 64 characters")
 	}
 	for _, part := range []func(*Scenario) *Error{
-		l.checkCluster, l.checkBugs, l.checkTopics, l.checkProducers, l.checkConsumers, l.checkGroups, l.checkQuotas, l.checkTimeline, l.checkExpect,
+		l.checkCluster, l.checkBugs, l.checkTopics, l.checkProducers, l.checkConsumers, l.checkGroups, l.checkQuotas, l.checkTimeline,
+		l.checkMachines, l.checkTopicStarts, l.checkExpect,
 	} {
 		if err := part(s); err != nil {
 			return err

@@ -197,7 +197,7 @@ func (s *Scenario) limitsBandwidth() bool {
 	n := &s.Cluster.Network
 	return n.Interface+n.SameZone.Bandwidth+n.CrossZone.Bandwidth > 0 ||
 		slices.ContainsFunc(n.Links, func(z ZoneLink) bool { return z.Link.Bandwidth > 0 }) ||
-		slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Bandwidth > 0 })
+		slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Fault == "link" && e.Bandwidth > 0 })
 }
 
 // missesRequests says why nobody ever sends what is to be held back.

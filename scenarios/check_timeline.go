@@ -429,7 +429,7 @@ func (l *loader) checkAPI(_ *Scenario, e *Event, path string) *Error {
 }
 
 func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
-	lasting := e.Latency > 0 || e.Full || e.Error > 0
+	lasting := e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Full || e.Error > 0
 	once := e.BitFlip > 0 || e.Truncate > 0 || e.Lose
 	switch {
 	case lasting && once:
@@ -440,6 +440,8 @@ func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
 		return l.refuse(path, "a slow, full or faulty disk needs the key \"for\"")
 	case once && e.For > 0:
 		return l.refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
+	case e.Bandwidth > 0 && e.Bandwidth.BytesPerSecond() < 1000:
+		return l.refuse(path+"/bandwidth", "a throttled disk moves at least 1kB a second", "1kB")
 	case e.Lose:
 		return l.checkDown(s, e, path, "lose")
 	}

@@ -244,5 +244,5 @@ func replicasInZone(s *Scenario, zone string, replicationFactor int) (most int) 
 			}
 		}
 	}
-	return most
+	return max(most, min(replicationFactor, s.placedInZone(zone)))
 }

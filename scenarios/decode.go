@@ -20,6 +20,7 @@ type field struct {
 	required         bool
 	named            bool // a mapping from names to structs
 	repeats          bool // a list that may hold a word twice
+	bytes            bool // a bandwidth that may be written as the bytes of a second
 	byDefault        string
 	hasDefault       bool
 	minimum, maximum string
@@ -45,6 +46,7 @@ func fieldsOf(t reflect.Type) []field {
 		}
 		f := field{key: key, index: i, required: tag.Get("need") == "yes", named: tag.Get("named") == "yes", repeats: tag.Get("repeats") == "yes",
 			minimum: tag.Get("min"), maximum: tag.Get("max"), doc: tag.Get("doc")}
+		f.bytes = tag.Get("bytes") == "yes"
 		f.byDefault, f.hasDefault = tag.Lookup("default")
 		if words := tag.Get("enum"); words != "" {
 			f.words = vocabulary(words)
@@ -141,6 +143,10 @@ func (l *loader) decode(n *node, path string, f field, v reflect.Value) *Error {
 	if path != "" {
 		l.places[path] = n
 	}
+	if v.Kind() == reflect.Pointer { // a key whose absence differs from every value
+		v.Set(reflect.New(v.Type().Elem()))
+		v = v.Elem()
+	}
 	switch out := v.Addr().Interface().(type) {
 	case *[]KV:
 		return l.decodeProperties(n, path, f.key, out)
@@ -148,6 +154,8 @@ func (l *loader) decode(n *node, path string, f field, v reflect.Value) *Error {
 		return l.decodeProperties(n, path, f.key, (*[]KV)(out))
 	case *Target:
 		return l.decodeTarget(n, path, out)
+	case *Assignment:
+		return l.decodeAssignment(n, path, out)
 	case *[]Assertion:
 		return l.decodeAssertions(n, path, f.key, out)
 	case *[]string:
@@ -180,6 +188,9 @@ func (l *loader) decodeScalar(n *node, f field, v reflect.Value) *Error {
 		*out = Size(number)
 	case *Bandwidth:
 		number, problem, suggestion = units.Parse(n.text, bandwidthUnits, "bandwidth")
+		if size, bad, _ := units.Parse(n.text, units.Sizes, "size"); f.bytes && bad == "" && max(size, -size) < 1<<60 {
+			number, problem = 8*size, ""
+		}
 		*out = Bandwidth(number)
 	case *PPM:
 		number, problem, suggestion = units.Parse(n.text, percentUnits, "percentage")
@@ -194,6 +205,9 @@ func (l *loader) decodeScalar(n *node, f field, v reflect.Value) *Error {
 		*out, bounded = Hundredths(number), false
 	case *Rate:
 		*out, problem, suggestion = parseRate(n.text)
+		bounded = false
+	case *Range:
+		*out, problem, suggestion = parseRange(n.text)
 		bounded = false
 	case *Flush:
 		*out, problem, suggestion = parseFlush(n.text)

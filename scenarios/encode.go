@@ -55,6 +55,7 @@ func encodeStruct(v reflect.Value) *node {
 }
 
 func encodeValue(v reflect.Value, f field) *node {
+	v = reflect.Indirect(v)
 	switch value := v.Addr().Interface().(type) {
 	case *time.Duration:
 		return scalar(units.Format(int64(*value), units.Durations))
@@ -72,6 +73,10 @@ func encodeValue(v reflect.Value, f field) *node {
 		return scalar(strconv.FormatUint(uint64(*value), 10))
 	case *Flush:
 		return scalar(value.String())
+	case *Range:
+		return scalar(value.String())
+	case *Assignment:
+		return encodeAssignment(*value)
 	case *int64:
 		return scalar(strconv.FormatInt(*value, 10))
 	case *bool:

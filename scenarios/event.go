@@ -35,7 +35,7 @@ type Event struct {
 	Duplicate PPM           `key:"duplicate" default:"0%" doc:"link: share of packets sent twice."`
 	Reorder   PPM           `key:"reorder" default:"0%" doc:"link: share of packets overtaken by packets of other connections."`
 	Corrupt   PPM           `key:"corrupt" default:"0%" doc:"link: share of packets damaged on the way; TCP's checksum finds them, so that they count as lost."`
-	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" doc:"link: capacity while the fault lasts, for each direction, shared by all that it covers; 0bit leaves it as it is."`
+	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" bytes:"yes" doc:"link: capacity while the fault lasts, for each direction, shared by all that it covers. disk: what the device moves in a second while the fault lasts, such as 10MB. 0bit leaves it as it is."`
 
 	API  string `key:"api" doc:"hold_rpc: the Kafka request that is held back, for example Fetch."`
 	From Target `key:"from" doc:"hold_rpc: the node that sends it."`
@@ -43,6 +43,7 @@ type Event struct {
 
 	Full     bool  `key:"full" default:"false" doc:"disk: writes fail with ENOSPC."`
 	Error    PPM   `key:"error" default:"0%" doc:"disk: share of operations that fail with EIO."`
+	IOPS     int64 `key:"iops" default:"0" min:"0" max:"10000000" doc:"disk: operations a second while the fault lasts; 0 leaves them as they are."`
 	BitFlip  int64 `key:"bitflip" default:"0" min:"0" max:"1000" doc:"disk: bits to flip in segments that are on disk, each in one drawn from the seed."`
 	Truncate Size  `key:"truncate" default:"0B" max:"1GiB" doc:"disk: bytes to cut off the newest segment of one partition, drawn from the seed."`
 	Lose     bool  `key:"lose" default:"false" doc:"disk: the disk comes back empty; an earlier event must have taken the node down."`

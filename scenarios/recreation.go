@@ -15,7 +15,9 @@ func (s *Scenario) Lives() []Topic {
 	for i := range s.Timeline {
 		if e := &s.Timeline[i]; e.Operator == "recreate_topic" {
 			t := *s.Topic(e.Topic)
-			t.Partitions = max(t.Partitions, e.Partitions)
+			if e.Partitions > t.Partitions {
+				t.Partitions, t.Replicas = e.Partitions, nil // the controller places them
+			}
 			lives = append(lives, t)
 		}
 	}

@@ -24,6 +24,8 @@ var typeNames = []struct {
 	{reflect.TypeFor[Bandwidth](), "bandwidth (`5Gbit`)", `^[0-9]+(\.[0-9]+)?(bit|kbit|Mbit|Gbit|Tbit)$|^0$`},
 	{reflect.TypeFor[PPM](), "percentage (`0.5%`)", `^[0-9]+(\.[0-9]+)?%$|^0$`},
 	{reflect.TypeFor[Rate](), "rate (`5000/s`)", `^[0-9]+/(s|m|h)$`},
+	{reflect.TypeFor[Range](), "duration or range (`4s`, `3s..5s`)", `^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+( ?\.\. ?([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)?$|^0$`},
+	{reflect.TypeFor[Assignment](), "lists of brokers (`[[1, 2], [2, 3]]`)", ""},
 	{reflect.TypeFor[Hundredths](), "number", ""},
 	{reflect.TypeFor[Seed](), "whole number", ""},
 	{reflect.TypeFor[int64](), "whole number", ""},
@@ -39,12 +41,21 @@ var typeNames = []struct {
 }
 
 func typeName(t reflect.Type) (name, pattern string) {
+	t = pointee(t)
 	for _, row := range typeNames {
 		if row.of == t {
 			return row.name, row.pattern
 		}
 	}
 	return "", ""
+}
+
+// pointee is the type of an optional key's value.
+func pointee(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return t
 }
 
 // sections are the structs of the reference, in reading order.
@@ -56,11 +67,14 @@ var sections = []struct {
 	{"cluster", reflect.TypeFor[Cluster]()},
 	{"cluster.controllers", reflect.TypeFor[Controllers]()},
 	{"cluster.brokers", reflect.TypeFor[Brokers]()},
+	{"cluster.brokers.overrides", reflect.TypeFor[Override]()},
+	{"cluster.brokers.overrides.disks", reflect.TypeFor[DiskOverride]()},
 	{"cluster.network", reflect.TypeFor[Network]()},
 	{"cluster.network.same_zone, cross_zone, links.link", reflect.TypeFor[Link]()},
 	{"cluster.network.links", reflect.TypeFor[ZoneLink]()},
 	{"cluster.disks", reflect.TypeFor[Disks]()},
 	{"topics", reflect.TypeFor[Topic]()},
+	{"topics.history", reflect.TypeFor[History]()},
 	{"quotas, timeline.quota", reflect.TypeFor[Quota]()},
 	{"groups", reflect.TypeFor[Group]()},
 	{"workload", reflect.TypeFor[Workload]()},
@@ -301,7 +315,7 @@ func schemaOf(t reflect.Type) object {
 		if f.key == "known_bugs" {
 			f.words = knownSwitches()
 		}
-		property := schemaOfField(t.Field(f.index).Type, f)
+		property := schemaOfField(pointee(t.Field(f.index).Type), f)
 		if t.Field(f.index).Type == reflect.TypeFor[[]KV]() {
 			property["properties"] = schemaOfProperties(t)
 		}
@@ -330,6 +344,8 @@ func schemaOfField(t reflect.Type, f field) object {
 		return object{"oneOf": []object{word, {"type": "array", "items": word}}}
 	case reflect.TypeFor[[][]string]():
 		return object{"type": "array", "minItems": 2, "maxItems": 2, "items": object{"type": "array", "items": word}}
+	case reflect.TypeFor[Assignment]():
+		return object{"type": "array", "items": object{"type": "array", "items": object{"type": []string{"integer", "string"}}}}
 	case reflect.TypeFor[bool]():
 		return object{"type": "boolean"}
 	case reflect.TypeFor[int64](), reflect.TypeFor[Seed]():
@@ -348,6 +364,10 @@ func schemaOfField(t reflect.Type, f field) object {
 		return schemaOfTarget()
 	}
 	if _, pattern := typeName(t); pattern != "" {
+		if f.bytes {
+			_, size := typeName(reflect.TypeFor[Size]())
+			pattern += "|" + size
+		}
 		return object{"anyOf": []object{{"type": "string", "pattern": pattern}, {"const": 0}}}
 	}
 	if t.Kind() == reflect.Slice && f.named {
@@ -363,9 +383,11 @@ func schemaOfField(t reflect.Type, f field) object {
 // that editors complete and explain them. Which value one takes the loader says.
 func schemaOfProperties(owner reflect.Type) object {
 	changeable := slices.DeleteFunc(slices.Clone(config.TopicProperties()), func(p *config.Property) bool { return !slices.Contains(alterable, p.Name) })
+	perBroker := slices.DeleteFunc(slices.Clone(config.BrokerProperties()), func(p *config.Property) bool { return !mayDifferPerBroker(p.Name) })
 	rows := map[reflect.Type][]*config.Property{
-		reflect.TypeFor[Event](): changeable,
-		reflect.TypeFor[Topic](): config.TopicProperties(), reflect.TypeFor[Brokers](): config.BrokerProperties(),
+		reflect.TypeFor[Override](): perBroker,
+		reflect.TypeFor[Event]():    changeable,
+		reflect.TypeFor[Topic]():    config.TopicProperties(), reflect.TypeFor[Brokers](): config.BrokerProperties(),
 		reflect.TypeFor[Producer](): clientconfig.ProducerProperties(), reflect.TypeFor[Consumer](): clientconfig.ConsumerProperties(),
 		reflect.TypeFor[Group](): config.GroupProperties(),
 	}[owner]

@@ -52,6 +52,8 @@ type Controllers struct {
 	PerZone int64    `key:"per_zone" min:"1" max:"9" doc:"Controllers in each zone."`
 	Count   int64    `key:"count" min:"1" max:"9" doc:"Controllers in all, dealt to the zones in turn."`
 	Nodes   []string `key:"nodes" repeats:"yes" doc:"The zone of each controller, for layouts such as [a, b, c, a, b]."`
+
+	StartTime *Range `key:"start_time" doc:"As brokers.start_time."`
 }
 
 // Brokers says how many brokers there are. Exactly one of PerZone, Count and Nodes
@@ -63,6 +65,10 @@ type Brokers struct {
 	Config   []KV          `key:"config" doc:"Kafka broker properties, by their Kafka names; see config.md. Controllers get them too."`
 	Settings config.Broker // Config on top of Kafka's defaults
 	Added    []AddedBroker // by the timeline's add_brokers, in the order of the file
+
+	StartTime *Range     `key:"start_time" doc:"Time from the launch of a process until it runs, drawn from the seed for each start after time zero. Registration and log recovery come on top. Without this key it is a JVM's, 3s..9s, under apache-kafka and 0s under windtunnel."`
+	CPUSpeed  Hundredths `key:"cpu_speed" doc:"Speed of each broker's processor, from 0.01 to 5.00. At 1, the speed without this key, a broker handles about 150,000 small requests or 2.5 GB a second."`
+	Overrides []Override `key:"overrides" doc:"Brokers whose settings or machines differ from the others'. Where entries overlap, the later one wins."`
 }
 
 // AddedBroker is a broker that joins the running cluster.
@@ -103,6 +109,9 @@ type Disks struct {
 	SyncLatency  time.Duration `key:"sync_latency" default:"500us" min:"0s" max:"10s" doc:"Time for fsync."`
 	ReadLatency  time.Duration `key:"read_latency" default:"100us" min:"0s" max:"10s" doc:"Time for a read that the page cache does not answer."`
 	Bandwidth    Size          `key:"bandwidth" default:"500MB" max:"1TiB" doc:"Bytes a second; 0B is no limit."`
+	IOPS         int64         `key:"iops" default:"0" min:"0" max:"10000000" doc:"Operations a second, each of at most 256 KiB; 0 is no limit."`
+	PageCache    Size          `key:"page_cache" min:"16MB" max:"1TiB" doc:"Memory in which the operating system keeps files; older records are read from the disk. Without this key it is 8GiB."`
+	DirtyLimit   Size          `key:"dirty_limit" min:"1MB" max:"1TiB" doc:"Bytes that may wait in the page cache to be written (vm.dirty_bytes). Write-back starts at half of it; above it, writers go at the pace of the disk. Without this key it is an eighth of page_cache."`
 	Capacity     Size          `key:"capacity" default:"0B" max:"1PiB" doc:"Size of the disk; 0B is no limit."`
 	Flush        Flush         `key:"flush" default:"os" doc:"When logs are synced: os as in Kafka (power loss takes unsynced pages), 'every N' records, or before_ack. It is the default of the topic property flush.messages."`
 }
@@ -114,6 +123,9 @@ type Topic struct {
 	ReplicationFactor int64        `key:"replication.factor" need:"yes" min:"1" max:"100" doc:"Copies of each partition, spread over zones."`
 	Config            []KV         `key:"config" doc:"Kafka topic properties, by their Kafka names; see config.md."`
 	Settings          config.Topic // Config on top of the brokers' defaults
+
+	Replicas Assignment `key:"replicas" doc:"The brokers of each partition, the preferred leader first. Without this key the controller places them."`
+	History  History    `key:"history" doc:"Records that the topic holds when the scenario begins; see [machines.md](machines.md#topics-with-history)."`
 }
 
 // Group is what a group of consumers has for itself from the start.

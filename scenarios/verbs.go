@@ -73,6 +73,9 @@ func diskTraits(e *Event) (t trait) {
 	if e.For > 0 {
 		t |= needsProcess
 	}
+	if e.Bandwidth > 0 || e.IOPS > 0 {
+		t |= slowsCleaners
+	}
 	return t
 }
 
@@ -118,10 +121,10 @@ func verbTable() []verb {
 		{name: "hold_rpc", lasts: required, target: never, options: []string{"api", "from", "to"}, needs: []string{"api", "from", "to"},
 			traits: always(hitsClients | needsProcess), check: (*loader).checkAPI, misses: (*Scenario).missesRequests,
 			doc: "Requests of one kind from one node to another are held back and delivered at the end."},
-		{name: "disk", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"latency", "full", "error", "bitflip", "truncate", "lose"},
-			oneOf: []string{"latency", "full", "error", "bitflip", "truncate", "lose"},
+		{name: "disk", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"latency", "bandwidth", "iops", "full", "error", "bitflip", "truncate", "lose"},
+			oneOf: []string{"latency", "bandwidth", "iops", "full", "error", "bitflip", "truncate", "lose"},
 			once:  []string{"bitflip", "truncate", "lose"}, traits: diskTraits, check: (*loader).checkDisk,
-			doc: "Disks are slow, full or faulty for a while, or damaged once."},
+			doc: "Disks are slow, throttled, full or faulty for a while, or damaged once."},
 		{name: "clock", lasts: optional, target: required, kinds: []string{"zone", "nodes"}, options: []string{"bump", "strobe", "period", "drift"},
 			oneOf: []string{"bump", "strobe", "drift"},
 			once:  []string{"bump"}, traits: always(needsProcess | setsClock), check: (*loader).checkClock, misses: (*Scenario).missesClock,

@@ -26,6 +26,9 @@ func (b Behavior) IsKafka() bool { return b == BehaviorApacheKafka }
 // ReplicaFetchersMax bounds num.replica.fetchers.
 const ReplicaFetchersMax = 128
 
+// networkThreadsMax bounds num.network.threads.
+const networkThreadsMax = 1024
+
 // behaviorRows are the switch and the Kafka properties that its rules read.
 func behaviorRows() []Row[Broker] {
 	const simulated = " -1 leaves it to the operating system. Only a simulation with the apache-kafka behavior applies it."
@@ -36,6 +39,9 @@ func behaviorRows() []Row[Broker] {
 		{Property{Name: "initial.broker.registration.timeout.ms", Type: TypeInt, Default: "60000", Min: 1,
 			Doc: "How long a starting broker tries to register before it exits. Only the apache-kafka behavior applies it; ours keeps trying."},
 			func(b *Broker) any { return &b.InitialRegistrationTimeoutMillis }},
+		{Property{Name: "num.network.threads", Type: TypeInt, Default: "3", Min: 1, Max: networkThreadsMax,
+			Doc: "How many threads serve a broker's connections; a fetch that misses the page cache blocks its thread. Only a simulation with the apache-kafka behavior applies it."},
+			func(b *Broker) any { return &b.NetworkThreads }},
 		{Property{Name: "num.recovery.threads.per.data.dir", Type: TypeInt, Default: "2", Min: 1,
 			Doc: "How many logs a starting broker recovers at a time. Only the apache-kafka behavior applies it; ours recovers eight."},
 			func(b *Broker) any { return &b.RecoveryThreads }},

@@ -152,7 +152,6 @@ var harmlessBrokerProperties = [][2]string{
 		log.cleaner.io.buffer.load.factor
 		log.cleaner.io.buffer.size
 		num.io.threads
-		num.network.threads
 		num.replica.alter.log.dirs.threads
 		producer.purgatory.purge.interval.requests
 		queued.max.requests

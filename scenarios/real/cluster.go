@@ -97,7 +97,7 @@ func (c *cluster) configure(s *scenarios.Scenario, one *node) error {
 	if !one.Controller {
 		one.lines = append(one.lines, "advertised.listeners="+name+"://"+one.address, "broker.rack="+one.Zone)
 	}
-	for _, kv := range s.Cluster.Brokers.Config {
+	for _, kv := range s.Cluster.Machine(one.Node).Config {
 		one.lines = append(one.lines, kv.Name+"="+kv.Value)
 	}
 	var err error

@@ -162,7 +162,7 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 	case "link":
 		return f.slowLink(e)
 	case "disk":
-		if !e.Full || e.Latency > 0 || e.Error > 0 {
+		if !e.Full || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 {
 			return nil, errors.New("a disk can be full here, but neither slow nor broken: brokerd writes to the machine's own file system")
 		}
 		f.note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")

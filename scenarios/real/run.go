@@ -45,6 +45,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, errRecreated)
 	}
+	if s.HasHistory() {
+		return nil, errHistory
+	}
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
@@ -241,6 +244,7 @@ func (f *faults) prepare(ctx context.Context) error {
 			c.Name, c.Value = kv.Name, kmsg.StringPtr(kv.Value)
 			topic.Configs = append(topic.Configs, c)
 		}
+		placeReplicas(&topic, t)
 		req.Topics = append(req.Topics, topic)
 	}
 	resp, err := req.RequestWith(ctx, f.admin)
@@ -290,7 +294,7 @@ func (f *faults) identify(ctx context.Context) error {
 func (f *faults) result(unsettled []string, guestErr error) *reports.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	res := &reports.Result{Faults: append([]reports.Fault{}, f.done...), FaultsInjected: len(f.done)}
+	res := &reports.Result{Faults: append([]reports.Fault{}, f.done...), FaultsInjected: len(f.done), NotChecked: machinesNotChecked(f.scenario)}
 	for _, n := range f.cluster.nodes {
 		role := "broker"
 		if n.Controller {

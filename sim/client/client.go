@@ -200,6 +200,9 @@ type ConsumerConfig struct {
 	// after it starts another, unless the application seeks past the record.
 	Unreadable     func(p TopicPartition, offset int64) bool
 	SkipUnreadable bool
+	// Earliest, if set, is the first offset of a partition that the consumer wants when it resets to the
+	// earliest one.
+	Earliest func(p TopicPartition) int64
 	// Share has a meaning with ProtocolShare only.
 	Share ShareApplication
 }

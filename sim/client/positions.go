@@ -214,6 +214,9 @@ func (c *Consumer) listed(r *call, body []byte) bool {
 				continue
 			}
 			c.meta.epochSeen(topic, a.Partition, a.LeaderEpoch)
+			if c.cfg.Earliest != nil {
+				a.Offset = max(a.Offset, c.cfg.Earliest(c.public(p)))
+			}
 			c.seek(p, a.Offset, -1, p.reason)
 		}
 	}

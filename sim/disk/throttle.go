@@ -66,8 +66,12 @@ func (d *Disk) queuedWork() (sum time.Duration) {
 
 // limits are the lower ones of the configuration and the throttle.
 func (d *Disk) limits() Throttle {
-	t := d.faults.throttle
-	return Throttle{lower(d.cfg.BytesPerMilli, t.BytesPerMilli), lower(d.cfg.OperationsPerSecond, t.OperationsPerSecond)}
+	return d.faults.throttle.Within(Throttle{d.cfg.BytesPerMilli, d.cfg.OperationsPerSecond})
+}
+
+// Within returns the lower limits of two throttles.
+func (t Throttle) Within(o Throttle) Throttle {
+	return Throttle{lower(t.BytesPerMilli, o.BytesPerMilli), lower(t.OperationsPerSecond, o.OperationsPerSecond)}
 }
 
 // cost returns how long some bytes take to transfer, and the least time that the limit of IOPS

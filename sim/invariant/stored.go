@@ -125,8 +125,14 @@ func (s *contentSide) read(d *disk.Disk, files []disk.FileInfo, key log.Partitio
 	at := int64(-1) // the next offset, once there is one
 	for _, f := range files {
 		if strings.HasPrefix(f.Path, prefix) {
-			bytes += f.Size
-			at = s.readSegment(d, f.Path, at, window)
+			from := d.LastGenerated(f.Path)
+			if from > 0 { // history, perhaps terabytes of it: the comparison begins with its last batch
+				var header [record.HeaderBytes]byte
+				d.ContentsAt(f.Path, from, header[:])
+				s.start, s.stored, at = max(s.start, record.Batch(header[:]).BaseOffset()), s.stored[:0], -1
+			}
+			bytes += f.Size - from
+			at = s.readSegment(d, f.Path, from, at, window)
 		}
 	}
 	if at >= s.mark {
@@ -137,14 +143,14 @@ func (s *contentSide) read(d *disk.Disk, files []disk.FileInfo, key log.Partitio
 	return bytes
 }
 
-// readSegment collects a segment's batches below mark. It takes and returns the
+// readSegment collects a segment's batches below mark, from a position on. It takes and returns the
 // next offset, -1 while there is none.
-func (s *contentSide) readSegment(d *disk.Disk, path string, at int64, memory *[]byte) int64 {
+func (s *contentSide) readSegment(d *disk.Disk, path string, from, at int64, memory *[]byte) int64 {
 	if *memory == nil {
 		*memory = make([]byte, windowBytes)
 	}
 	window, held := *memory, 0
-	for position := int64(0); at < s.mark; {
+	for position := from; at < s.mark; {
 		n := d.ContentsAt(path, position, window[held:])
 		position += int64(n)
 		data := window[:held+n]

@@ -79,6 +79,11 @@ var brokerRules = []Difference{
 		ID: "page-cache", Evidence: Read,
 		Kafka: "The page cache and the limit of dirty pages are the machine's. A scenario sets them under `cluster.disks`.",
 	},
+	{
+		ID: "cold-reads", Evidence: Read,
+		Kafka: "A fetch that misses the page cache blocks one of the `num.network.threads`, and with it the other connections of that thread.",
+		Ours:  "Only that fetch waits for the disk.",
+	},
 }
 
 // clientRules are those of the Java clients, which the simulated clients follow in both behaviors.

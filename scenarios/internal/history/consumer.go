@@ -26,6 +26,9 @@ type Delivery struct {
 	FinalRead bool
 	// Replaces is set if the batch is a retry that stands where an acknowledged attempt was lost.
 	Replaces bool
+	// Preloaded is set for records of a topic's history. They say which offset they were written at.
+	Preloaded bool
+	WrittenAt int64
 }
 
 func (d *Delivery) end() int64 { return d.Offset + int64(d.Count) }
@@ -34,7 +37,11 @@ func (d *Delivery) end() int64 { return d.Offset + int64(d.Count) }
 func (h *History) Delivered(d *Delivery) {
 	g := h.GroupOf(d.Reader)
 	if g != nil {
-		h.Counts.Delivered += int64(d.Count)
+		if d.Preloaded {
+			h.Counts.PreloadedDelivered += int64(d.Count)
+		} else {
+			h.Counts.Delivered += int64(d.Count)
+		}
 		h.Counts.Second.Delivered += int64(d.Count)
 		r := &h.Readers[d.Reader]
 		r.work.add(h.Now(), time.Duration(d.Count)*r.Consumer.ProcessingTime)
@@ -42,7 +49,9 @@ func (h *History) Delivered(d *Delivery) {
 	if !h.check(d) {
 		return
 	}
-	h.checkTransaction(d)
+	if !d.Preloaded {
+		h.checkTransaction(d)
+	}
 	switch {
 	case g == nil:
 	case g.Share:
@@ -74,6 +83,10 @@ func (h *History) check(d *Delivery) bool {
 	if p.truncatedSince(d.Fetched, d.end()) {
 		h.Counts.Phantoms += int64(d.Count)
 		return false
+	}
+	if d.Preloaded {
+		h.checkPreloaded(d)
+		return true
 	}
 	if g := h.GroupOf(d.Reader); g != nil && g.Share { // whose members have no position
 		log.ReaderReset(d.Reader, d.Partition, d.Offset, h.Event())
@@ -138,7 +151,7 @@ func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why Po
 		g.Partition(p).skips.to = offset
 		h.endWaitIfCaughtUp(g, p)
 	}
-	h.Checkers.Log.ReaderReset(reader, p, offset, h.Event())
+	h.Checkers.Log.ReaderReset(reader, p, max(offset, h.Partition(p).Preloaded.End), h.Event())
 }
 
 // advance records that a member of a group has read on. It returns how many of the offsets the group had read before.

@@ -85,6 +85,7 @@ type Checkers struct {
 // Counts are totals over all clients, in records unless they say otherwise.
 type Counts struct {
 	Offered, Acked, Delivered int64
+	PreloadedDelivered        int64 // records of topics' history; Delivered is without them
 	AckedBytes                int64
 	Failed                    int64 // sent, and certainly not appended
 	Unknown                   int64 // sent, with an unknown outcome
@@ -190,7 +191,7 @@ func (h *History) SampleWindows() {
 		}
 		for p := range h.Topics[t].Partitions {
 			if n*share/1_000_000 != (n+1)*share/1_000_000 || n == 0 {
-				h.Checkers.Windows = append(h.Checkers.Windows, h.Checkers.Log.Sample(At(t, p), lin.WindowConfig{WindowOperations: int(s.Checks.Window)}))
+				h.Checkers.Windows = append(h.Checkers.Windows, h.Checkers.Log.Sample(At(t, p), lin.WindowConfig{Start: h.Topics[t].Partitions[p].Preloaded.End, WindowOperations: int(s.Checks.Window)}))
 			}
 			n++
 		}

@@ -21,6 +21,7 @@ type Partition struct {
 	reportedEnd int64
 	strict      endRequest
 	Truncation  Truncation
+	Preloaded   Preloaded
 	availability
 	// The latencies of this partition; nil unless a threshold needs them.
 	ProduceLatency, EndToEndLatency *phase.Latency
@@ -91,8 +92,11 @@ func (h *History) EndListed(e ListedEnd) {
 // LogStarts records that the leader's log starts at a later offset now. A reason of 0 means that nothing permits it.
 func (h *History) LogStarts(p lin.Partition, offset int64, reason lin.LogStartReason) {
 	if part := h.Partition(p); offset > part.LogStart {
-		part.LogStart = offset
-		h.Checkers.Log.LogStart(p, offset, reason, h.Event())
+		if part.LogStart = offset; offset > part.Preloaded.End {
+			h.Checkers.Log.LogStart(p, offset, reason, h.Event())
+		} else if reason == 0 {
+			h.Found(HistoryDeletedEarly, p, offset, "the leader has deleted history that retention must keep")
+		}
 	}
 }
 

@@ -67,7 +67,7 @@ func (c *Cluster) adminConfig(identity client.Identity) client.AdminConfig {
 
 // NewTopic is the request that creates a topic of the scenario.
 func NewTopic(t *scenarios.Topic) client.NewTopic {
-	topic := client.NewTopic{Name: t.Name, Partitions: int32(t.Partitions), ReplicationFactor: int16(t.ReplicationFactor)}
+	topic := client.NewTopic{Name: t.Name, Partitions: int32(t.Partitions), ReplicationFactor: int16(t.ReplicationFactor), Assignment: t.Replicas}
 	for _, kv := range t.Config {
 		topic.Configs = append(topic.Configs, clientconfig.KV(kv))
 	}

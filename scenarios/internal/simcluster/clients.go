@@ -17,7 +17,7 @@ import (
 func (c *Cluster) hostConfig(id netsim.HostID) sim.HostConfig {
 	h := &c.Hosts[id]
 	if h.Role.IsNode() {
-		return c.nodeHost(c.Scenario, h)
+		return c.nodeHost(h)
 	}
 	return sim.HostConfig{Boot: func(info sim.BootInfo) edge.Machine { return c.bootClient(id, info) }, RestartAfterExit: RestartAfterExit}
 }

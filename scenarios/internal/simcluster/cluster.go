@@ -80,8 +80,16 @@ func (c *Cluster) Start(o Options) error {
 	for i := range c.Hosts {
 		cfg.Hosts = append(cfg.Hosts, c.hostConfig(netsim.HostID(i)))
 	}
+	if c.Scenario.HasHistory() {
+		cfg.Timelines = append(cfg.Timelines, &leaderBalancer{cluster: c, next: clock.Instant(balanceEvery)})
+	}
 	c.operator = o.Operator
 	c.Attach(sim.New(cfg))
+	if c.Scenario.HasHistory() {
+		if err := c.preload(&cfg); err != nil {
+			return err
+		}
+	}
 	c.History.SampleWindows()
 	return nil
 }

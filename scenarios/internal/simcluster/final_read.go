@@ -62,6 +62,7 @@ func (c *Cluster) auditorConfig(identity client.Identity) client.ConsumerConfig 
 		Identity: identity, Index: c.FinalRead.Auditor, Settings: settings, Assign: true, Start: history.Origin, Stop: clock.Never,
 		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, Observer: c.FinalRead,
 	}
+	out.Earliest = func(p client.TopicPartition) int64 { return c.History.Partition(at(p)).Preloaded.End }
 	if s.Grows() {
 		out.Settings.MetadataMaxAgeMillis = auditorMetadataMillis // it must learn of new partitions before the end
 	}

@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -66,6 +67,7 @@ type Host struct {
 	Software config.Release
 	// AddedBy is 1 + the index of the event that adds a broker to the running cluster; 0 is none.
 	AddedBy int
+	machine *scenarios.Machine // of controllers and brokers
 }
 
 // Layout lists the hosts of a scenario: nodes, then clients.
@@ -82,7 +84,7 @@ func newLayout(s *scenarios.Scenario) *Layout {
 	l := &Layout{}
 	for _, n := range s.Cluster.Nodes() {
 		h := Host{Name: n.Name, Zone: n.Zone, Role: RoleBroker, NodeID: n.ID, Software: s.Cluster.Brokers.Settings.Release, AddedBy: n.AddedBy}
-		if n.Controller {
+		if h.machine = new(s.Cluster.Machine(n)); n.Controller {
 			h.Role = RoleController
 		}
 		l.add(h)
@@ -150,6 +152,9 @@ func (l *Layout) Topology(s *scenarios.Scenario) netsim.Topology {
 	nic := s.Cluster.Network.Interface.BytesPerSecond()
 	for _, h := range l.Hosts {
 		host := netsim.Host{Name: h.Name, Zone: h.Zone, EgressBytesPerSecond: nic, IngressBytesPerSecond: nic, Unmetered: h.Role.IsTool()}
+		if h.Role.IsNode() {
+			nodeInterface(&host, &h)
+		}
 		switch h.Role {
 		case RoleBroker:
 			host.Ports = []netsim.Port{{Number: clientPort, Listener: edge.ListenerClient}}
@@ -165,8 +170,15 @@ func (l *Layout) Topology(s *scenarios.Scenario) netsim.Topology {
 	return t
 }
 
-// buffers gives a client's host the socket buffers of its settings. Brokers leave theirs
-// to the operating system, as brokerd does.
+// nodeInterface gives a node's host its own interface and the socket buffers of its settings.
+func nodeInterface(host *netsim.Host, h *Host) {
+	nic := h.machine.Interface.BytesPerSecond()
+	host.EgressBytesPerSecond, host.IngressBytesPerSecond = nic, nic
+	b := (&broker.Config{Broker: h.machine.Settings}).SocketBuffers()
+	host.ReceiveBufferBytes, host.Accepted = b.ReplicaReceive, &netsim.SocketBuffers{SendBytes: b.AcceptedSend, ReceiveBytes: b.AcceptedReceive}
+}
+
+// buffers gives a client's host the socket buffers of its settings.
 func buffers(h *netsim.Host, c *clientconfig.Common) {
 	h.SendBufferBytes, h.ReceiveBufferBytes = max(c.SendBufferBytes, 0), max(c.ReceiveBufferBytes, 0)
 }
@@ -189,30 +201,33 @@ func diskConfig(d *scenarios.Disks) *disk.Config {
 	c := disk.Defaults()
 	c.CacheLatency, c.WriteLatency, c.ReadLatency = d.WriteLatency, d.SyncLatency, d.ReadLatency
 	c.Capacity, c.BytesPerMilli = int64(d.Capacity), int64(d.Bandwidth)/1000
+	c.OperationsPerSecond, c.CacheBytes, c.DirtyBytesMax = d.IOPS, int64(d.PageCache), int64(d.DirtyLimit)
 	return &c
 }
 
 // node makes the configuration of a controller or broker host.
-func (l *Layout) node(s *scenarios.Scenario, h *Host) broker.Config {
-	settings := s.Cluster.Brokers.Settings
+func (l *Layout) node(h *Host) broker.Config {
+	settings := h.machine.Settings
 	settings.BrokerRack, settings.Release = h.Zone, h.Software
 	return broker.Config{
 		NodeID: h.NodeID, ClusterID: clusterID, Listeners: listener.Plain(h.Name, clientPort), Voters: l.voters,
 		IsBroker: h.Role == RoleBroker, IsController: h.Role == RoleController, Broker: settings,
-		Overrides: append(s.Cluster.Brokers.Config[:len(s.Cluster.Brokers.Config):len(s.Cluster.Brokers.Config)],
+		Overrides: append(slices.Clip(h.machine.Config),
 			config.KV{Name: "broker.rack", Value: h.Zone}, config.KV{Name: "windtunnel.kafka.release", Value: h.Software.String()}),
 	}
 }
 
 // nodeHost is the simulated machine of a controller or broker.
-func (l *Layout) nodeHost(s *scenarios.Scenario, h *Host) sim.HostConfig {
+func (l *Layout) nodeHost(h *Host) sim.HostConfig {
+	m, node := h.machine, l.node(h)
 	return sim.HostConfig{
+		StartTime: sim.StartTime(m.StartTime), NetworkThreads: node.NetworkThreads(),
 		Boot: func(info sim.BootInfo) edge.Machine {
-			cfg := l.node(s, h)
+			cfg := l.node(h)
 			cfg.Seed = info.Seed
 			return broker.New(cfg)
 		},
-		Disk: diskConfig(&s.Cluster.Disks), Cost: sim.BrokerCost(), RestartAfterExit: RestartAfterExit,
+		Disk: diskConfig(&m.Disks), Cost: sim.BrokerCost().AtSpeed(int64(m.CPUSpeed)), RestartAfterExit: RestartAfterExit,
 		StayDown: h.AddedBy > 0,
 	}
 }

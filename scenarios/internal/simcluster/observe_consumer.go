@@ -20,7 +20,9 @@ func (o *Observer) deliveryOf(d *client.Delivery) history.Delivery {
 		ProducerID: d.ProducerID, Fetched: d.Fetched, FinalRead: d.Reader == o.cluster.FinalRead.Auditor,
 		Replaces: o.cluster.predictor.of(p).replaced(d.BatchID, d.BaseOffset-int64(d.FirstIndex), d.LeaderEpoch),
 	}
-	if d.Reader < o.cluster.FinalRead.Auditor {
+	if number, preloaded := client.HistoryNumber(d.BatchID); preloaded { // and too old to have a latency
+		out.Preloaded, out.WrittenAt = true, number*int64(d.BatchCount)+int64(d.FirstIndex)
+	} else if d.Reader < o.cluster.FinalRead.Auditor {
 		out.Due = o.dueOf(d.Intended)
 	}
 	if o.history.Topics[d.Topic].Compacted {

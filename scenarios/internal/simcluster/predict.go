@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/preload"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -16,6 +17,7 @@ import (
 // elections only, never what is read afterwards. A later election can bring records back, if a replica that kept them
 // leads again.
 type predictor struct {
+	preloaded *preload.Logs // nil unless a topic has history
 	history   *history.History
 	retention []Retention   // by topic
 	parts     [][]predicted // by topic, partition
@@ -107,6 +109,9 @@ func (p *predictor) leads(r *partition.Partition) {
 	part, start := p.of(at), r.StartOffset()
 	if start > h.Partition(at).LogStart {
 		reason := p.retention[at.Topic].reason(part, logOf(r), h.Now())
+		if p.historyExpired(at, start) {
+			reason = lin.RetentionReason
+		}
 		if start <= h.Partition(at).Deleted {
 			reason = lin.DeleteRecordsReason
 		}
@@ -119,7 +124,16 @@ func (p *predictor) leads(r *partition.Partition) {
 		return
 	}
 	part.begin(r, h.Now())
-	h.Diverged(at, part.divergence())
+	if was := h.Partition(at).Preloaded; was.Records > 0 {
+		end := historyEnd(r, was)
+		if end < was.End {
+			h.Diverged(at, end)
+		}
+		h.Diverged(at, part.divergence())
+		h.PreloadedKept(at, end)
+	} else {
+		h.Diverged(at, part.divergence())
+	}
 	if back := part.resort(); len(back) > 0 {
 		h.Returned(at, back)
 	}

@@ -35,7 +35,8 @@ func init() {
 			}
 		},
 		details: func(e *scenarios.Event) []string {
-			return options{}.delay("latency", e.Latency).share("EIO", e.Error).add(e.Full, "full").add(e.Lose, "lost")
+			return options{}.delay("latency", e.Latency).add(e.Bandwidth > 0, fmt.Sprintf("%g MB/s", float64(e.Bandwidth)/8e6)).
+				add(e.IOPS > 0, fmt.Sprintf("%d IOPS", e.IOPS)).share("EIO", e.Error).add(e.Full, "full").add(e.Lose, "lost")
 		},
 	})
 }
@@ -69,10 +70,12 @@ func disturbDisks(in *Injector, f *Fault) {
 var everyOperation = disk.KindsOf(edge.OpMkdir, edge.OpList, edge.OpOpen, edge.OpRead, edge.OpWrite, edge.OpTruncate, edge.OpSync,
 	edge.OpSyncDir, edge.OpRename, edge.OpRemove, edge.OpReadFile, edge.OpReplaceFile, edge.OpAllocate)
 
-// setDisk combines the active events of a disk: the longest delay, the largest share of errors, and full if any is.
+// setDisk combines the active events of a disk: the longest delay, the lowest limits, the largest share of errors, and full if any is.
 func (in *Injector) setDisk(h netsim.HostID) {
 	latency, share, full := time.Duration(0), scenarios.PPM(0), false
+	var throttle disk.Throttle
 	for f := range in.active(h) {
+		throttle = throttle.Within(disk.Throttle{BytesPerMilli: f.Event.Bandwidth.BytesPerSecond() / 1000, OperationsPerSecond: f.Event.IOPS})
 		latency, share, full = max(latency, f.Event.Latency), max(share, f.Event.Error), full || f.Event.Full
 	}
 	d, problem := in.World.Disk(h), edge.DiskOK
@@ -82,6 +85,7 @@ func (in *Injector) setDisk(h netsim.HostID) {
 	d.SetLatency(everyOperation, latency)
 	d.SetError(everyOperation, problem, uint32(share))
 	d.SetFull(full)
+	in.World.ThrottleDisk(h, throttle)
 }
 
 // FlipsNamedMax is how many flipped bits of one disk a report names.
@@ -118,6 +122,9 @@ func disturbedOperations(w *sim.World, h netsim.HostID, e *scenarios.Event) (n i
 	}
 	if e.Error > 0 {
 		n += int64(stats.Failed)
+	}
+	if e.Bandwidth > 0 || e.IOPS > 0 {
+		n += int64(stats.Throttled)
 	}
 	if e.Full {
 		n += int64(stats.Refused)

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/reports"
@@ -32,6 +33,18 @@ func (d *decision) reportCounts() {
 	}
 	for _, c := range slices.Concat(h.ProducersNamed(""), h.ConsumersNamed("")) {
 		res.Clients = append(res.Clients, reports.Client{Name: c.Name, Bytes: c.Bytes.Total(), LongestThrottleSeconds: slices.Max(c.LongestThrottle[:]).Seconds()})
+	}
+}
+
+// reportMachines adds the warnings about the load, and what became of the topics' history.
+func (d *decision) reportMachines() {
+	h := d.History
+	d.result.Warnings = append(d.result.Warnings, h.Scenario.Overloads()...)
+	if records, lost := h.PreloadedCounts(); records > 0 {
+		d.log.Lost += lost
+		d.result.History = &reports.History{Records: records, Delivered: h.Counts.PreloadedDelivered}
+		d.notChecked(fmt.Sprintf("records of history that no consumer read (%d records, %d deliveries): the final read starts behind them.",
+			records, h.Counts.PreloadedDelivered))
 	}
 }
 

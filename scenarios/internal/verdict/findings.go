@@ -26,7 +26,7 @@ func (d *decision) collectFindings() {
 	d.finishShareGroups()
 	for _, f := range h.Findings.List {
 		d.result.Anomalies = append(d.result.Anomalies, reports.Anomaly{
-			Kind: f.Kind, Partition: f.Partition, Offset: f.Offset, Text: f.Text, AtSeconds: history.Seconds(f.At), Event: f.Event,
+			Kind: f.Kind, Claim: f.Guarantee(), Partition: f.Partition, Offset: f.Offset, Text: f.Text, AtSeconds: history.Seconds(f.At), Event: f.Event,
 		})
 	}
 	d.result.AnomaliesTotal += h.Findings.Total

@@ -15,7 +15,8 @@ func (d *decision) checkLoss() {
 	h, res := d.History, d.result
 	d.reportRPO()
 	// A partition that was not read to its end may still hold anything; the run is inconclusive on its account.
-	var predicted, observed int64
+	_, predicted := h.PreloadedCounts()
+	observed := predicted
 	for _, p := range d.log.Partitions {
 		if p.Drained {
 			observed += p.Lost

@@ -93,6 +93,7 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 	d := &decision{Run: run, result: result, log: run.History.Checkers.Log.Finish(), doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
 	run.History.Close()
 	d.withdrawGuarantees()
+	d.reportMachines()
 	d.reportCounts()
 	d.reportGroups()
 	d.reportStalls()

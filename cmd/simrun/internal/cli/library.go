@@ -22,17 +22,20 @@ func (a *App) validateCommand() *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, name := range args {
-				if _, err := load(name); err != nil {
+				one, err := load(name)
+				if err != nil {
 					a.complain(err)
 					a.status = exitInput
-				} else if !quiet {
+					continue
+				}
+				if a.warnOfOverloads(one); !quiet {
 					a.print("%s: valid\n", name)
 				}
 			}
 			return nil
 		},
 	}
-	cmd.Flags().BoolVarP(&quiet, "quiet", "q", false, "print nothing about valid files")
+	cmd.Flags().BoolVarP(&quiet, "quiet", "q", false, "print nothing about valid files but warnings")
 	return cmd
 }
 

@@ -89,12 +89,20 @@ func (a *App) loadAll(names []string) ([]loaded, error) {
 			bad = true
 			continue
 		}
+		a.warnOfOverloads(one)
 		all = append(all, one)
 	}
 	if bad {
 		return nil, errComplained
 	}
 	return all, nil
+}
+
+// warnOfOverloads says before a run which machines cannot sustain its load.
+func (a *App) warnOfOverloads(one loaded) {
+	for _, text := range one.scenario.Overloads() {
+		a.warn("%s: warning: %s\n", one.name, text)
+	}
 }
 
 func load(name string) (loaded, error) {

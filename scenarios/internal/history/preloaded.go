@@ -1,0 +1,72 @@
+package history
+
+import (
+	"fmt"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+)
+
+// Preloaded is the part of a partition that was there before the run (the topic's key history). No client has sent it,
+// so the log checker is told that the log starts behind it, and this file checks it instead.
+type Preloaded struct {
+	Records int64 // at the start
+	End     int64 // of what the newest leader holds; less than Records if an election has lost some
+}
+
+// The kinds of findings about preloaded records.
+const (
+	LostHistory         = "lost-history"
+	HistoryDeletedEarly = "history-deleted-early"
+)
+
+// Guarantee names the guarantee that a finding contradicts; "" if it is wrong under every configuration.
+func (f *Finding) Guarantee() string {
+	if f.Kind == LostHistory {
+		return lin.ClaimNoLostAcks
+	}
+	return ""
+}
+
+// Preload records that a partition begins with records. Groups that do not start at the first record start behind them.
+func (h *History) Preload(at lin.Partition, records int64) {
+	p := h.Partition(at)
+	p.Preloaded, p.AckedEnd, p.SeenEnd = Preloaded{Records: records, End: records}, records, records
+	h.Checkers.Log.LogStart(at, records, lin.RetentionReason, h.Event())
+	for _, g := range h.Groups {
+		if !g.Earliest {
+			g.Partition(at).Frontier = records
+		}
+	}
+}
+
+// PreloadedKept records where the preloaded records end in the log of a new leader. Call it after Diverged. An election
+// may lose some, and a later one may bring them back.
+func (h *History) PreloadedKept(at lin.Partition, end int64) {
+	p := h.Partition(at)
+	if end > max(p.Preloaded.End, p.LogStart) {
+		h.Checkers.Log.LogStart(at, end, lin.RetentionReason, h.Event())
+		p.AckedEnd = max(p.AckedEnd, end)
+	}
+	if end < p.Preloaded.End && h.Guarantees.Asserted(h.Topics[at.Topic].Name).NoLostAcks {
+		h.Found(LostHistory, at, end, fmt.Sprintf("the new leader lacks the topic's history from offset %d to %d", end, p.Preloaded.End-1))
+	}
+	p.Preloaded.End = end
+}
+
+// PreloadedCounts returns how many records all partitions began with, and how many of them the newest leaders lack.
+func (h *History) PreloadedCounts() (records, lost int64) {
+	for t := range h.Topics {
+		for i := range h.Topics[t].Partitions {
+			p := &h.Topics[t].Partitions[i].Preloaded
+			records, lost = records+p.Records, lost+p.Records-p.End
+		}
+	}
+	return records, lost
+}
+
+// checkPreloaded compares a delivery of preloaded records with the offset that they were written at.
+func (h *History) checkPreloaded(d *Delivery) {
+	if d.Offset != d.WrittenAt || d.end() > h.Partition(d.Partition).Preloaded.Records {
+		h.Corrupt(d.Reader, d.Partition, d.Offset, fmt.Sprintf("the record of history that belongs at offset %d", d.WrittenAt))
+	}
+}

@@ -1,0 +1,46 @@
+package real
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+var errHistory = errors.New("a topic's history exists in the simulation only: a real cluster would have to write all of it. Remove the key history")
+
+// machinesNotChecked names the keys of a scenario that describe machines which a real run does not have.
+func machinesNotChecked(s *scenarios.Scenario) []string {
+	b, d := &s.Cluster.Brokers, &s.Cluster.Disks
+	hardware := func(o scenarios.Override) bool {
+		return o.Disks != (scenarios.DiskOverride{}) || o.Interface != nil || o.StartTime != nil || o.CPUSpeed != 0
+	}
+	var keys []string
+	for _, key := range []struct {
+		name  string
+		given bool
+	}{
+		{"start_time", b.StartTime != nil || s.Cluster.Controllers.StartTime != nil}, {"cpu_speed", b.CPUSpeed != 0},
+		{"disks.iops", d.IOPS != 0}, {"disks.page_cache", d.PageCache != 0}, {"disks.dirty_limit", d.DirtyLimit != 0},
+		{"the machines of brokers.overrides", slices.ContainsFunc(b.Overrides, hardware)},
+	} {
+		if key.given {
+			keys = append(keys, key.name)
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return []string{"the effect of " + strings.Join(keys, ", ") + ": real processes run on this machine as it is."}
+}
+
+// placeReplicas puts a topic's explicit replicas into the request that creates it.
+func placeReplicas(request *kmsg.CreateTopicsRequestTopic, t *scenarios.Topic) {
+	for p, replicas := range t.Replicas {
+		a := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
+		a.Partition, a.Replicas = int32(p), replicas
+		request.ReplicaAssignment, request.NumPartitions, request.ReplicationFactor = append(request.ReplicaAssignment, a), -1, -1
+	}
+}
