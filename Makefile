@@ -11,7 +11,7 @@ N             ?= 200
 RELEASE       ?= 75d17af9
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
-.PHONY: dist dist-test cross bench-cluster at-size
+.PHONY: windtunnel-thresholds dist dist-test cross bench-cluster at-size
 .PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-console bench-packages bench-peers bench-kafka \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
 .PHONY: lint-nested apidiff compat compat-record upgrade
@@ -73,6 +73,9 @@ sim: build ## every shipped scenario, SEEDS seeds each
 
 verify: build ## SCENARIO in two processes: do they do the same?
 	bin/simrun --verify --quiet $(SCENARIO)
+
+windtunnel-thresholds: ## the shipped scenarios with cluster.behavior: windtunnel, against the stricter thresholds of that behavior
+	$(GO) test -count=1 -timeout 30m -run TestWindtunnelKeepsItsThresholds ./scenarios/runner -all-shipped
 
 swarm: ## 200 random clusters, loads and faults, the same ones each time
 	$(GO) test -count=1 -run TestSwarm ./scenarios/swarm -rapid.checks=200 -rapid.seed=5

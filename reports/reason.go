@@ -14,6 +14,7 @@ type ReasonKind string
 // The kinds of reason that fail a run.
 const (
 	GuaranteeViolated ReasonKind = "guarantee_violated"
+	KafkaBehavior     ReasonKind = "kafka_behavior" // a rule of Apache Kafka's own has broken a guarantee
 	ThresholdMissed   ReasonKind = "threshold_missed"
 	InvariantViolated ReasonKind = "invariant_violated" // a finding that no configuration permits
 	RecordsLost       ReasonKind = "records_lost"       // and expect.loss is none

@@ -39,6 +39,9 @@ type Result struct {
 	Replay         string   `json:"replay"`          // the command that repeats this run
 	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 
+	// Fidelity is nil for a real run.
+	Fidelity *Fidelity `json:"fidelity,omitempty"`
+
 	// TypedReasons are Reasons with their kinds.
 	TypedReasons []Reason `json:"typed_reasons,omitempty"`
 	// Warnings name the machines that cannot sustain the scenario's load. They do not change the verdict.
@@ -200,6 +203,8 @@ type Anomaly struct {
 	Text      string  `json:"text"`
 	AtSeconds float64 `json:"at_seconds"`
 	Event     uint64  `json:"event"`
+	// KafkaRule names the row of docs/fidelity.md by which Apache Kafka itself causes the finding.
+	KafkaRule string `json:"kafka_rule,omitempty"`
 	// Witnesses are the observations that contradict each other.
 	Witnesses []Witness `json:"witnesses,omitempty"`
 	// Picture is the file beside this one that shows it, if there is one.

@@ -27,6 +27,7 @@ type scenarioSummary struct {
 	virtual, cpu              float64
 	peakRSS                   int64
 	failures                  []failure
+	fidelity                  *Fidelity // the same for every seed
 	lost, gap, recovery, lag  worst
 	produce, endToEnd, during worst
 	across                    worst // bytes between zones
@@ -98,6 +99,7 @@ func (c *scenarioSummary) verdict() Verdict {
 
 func (c *scenarioSummary) add(r *Result) {
 	c.runs++
+	c.fidelity = r.Fidelity
 	switch r.Verdict {
 	case Pass:
 		c.pass++
@@ -219,6 +221,7 @@ func (t *terminal) scenario(c *scenarioSummary) {
 	}
 	t.hang("  ", 2, plain, glued(count(n.Acked)+" acked", lost, count(n.Duplicated)+" duplicated",
 		count(n.Reordered)+" reordered", count(n.Unverified)+" unverified"))
+	t.fidelity("  ", c.fidelity)
 	t.line(t.paint(dim, "  worst over the seeds"))
 	for _, row := range []struct {
 		name string

@@ -93,6 +93,7 @@ func (t *terminal) verdict(r *Result) {
 		t.hang("", 0, yellow, "Warning: "+clean(text))
 	}
 	t.notChecked("", r)
+	t.fidelity("", r.Fidelity)
 	if r.Real {
 		t.hang("", 0, dim, secondsText(r.VirtualSeconds)+" on real processes")
 		return

@@ -6,7 +6,7 @@ name: rolling-upgrade
 description: A cluster is upgraded from Kafka 3.9 to 4.4 under load, first its nodes one by one, then its features.
 seed: 1
 runs: 100
-duration: 150s
+duration: 200s
 settle: 30s
 
 cluster:
@@ -38,13 +38,13 @@ workload:
       group: billing
       count: 2
       topic: orders
-      stop_at: 100s
+      stop_at: 150s
       config: { auto.offset.reset: earliest, enable.auto.commit: false }
     - name: new
       group: billing
       count: 2
       topic: orders
-      start_at: 90s
+      start_at: 140s
       config: { auto.offset.reset: earliest, enable.auto.commit: false, group.protocol: consumer }
     - name: ledger
       group: ledger
@@ -53,11 +53,11 @@ workload:
 
 timeline:
   - { at: 10s, operator: upgrade, software: 4.4, gap: 5s }
-  - { at: 27s, for: 10s, fault: kill, target: { leader_of: payments/0 } }
-  - { at: 80s, operator: upgrade, release_version: 4.4 }
-  - { at: 85s, fault: reset_connections, target: brokers }
-  - { at: 120s, operator: downgrade, features: { transaction.version: 1 } }
-  - { at: 125s, fault: reset_connections, target: brokers }
+  - { at: 45s, for: 10s, fault: kill, target: { leader_of: payments/0 } }
+  - { at: 130s, operator: upgrade, release_version: 4.4 }
+  - { at: 135s, fault: reset_connections, target: brokers }
+  - { at: 170s, operator: downgrade, features: { transaction.version: 1 } }
+  - { at: 175s, fault: reset_connections, target: brokers }
 
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind, read_committed, single_owner, all_read]

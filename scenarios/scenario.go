@@ -38,7 +38,7 @@ type Scenario struct {
 
 // Cluster is the simulated hardware.
 type Cluster struct {
-	Behavior    string      `key:"behavior" default:"windtunnel" enum:"apache-kafka|windtunnel" doc:"Whose rules the nodes follow where Apache Kafka and Windtunnel's own broker differ; see fidelity.md."`
+	Behavior    string      `key:"behavior" default:"apache-kafka" enum:"apache-kafka|windtunnel" doc:"Whose rules the nodes follow where Apache Kafka and Windtunnel's own broker differ; see fidelity.md."`
 	Zones       []string    `key:"zones" need:"yes" doc:"Failure domains; each is also the rack of its brokers."`
 	Controllers Controllers `key:"controllers" need:"yes" doc:"The metadata quorum. Controllers are nodes of their own, named controller-1 and so on."`
 	Brokers     Brokers     `key:"brokers" need:"yes" doc:"The brokers, named broker-1 and so on."`

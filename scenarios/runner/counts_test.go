@@ -11,6 +11,7 @@ func TestKnownCounts(t *testing.T) {
 name: known
 duration: 20s
 cluster:
+  behavior: windtunnel
   zones: [a, b]
   controllers: { nodes: [b] }
   brokers: { nodes: [b], config: { offsets.topic.replication.factor: 1 } }

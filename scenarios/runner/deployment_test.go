@@ -22,6 +22,7 @@ func pausing(t *testing.T, how, brokers string) *scenarios.Scenario {
 name: pausing
 duration: 4m
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2, %s } }

@@ -23,6 +23,7 @@ func killing(t *testing.T, load, timeline string) *scenarios.Scenario {
 name: killing
 duration: 90s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

@@ -21,6 +21,7 @@ const paper = `
 name: paper
 duration: 60s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers: { count: 1 }
   brokers: { count: 1, config: { offsets.topic.replication.factor: 1 } }

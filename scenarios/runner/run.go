@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
@@ -120,6 +121,7 @@ func (r *run) outcome() *Outcome {
 	}
 	r.Describe(res)
 	e.FaultsInjected, e.Damage = faults, r.faults.Damage()
+	res.Fidelity = fidelity.Describe(s)
 	e.Unhealed = e.Partial && (!r.faults.Done() || r.History.Faults.LastHeal() > r.World.Now())
 	e.Doubts, e.Timeline = append(e.Doubts, r.Observer.Refusals()...), r.faults.Missed
 	if !e.Partial {

@@ -18,6 +18,7 @@ name: small
 duration: 40s
 settle: 60s
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1, config: { min.insync.replicas: 2 } }

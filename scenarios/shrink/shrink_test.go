@@ -15,6 +15,7 @@ const large = `
 name: large
 duration: 1h
 cluster:
+  behavior: windtunnel
   zones: [a, b, c]
   controllers: { nodes: [a, a, b, c, c] }
   brokers: { count: 7, config: { log.retention.hours: 1, group.max.size: 10 } }
@@ -53,6 +54,7 @@ func TestShrink(t *testing.T) {
 duration: 2s
 settle: 90s
 cluster:
+  behavior: windtunnel
   zones: [a]
   controllers:
     nodes: [a]

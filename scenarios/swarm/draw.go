@@ -84,6 +84,7 @@ func Draw(t *rapid.T) *scenarios.Scenario {
 	d := &drawer{t: t, s: &s, blank: template, calm: true}
 	s.Description = "A random cluster under random load and random faults."
 	s.Seed = scenarios.Seed(rapid.Uint32().Draw(t, "seed"))
+	s.Cluster.Behavior = [...]string{"windtunnel", "apache-kafka"}[s.Seed%2]
 	s.Duration = d.seconds("duration", durationMin, durationMax)
 	s.Settle = settle
 	d.cluster()

@@ -169,7 +169,7 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 // permitted tells whether an anomaly is legal in this configuration, or what a fault
 // has put there.
 func permitted(s *scenarios.Scenario, res *reports.Result, a *reports.Anomaly) bool {
-	return !made(res, a.Claim) || damaged(s) && slices.Contains(ofDamage, a.Kind)
+	return !made(res, a.Claim) || a.KafkaRule != "" || damaged(s) && slices.Contains(ofDamage, a.Kind)
 }
 
 // made tells whether a claim was made, of one topic at least: what is found in others is not

@@ -37,7 +37,7 @@ var brokerRules = []Difference{
 	},
 	{
 		ID: "metadata-propagation", Evidence: Measured,
-		Kafka: "Brokers apply metadata at different times; the simulation draws a delay of 2 to 50 ms. A follower that is ahead of its new leader gets an error and waits `replica.fetch.backoff.ms`.",
+		Kafka: "Brokers apply metadata at different times; the simulation assumes a delay of 2 to 50 ms. A follower that is ahead of its new leader gets an error and waits `replica.fetch.backoff.ms`.",
 		Ours:  "A broker applies metadata when it arrives.",
 	},
 	{

@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -62,6 +63,7 @@ type History struct {
 	EndToEnd     *Latency // from the intended send to the first delivery
 	Cluster      ClusterEvents
 	Findings     Findings
+	Hazards      fidelity.Hazards // empty in a real run
 	transactions transactions
 	commits      commits
 	producerIDs  []int64 // the last one seen, by producer number

@@ -55,6 +55,7 @@ func (h *History) Sent(b *Batch) {
 	// A producer without a transactional id bumps its epoch by itself (KIP-360).
 	if last := &h.producerIDs[b.Producer]; *last != b.ProducerID {
 		*last = b.ProducerID
+		h.Hazards.Sent(b.ProducerID, b.ID)
 		h.Checkers.ProducerIDs.Granted(-1, b.ProducerID, b.Epoch, h.Event(), h.Event())
 	}
 }

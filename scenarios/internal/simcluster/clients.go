@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -17,9 +18,16 @@ import (
 func (c *Cluster) hostConfig(id netsim.HostID) sim.HostConfig {
 	h := &c.Hosts[id]
 	if h.Role.IsNode() {
-		return c.nodeHost(h)
+		return c.nodeHost(h, c.watchHazards)
 	}
 	return sim.HostConfig{Boot: func(info sim.BootInfo) edge.Machine { return c.bootClient(id, info) }, RestartAfterExit: RestartAfterExit}
+}
+
+// watchHazards keeps a broker process's record of Kafka's unsafe decisions, to explain findings with.
+func (c *Cluster) watchHazards(h *Host, n *broker.Node) {
+	if logs := n.Logs(); logs != nil {
+		c.History.Hazards.Watch(h.Name, logs.Hazards())
+	}
 }
 
 func (c *Cluster) bootClient(id netsim.HostID, info sim.BootInfo) edge.Machine {

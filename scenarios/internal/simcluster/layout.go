@@ -218,14 +218,16 @@ func (l *Layout) node(h *Host) broker.Config {
 }
 
 // nodeHost is the simulated machine of a controller or broker.
-func (l *Layout) nodeHost(h *Host) sim.HostConfig {
+func (l *Layout) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostConfig {
 	m, node := h.machine, l.node(h)
 	return sim.HostConfig{
 		StartTime: sim.StartTime(m.StartTime), NetworkThreads: node.NetworkThreads(),
 		Boot: func(info sim.BootInfo) edge.Machine {
 			cfg := l.node(h)
-			cfg.Seed = info.Seed
-			return broker.New(cfg)
+			cfg.Seed, cfg.LongRunning = info.Seed, info.Number == 1 && h.AddedBy == 0
+			n := broker.New(cfg)
+			booted(h, n)
+			return n
 		},
 		Disk: diskConfig(&m.Disks), Cost: sim.BrokerCost().AtSpeed(int64(m.CPUSpeed)), RestartAfterExit: RestartAfterExit,
 		StayDown: h.AddedBy > 0,

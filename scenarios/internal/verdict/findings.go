@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/log"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -119,6 +120,9 @@ func (d *decision) anomaly(f *lin.Finding, picture string) reports.Anomaly {
 	}
 	if e, found := d.Inside.Election(f.Partition, h.TimeOf(last)); found {
 		a.Text += fmt.Sprintf(" broker-%d was elected at t=%.3fs in epoch %d with log end %d.", e.Leader, history.Seconds(e.At), e.Epoch, e.LogEnd)
+	}
+	if name != "" {
+		h.Hazards.Explain(f, log.Partition{Topic: h.Topics[f.Partition.Topic].Name, Index: f.Partition.Index}, &a)
 	}
 	return a
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 )
@@ -143,6 +144,9 @@ func (d *decision) conclude() {
 		if c.Made && !c.Held {
 			d.fail(reports.GuaranteeViolated, "the claim "+c.Name+" was violated")
 		}
+	}
+	if text := fidelity.Summary(res.Anomalies); text != "" {
+		d.fail(reports.KafkaBehavior, text)
 	}
 	for _, t := range res.Thresholds {
 		if !t.Held && !t.Undecided {

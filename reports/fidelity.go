@@ -1,0 +1,37 @@
+package reports
+
+import "strings"
+
+// Fidelity says how far a simulated run stands for Apache Kafka.
+type Fidelity struct {
+	// Behavior is the scenario's cluster.behavior.
+	Behavior string `json:"behavior"`
+	// NotModelled are the differences from Apache Kafka that could affect the scenario.
+	NotModelled []Difference `json:"not_modelled,omitempty"`
+}
+
+// Difference is a row of docs/fidelity.md.
+type Difference struct {
+	Name  string `json:"name"`
+	Kafka string `json:"kafka"` // what Apache Kafka does
+}
+
+// Notes returns the sentences that stand beside the verdict. A nil Fidelity has none.
+func (f *Fidelity) Notes() (notes []string) {
+	if f == nil {
+		return nil
+	}
+	if f.Behavior == "windtunnel" {
+		notes = append(notes, "This run predicts Windtunnel's broker (cluster.behavior). Apache Kafka is slower or less safe in places.")
+	}
+	for _, d := range f.NotModelled {
+		notes = append(notes, "Not modelled ("+d.Name+"), in Apache Kafka: "+strings.ReplaceAll(d.Kafka, "`", ""))
+	}
+	return notes
+}
+
+func (t *terminal) fidelity(indent string, f *Fidelity) {
+	for _, note := range f.Notes() {
+		t.hang(indent, len(indent), yellow, clean(note))
+	}
+}

@@ -1,0 +1,101 @@
+package fidelity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/log"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// Describe returns what a report of a scenario says about its fidelity.
+func Describe(s *scenarios.Scenario) *reports.Fidelity {
+	f := &reports.Fidelity{Behavior: s.Cluster.Brokers.Settings.Behavior.String()}
+	for _, d := range Unmodelled(s) {
+		f.NotModelled = append(f.NotModelled, reports.Difference{Name: d.ID, Kafka: d.Kafka})
+	}
+	return f
+}
+
+// Hazards collects the decisions in which the brokers of a run followed a rule of Kafka's that
+// can break a guarantee. The zero value is ready to use.
+type Hazards struct {
+	processes []process
+	producers map[int64]uint32 // the checkers' number for each producer id; only looked up
+}
+
+type process struct {
+	broker  string
+	hazards *log.Hazards
+}
+
+// Watch adds the record of a broker process that has just booted.
+func (h *Hazards) Watch(broker string, record *log.Hazards) {
+	h.processes = append(h.processes, process{broker, record})
+}
+
+// Sent notes that a batch was sent under a producer id.
+func (h *Hazards) Sent(producerID int64, batch lin.BatchID) {
+	if h.producers == nil {
+		h.producers = map[int64]uint32{}
+	}
+	h.producers[producerID] = batch.Producer()
+}
+
+// Explain marks a duplicate or a reordering as Apache Kafka's own behavior if a broker applied
+// one of those rules to the same producer in the same partition. It leaves any other finding as it is.
+func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.Anomaly) {
+	if f.Kind != lin.DuplicateBatch && f.Kind != lin.Reorder {
+		return
+	}
+	var broker string
+	var cause *log.Hazard
+	for _, p := range h.processes {
+		all := p.hazards.All()
+		for i := range all {
+			x := &all[i]
+			producer, known := h.producers[x.ProducerID]
+			if !known || x.Partition != partition || producer != f.Second.Batch.Producer() {
+				continue
+			}
+			// An overtaken batch is reordered, and a rejected retry is duplicated.
+			if direct := (x.Kind == log.HazardFirstSequence) == (f.Kind == lin.Reorder); cause == nil || direct {
+				broker, cause = p.broker, x
+			}
+		}
+	}
+	if cause == nil {
+		return
+	}
+	var what string
+	switch cause.Kind {
+	case log.HazardFirstSequence:
+		a.KafkaRule, what = FirstSequence, "accepted the producer's first batch at sequence %d, ahead of the batches before it"
+	case log.HazardSnapshot:
+		a.KafkaRule, what = ProducerSnapshot, "had loaded a producer snapshot, which keeps only the last batch, and rejected the retry of the stored batch at sequence %d"
+	case log.HazardOldBatch:
+		a.KafkaRule, what = OldBatch, "rejected the retry of the stored batch at sequence %d, which was older than the producer's last five"
+	}
+	a.Text += fmt.Sprintf(" This is how Apache Kafka behaves (%s): %s %s. The producer then sent again in a new epoch.",
+		a.KafkaRule, broker, fmt.Sprintf(what, cause.Sequence))
+}
+
+// Summary returns the reason for a failure that Kafka's own rules explain, or "" if no finding is such.
+func Summary(findings []reports.Anomaly) string {
+	var rules []string
+	explained := 0
+	for i := range findings {
+		if rule := findings[i].KafkaRule; rule != "" {
+			rules, explained = append(rules, rule), explained+1
+		}
+	}
+	if explained == 0 {
+		return ""
+	}
+	slices.Sort(rules)
+	return fmt.Sprintf("this is how Apache Kafka behaves: its rule %s explains %d of %d findings; max.in.flight.requests.per.connection=1 avoids it",
+		strings.Join(slices.Compact(rules), " and "), explained, len(findings))
+}

@@ -1,0 +1,143 @@
+package runner
+
+import (
+	"bytes"
+	"flag"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+var allShipped = flag.Bool("all-shipped", false, "run every shipped scenario with the windtunnel behavior")
+
+// behaving loads a scenario file with a behavior, whichever the file has.
+func behaving(t *testing.T, path, behavior string) *scenarios.Scenario {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = bytes.Replace(text, []byte("  behavior: windtunnel\n"), nil, 1)
+	return scenariotest.Parse(t, strings.Replace(string(text), "\ncluster:\n", "\ncluster:\n  behavior: "+behavior+"\n", 1))
+}
+
+// Goal: what our broker passes and Apache Kafka does not, fails by default, and by as much as on Kafka.
+func TestKafkaFailsWhereOurBrokerPasses(t *testing.T) {
+	for name, asOnKafka := range map[string]func(*reports.Result) bool{
+		"flush-ms":      func(r *reports.Result) bool { return r.Records.Lost > 500 }, // of 2,000 that were never flushed
+		"restart-one":   func(r *reports.Result) bool { return measuredDuration(t, r) >= 11*time.Second },
+		"kill-recovery": func(r *reports.Result) bool { return !r.Thresholds[0].Held },
+	} {
+		path := "../testdata/kafka/" + name + ".yaml"
+		if res := runSeed(t, scenariotest.Open(t, path), 1); res.Verdict != reports.Fail || !asOnKafka(res) {
+			t.Errorf("by default:\n%s", reports.Text(res, false))
+		}
+		if res := runSeed(t, behaving(t, path, "windtunnel"), 1); res.Verdict != reports.Pass {
+			t.Errorf("with our behavior:\n%s", reports.Text(res, false))
+		}
+	}
+}
+
+// measuredDuration is the value of a run's only threshold.
+func measuredDuration(t *testing.T, res *reports.Result) time.Duration {
+	t.Helper()
+	d, err := time.ParseDuration(strings.Fields(res.Thresholds[0].Measured)[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
+// Goal: seeds vary the phases of heartbeats and session checks. Kafka fences a killed broker
+// after 7 to 10.1 s, 8.56 s on average; the producer may need a backoff more to notice.
+func TestSeedsSpreadTheOutage(t *testing.T) {
+	s := scenariotest.Open(t, "../testdata/kafka/fence-time.yaml")
+	s.Settle = 5 * time.Second
+	var outages []time.Duration
+	var sum time.Duration
+	for seed := range uint64(20) {
+		d := measuredDuration(t, runSeed(t, s, seed+1))
+		outages, sum = append(outages, d), sum+d
+	}
+	least, most, mean := slices.Min(outages), slices.Max(outages), sum/20
+	if least < 7*time.Second || most > 11200*time.Millisecond || most-least < 1500*time.Millisecond || mean < 8200*time.Millisecond || mean > 9200*time.Millisecond {
+		t.Errorf("outages of %v, %v on average", outages, mean)
+	}
+}
+
+// Goal: where Kafka's own rule breaks a guarantee, the run fails and says so. Our rule keeps it.
+func TestKafkasOwnViolationsAreExplained(t *testing.T) {
+	for path, rule := range map[string]string{
+		"../testdata/kafka/restarted-leader.yaml":                       fidelity.ProducerSnapshot,
+		"../testdata/regressions/overtaken-by-an-unknown-producer.yaml": fidelity.FirstSequence,
+	} {
+		var res *reports.Result
+		for seed := uint64(1); seed <= 10 && (res == nil || res.Verdict == reports.Pass); seed++ {
+			res = runSeed(t, behaving(t, path, "apache-kafka"), seed)
+		}
+		unexplained := func(a reports.Anomaly) bool {
+			return a.KafkaRule != rule || !strings.Contains(a.Text, "how Apache Kafka behaves")
+		}
+		if res.Verdict != reports.Fail || len(res.Anomalies) == 0 || slices.ContainsFunc(res.Anomalies, unexplained) {
+			t.Errorf("want findings of %s:\n%s", rule, reports.Text(res, false))
+		}
+		if ours := runSeed(t, behaving(t, path, "windtunnel"), res.Seed); ours.Verdict != reports.Pass {
+			t.Errorf("with our behavior:\n%s", reports.Text(ours, false))
+		}
+	}
+}
+
+// Goal: a duplicate that a bug causes is not blamed on Kafka.
+func TestABugIsNotExplainedAsKafkas(t *testing.T) {
+	s := behaving(t, "../museum/idem-no-sequence-check.yaml", "apache-kafka")
+	for seed := range uint64(s.Runs) {
+		res := runSeed(t, s, uint64(s.Seed)+seed)
+		if slices.ContainsFunc(res.Anomalies, func(a reports.Anomaly) bool { return a.KafkaRule != "" }) {
+			t.Error(reports.Text(res, false))
+		}
+		if len(res.Anomalies) > 0 {
+			return
+		}
+	}
+	t.Error("no seed finds the bug")
+}
+
+// Goal: a report names the unmodelled differences that could affect its scenario.
+func TestReportNamesWhatIsNotModelled(t *testing.T) {
+	res := runSeed(t, scenariotest.Open(t, "../testdata/kafka/flush-ms.yaml"), 1)
+	if text := reports.Text(res, false); !strings.Contains(text, "Not modelled (quorum-protocol)") {
+		t.Error(text)
+	}
+}
+
+// Goal: with the windtunnel behavior a shipped scenario passes the thresholds that were
+// written for it. testdata/windtunnel has those that Kafka's timing does not meet.
+func TestWindtunnelKeepsItsThresholds(t *testing.T) {
+	names := []string{"smoke", "rolling-upgrade"}
+	if *allShipped {
+		names = slices.DeleteFunc(scenarios.Shipped(), func(name string) bool { return name == "billion" })
+	}
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			path := "../testdata/windtunnel/" + name + ".yaml"
+			if _, err := os.Stat(path); err != nil {
+				path = "../" + name + ".yaml"
+			}
+			if text, _ := os.ReadFile(path); bytes.Contains(text, []byte("behavior: apache-kafka")) {
+				t.Skip("it shows a rule of Kafka's")
+			}
+			s := behaving(t, path, "windtunnel")
+			if res := runSeed(t, s, uint64(s.Seed)); res.Verdict != reports.Pass {
+				t.Error(reports.Text(res, false))
+			}
+		})
+	}
+}

@@ -1,0 +1,16 @@
+name: fence-time
+description: A leader is killed.
+duration: 40s
+cluster:
+  zones: [a, b, c]
+  controllers: { per_zone: 1 }
+  brokers: { per_zone: 1 }
+topics:
+  orders: { partitions: 3, replication.factor: 3, config: { min.insync.replicas: 2 } }
+workload:
+  producers:
+    - { name: shop, topic: orders, executor: constant-arrival-rate, rate: 100/s }
+timeline:
+  - { at: 20s, for: 15s, fault: kill, target: { leader_of: orders/0 } }
+expect:
+  during_fault: { produce_unavailability: { per_partition: "max<=10s" } }
