@@ -62,12 +62,12 @@ func TestSeedsSpreadTheOutage(t *testing.T) {
 	s.Settle = 5 * time.Second
 	var outages []time.Duration
 	var sum time.Duration
-	for seed := range uint64(20) {
+	for seed := range uint64(40) {
 		d := measuredDuration(t, runSeed(t, s, seed+1))
 		outages, sum = append(outages, d), sum+d
 	}
-	least, most, mean := slices.Min(outages), slices.Max(outages), sum/20
-	if least < 7*time.Second || most > 11200*time.Millisecond || most-least < 1500*time.Millisecond || mean < 8200*time.Millisecond || mean > 9200*time.Millisecond {
+	least, most, mean := slices.Min(outages), slices.Max(outages), sum/40
+	if least < 7*time.Second || most > 11200*time.Millisecond || most-least < 2*time.Second || mean < 8200*time.Millisecond || mean > 9200*time.Millisecond {
 		t.Errorf("outages of %v, %v on average", outages, mean)
 	}
 }
