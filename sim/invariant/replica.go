@@ -217,7 +217,7 @@ func (c *Checker) brokerStepped(n *nodeState, process *broker.Node, e *edge.Effe
 		return
 	}
 	if !n.recovered && process.Logs().Ready() {
-		c.comesBack(n, process.Logs())
+		c.comesBack(n, process)
 	}
 	if len(e.Disk) > 0 {
 		c.wrote(n, process.Logs(), e)

@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"slices"
+
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/log"
 )
@@ -36,8 +38,9 @@ func (c *Checker) died(n *nodeState, process *broker.Node) {
 }
 
 // comesBack holds the logs that a broker has recovered against what they were when it
-// was last seen, before metadata or a leader can have changed them.
-func (c *Checker) comesBack(n *nodeState, logs *log.Manager) {
+// was last seen, before a leader can have changed them.
+func (c *Checker) comesBack(n *nodeState, process *broker.Node) {
+	logs := process.Logs()
 	n.recovered = true
 	how := n.death
 	n.death = death{}
@@ -49,6 +52,9 @@ func (c *Checker) comesBack(n *nodeState, logs *log.Manager) {
 		if r.life != n.opened || r.removed || !r.view.usable {
 			continue // a stray, or cut or created anew when the process ended
 		}
+		if unassigned(process, l) {
+			continue
+		}
 		c.checks++
 		v := restored{producers: noProducers} // its directory may have been on its way
 		if g := logs.Get(l.key); g != nil && g.TopicID() == l.id {
@@ -56,6 +62,19 @@ func (c *Checker) comesBack(n *nodeState, logs *log.Manager) {
 		}
 		c.survives(r, how, v)
 	}
+}
+
+// unassigned reports whether the metadata that a broker acts upon gives it no replica of a
+// partition. With Kafka's behavior a broker has caught up before it recovers, and deletes
+// such a log in the step in which its recovery ends.
+func unassigned(process *broker.Node, l *ledger) bool {
+	image := process.Image()
+	if image.Offset < 0 {
+		return false
+	}
+	topic := image.Topic(l.key.Topic)
+	return topic == nil || topic.ID != l.id || int(l.key.Index) >= len(topic.Partitions) ||
+		!slices.Contains(topic.Partitions[l.key.Index].Replicas, process.ID())
 }
 
 // restored is a log after its recovery.
