@@ -140,6 +140,15 @@ conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, i
 	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle|OnKafka' .
 	$(MAKE) bench-kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
+.PHONY: against-kafka calibrate
+against-kafka: ## the tests of simrun --real --against kafka; needs a JDK 17 and Maven
+	$(GO) test -tags jvm -count=1 -timeout 30m -run 'OnKafka' ./scenarios/real
+
+calibrate: RUNS ?= 3
+calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: none), then the table of docs/fidelity.md; needs a quiet machine
+	$(GO) run ./scenarios/internal/calibrate -runs $(RUNS) $(CALIBRATE_FLAGS); status=$$?; \
+	  $(GO) test ./scenarios/internal/fidelity -run Page -update && exit $$status
+
 kill-loop: ## kill -9 of three brokers under load, N times, half of it to preallocated files
 	$(GO) test -count=1 -timeout 0 -v -run '^TestKillLoop$$' ./cmd/brokerd -kills $(N) -restart-limit 5s
 

@@ -30,6 +30,7 @@ type Result struct {
 	Verdict        Verdict  `json:"verdict"`
 	Reasons        []string `json:"reasons,omitempty"` // why the verdict is not pass, one sentence each
 	Real           bool     `json:"real,omitempty"`    // on processes: times are those of a clock on the wall, and nothing repeats it
+	Against        string   `json:"against,omitempty"` // what a real run ran on, if not brokerd: "Apache Kafka 4.4.0"
 	Partial        bool     `json:"partial,omitempty"` // interrupted: figures cover the time up to then
 	TraceHash      string   `json:"trace_hash"`
 	Events         uint64   `json:"events"`
@@ -277,6 +278,9 @@ type Unavailability struct {
 	FetchFromSeconds    float64 `json:"fetch_from_seconds"`
 	HeldUpBy            string  `json:"held_up_by,omitempty"` // the records that ended LongestSeconds
 }
+
+// StallUnderReplicated is the What of the Stall in which any partition was short of in-sync replicas.
+const StallUnderReplicated = "a partition under-replicated"
 
 // Stall is the longest time in which something else was not as it should be: a
 // group not stable, a partition short of replicas, no administrator served.

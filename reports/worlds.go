@@ -1,20 +1,24 @@
 package reports
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // Worlds sets a simulated run beside a real one of the same scenario: claims,
 // the shape of the latency and what clients were told. Figures of time differ,
 // since one machine stands for a cluster; shapes and claims should not.
 func Worlds(simulated, real *Result, note string, color bool) string {
 	t := &terminal{color: color}
-	t.line(t.paint(bold, ellipsis(clean(simulated.Scenario), columnsMax-30)), "  simulated and real")
+	world := cmp.Or(clean(real.Against), "real")
+	t.line(t.paint(bold, ellipsis(clean(simulated.Scenario), columnsMax-26-len(world))), "  simulated and ", world)
 	if note != "" {
 		t.hang("", 0, dim, clean(note))
 	}
 	row := func(name, left, right string) {
 		t.line(pad(ellipsis(name, worldsName), worldsName), "  ", pad(ellipsis(left, worldsColumn), worldsColumn), "  ", ellipsis(right, worldsColumn))
 	}
-	row("", "simulated", "real")
+	row("", "simulated", world)
 	row("verdict", string(simulated.Verdict), string(real.Verdict))
 	for i := range simulated.Claims {
 		title := simulated.Claims[i].title()
@@ -32,6 +36,7 @@ func Worlds(simulated, real *Result, note string, color bool) string {
 		row(p.name+", ms", shape(p.of(simulated)), shape(p.of(real)))
 	}
 	row("longest gap of a partition", worstGap(simulated), worstGap(real))
+	row("under-replicated, longest", underReplicated(simulated), underReplicated(real))
 	count := func(name string, of func(*Result) int64) {
 		row(name, fmt.Sprint(of(simulated)), fmt.Sprint(of(real)))
 	}
@@ -44,7 +49,7 @@ func Worlds(simulated, real *Result, note string, color bool) string {
 	count("rebalances", func(r *Result) int64 { return int64(r.Rebalances) })
 	count("faults injected", func(r *Result) int64 { return int64(r.FaultsInjected) })
 	t.told("simulated", simulated)
-	t.told("real", real)
+	t.told(world, real)
 	return t.text.String()
 }
 
@@ -94,6 +99,15 @@ func worstGap(r *Result) string {
 		return "–"
 	}
 	return fmt.Sprintf("%.1fs %s", u.length, clean(u.partition))
+}
+
+func underReplicated(r *Result) string {
+	for _, s := range r.Stalls {
+		if s.What == StallUnderReplicated {
+			return fmt.Sprintf("%.1fs until %.1fs", s.LongestSeconds, s.FromSeconds+s.LongestSeconds)
+		}
+	}
+	return "–"
 }
 
 // told lists why a world did not pass, its findings, and what its clients were

@@ -59,7 +59,25 @@ func (world) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
 	return real.Shorten(s, real.DefaultLimits())
 }
 
+func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) error {
+	if !o.Kafka {
+		return nil
+	}
+	if err := real.CheckForKafka(s); err != nil {
+		return err
+	}
+	_, err := real.FindKafka(ctx, o.KafkaHome, o.Progress)
+	return err
+}
+
 func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) (*reports.Result, error) {
+	if o.Kafka {
+		kafka, err := real.FindKafka(ctx, o.KafkaHome, o.Progress)
+		if err != nil {
+			return nil, err
+		}
+		return real.Run(ctx, s, real.Options{Kafka: kafka, Dir: o.Dir, Seed: o.Seed, Progress: o.Progress})
+	}
 	brokerd, err := real.FindBrokerd(o.Brokerd)
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
-// node is one brokerd process of the cluster.
+// node is one process of the cluster.
 type node struct {
 	scenarios.Node
 	address string   // of its proxy, which everybody uses
@@ -27,6 +27,7 @@ type node struct {
 	disk    string   // the directory that it writes to
 	lines   []string // what that says
 	log     *os.File
+	server  server
 
 	mu     sync.Mutex
 	cmd    *exec.Cmd
@@ -39,17 +40,17 @@ type node struct {
 
 // cluster is every process of a scenario.
 type cluster struct {
-	brokerd string
-	dir     string
-	net     *network
-	nodes   []*node
+	server server
+	dir    string
+	net    *network
+	nodes  []*node
 }
 
 // clusterID is a Kafka UUID; any will do, since the data is new.
 const clusterID = "d2luZHR1bm5lbC1yZWFsMA"
 
-func newCluster(s *scenarios.Scenario, brokerd, dir string, n *network) (*cluster, error) {
-	c := &cluster{brokerd: brokerd, dir: dir, net: n}
+func newCluster(s *scenarios.Scenario, program server, dir string, n *network) (*cluster, error) {
+	c := &cluster{server: program, dir: dir, net: n}
 	for _, info := range s.Cluster.Nodes() {
 		held, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -57,7 +58,7 @@ func newCluster(s *scenarios.Scenario, brokerd, dir string, n *network) (*cluste
 		}
 		defer func() { _ = held.Close() }() // the node binds it next; until all have one, nobody else gets it
 		backend := held.Addr().String()
-		one := &node{Node: info, backend: backend, config: filepath.Join(dir, info.Name+".properties"), disk: filepath.Join(dir, info.Name)}
+		one := &node{Node: info, server: program, backend: backend, config: filepath.Join(dir, info.Name+".properties"), disk: filepath.Join(dir, info.Name)}
 		if one.address, err = n.serve(partyOf(info), backend); err != nil {
 			return nil, err
 		}
@@ -97,6 +98,7 @@ func (c *cluster) configure(s *scenarios.Scenario, one *node) error {
 	if !one.Controller {
 		one.lines = append(one.lines, "advertised.listeners="+name+"://"+one.address, "broker.rack="+one.Zone)
 	}
+	one.lines = append(one.lines, c.server.properties(s, one)...)
 	for _, kv := range s.Cluster.Machine(one.Node).Config {
 		one.lines = append(one.lines, kv.Name+"="+kv.Value)
 	}
@@ -110,9 +112,12 @@ func (c *cluster) configure(s *scenarios.Scenario, one *node) error {
 // write writes the node's configuration file, with more properties perhaps.
 func (one *node) write(more ...string) error {
 	one.mu.Lock()
-	text := strings.Join(append(slices.Clip(one.lines), more...), "\n") + "\n"
+	var text strings.Builder
+	for _, line := range slices.Concat(one.lines, more) {
+		text.WriteString(one.server.escape(line) + "\n")
+	}
 	one.mu.Unlock()
-	if err := os.WriteFile(one.config, []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(one.config, []byte(text.String()), 0o644); err != nil {
 		return fmt.Errorf("write the configuration of %s: %w", one.Name, err)
 	}
 	return nil
@@ -152,7 +157,7 @@ func (c *cluster) boot(one *node) error {
 	if one.cmd != nil {
 		return nil
 	}
-	cmd := exec.Command(c.brokerd, "--config", one.config, "--cluster-id", clusterID)
+	cmd := c.server.command(one)
 	cmd.Stdout, cmd.Stderr = one.log, one.log
 	tie(cmd)
 	if err := cmd.Start(); err != nil {
@@ -254,8 +259,14 @@ func (c *cluster) seeds() (out []string) {
 	return out
 }
 
+// readyTime is how long the cluster may take to start.
+func (c *cluster) readyTime() time.Duration { return c.server.readyTime(len(c.nodes)) }
+
 // startAll boots every node that is there from the start, controllers first.
-func (c *cluster) startAll() error {
+func (c *cluster) startAll(ctx context.Context) error {
+	if err := c.server.format(ctx, c.nodes); err != nil {
+		return err
+	}
 	for _, controllers := range []bool{true, false} {
 		for _, n := range c.nodes {
 			if n.Controller == controllers && atStart(n.Node) {
@@ -293,8 +304,7 @@ func (c *cluster) lastWords() string {
 		if err != nil {
 			continue
 		}
-		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-		out = append(out, n.Name+": "+lines[len(lines)-1])
+		out = append(out, n.Name+": "+c.server.lastWords(string(text)))
 	}
 	return strings.Join(out, "\n")
 }

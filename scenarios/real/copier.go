@@ -35,14 +35,15 @@ func (w *workload) newCopier(group *scenarios.Consumer, name string, r *reader) 
 
 // join makes the client that reads and writes.
 func (c *copier) join(name string, opts ...kgo.Opt) (cl *kgo.Client, err error) {
-	c.client, err = c.clientBy(func(opts ...kgo.Opt) (*kgo.Client, error) {
+	cl, err = c.clientBy(func(opts ...kgo.Opt) (*kgo.Client, error) {
 		var err error
 		if c.session, err = kgo.NewGroupTransactSession(opts...); err != nil {
 			return nil, err
 		}
 		return c.session.Client(), nil
 	}, name, append(append(opts, c.reading()...), c.options...)...)
-	return c.client, err
+	c.client = cl
+	return cl, err
 }
 
 // copy is one transaction. If it is not committed, the session goes back to where the group
@@ -75,7 +76,7 @@ func (c *copier) copy(ctx context.Context, _ *kgo.Client, fetches kgo.Fetches) e
 		c.ledger.commitAsked(c.txn.first)
 	}
 	// End waits for a heartbeat, and that for a rebalance that has begun. It aborts then.
-	c.client.AllowRebalance()
+	c.session.Client().AllowRebalance()
 	committed, err := c.session.End(ctx, kgo.TransactionEndTry(commit))
 	if committed {
 		c.ledger.ended(c.txn.first, true)

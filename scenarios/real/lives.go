@@ -84,6 +84,11 @@ func (f *faults) killClients(e *scenarios.Event) action {
 			start()
 			return nil, metNothing(target + " did not run")
 		}
+		if f.workload.java != nil {
+			for _, name := range names {
+				f.workload.java.kill(name)
+			}
+		}
 		if e.For == 0 && e.RestartAfter == 0 {
 			return nil, nil // it lasts
 		}

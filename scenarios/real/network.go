@@ -1,6 +1,7 @@
 package real
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -27,8 +29,11 @@ type network struct {
 	random  *rand.Rand
 	links   map[*link]bool
 	callers map[string]string // by the address that a client's connection comes from
+	aliases map[string]string // the parties of Java clients, by client id
 	nodes   map[string]bool
-	guest   string // who everybody is that is not known; empty: they are what their client ids say
+	kafka   bool     // the nodes are Apache Kafka's
+	unknown []string // client ids on a Kafka cluster that belong to no party
+	guest   string   // who everybody is that is not known; empty: they are what their client ids say
 	proxies []net.Listener
 	life    context.Context // until it is closed
 	end     context.CancelFunc
@@ -41,6 +46,7 @@ type direction struct{ from, to string }
 type link struct {
 	caller, node string
 	client, back net.Conn
+	opened       time.Time
 	deaf         bool // nothing passes any more, in either direction
 }
 
@@ -56,7 +62,7 @@ const (
 
 func newNetwork(seed uint64) *network {
 	n := &network{cuts: newBarrier[direction](), holds: newBarrier[held](), names: newBarrier[string](),
-		weather: map[direction][]*weather{}, links: map[*link]bool{}, callers: map[string]string{}, nodes: map[string]bool{}, random: rand.New(rand.NewPCG(seed, 1))}
+		weather: map[direction][]*weather{}, links: map[*link]bool{}, callers: map[string]string{}, aliases: map[string]string{}, nodes: map[string]bool{}, random: rand.New(rand.NewPCG(seed, 1))}
 	n.changed = sync.NewCond(&n.mu)
 	n.life, n.end = context.WithCancel(context.Background())
 	return n
@@ -76,6 +82,13 @@ func (n *network) dialer(name string) func(ctx context.Context, network, address
 	}
 }
 
+// alias names the party that uses a client id, for a client that cannot use dialer.
+func (n *network) alias(clientID, party string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.aliases[clientID] = party
+}
+
 // callerOf is who has made a connection that begins with a request of a client id.
 func (n *network) callerOf(c net.Conn, clientID string) string {
 	n.mu.Lock()
@@ -86,6 +99,12 @@ func (n *network) callerOf(c net.Conn, clientID string) string {
 	switch {
 	case ok:
 		return name
+	case n.aliases[clientID] != "":
+		return n.aliases[clientID]
+	case n.kafka && n.nodes[kafkaParty(clientID)]:
+		return kafkaParty(clientID)
+	case n.kafka && !slices.Contains(n.unknown, clientID):
+		n.unknown = append(n.unknown, clientID)
 	case n.guest != "" && !n.nodes[clientID]:
 		return n.guest
 	}
@@ -130,7 +149,7 @@ func (n *network) pass(client net.Conn, node, backend string) {
 		reset(client)
 		return
 	}
-	k := &link{caller: caller, node: node, client: client, back: back}
+	k := &link{caller: caller, node: node, client: client, back: back, opened: time.Now()}
 	n.mu.Lock()
 	n.links[k] = true
 	n.mu.Unlock()
@@ -181,11 +200,10 @@ func (n *network) flow(k *link, d direction, from io.Reader, to net.Conn, reques
 	var ended error // of the reader, who tells it by closing the channel
 	go func() {
 		defer close(chunks)
-		for {
-			b := make([]byte, chunkBytes)
+		for b := make([]byte, chunkBytes); ; {
 			count, err := from.Read(b)
 			if count > 0 {
-				chunks <- chunk{b[:count], n.due(d, count)}
+				chunks <- chunk{bytes.Clone(b[:count]), n.due(d, count)}
 			}
 			if err != nil {
 				ended = err
@@ -248,12 +266,32 @@ func reset(c net.Conn) {
 
 // open waits until the direction is not cut; it is false once everything ends.
 func (n *network) open(k *link, d direction) bool {
+	sent := time.Now()
 	n.mu.Lock()
-	defer n.mu.Unlock()
-	for closed := n.cuts.stops(d); (closed || k.deaf) && n.life.Err() == nil; closed = n.cuts.closed[d] > 0 {
+	held := n.cuts.stops(d)
+	for closed := held; (closed || k.deaf) && n.life.Err() == nil; closed = n.cuts.closed[d] > 0 {
 		n.changed.Wait()
 	}
+	n.mu.Unlock()
+	// A connection that was opened into the cut stands for a series of attempts to connect,
+	// each with a short back-off of its own, and so does not wait.
+	if held && n.kafka && sent.Sub(k.opened) > retransmission {
+		return sleep(n.life, untilRetransmission(time.Since(sent)))
+	}
 	return n.life.Err() == nil
+}
+
+// retransmissionMax is Linux's TCP_RTO_MAX.
+const retransmissionMax = 120 * time.Second
+
+// untilRetransmission is how long TCP waits before it next resends a segment that has been
+// lost for a time: its time-out doubles with every attempt.
+func untilRetransmission(lost time.Duration) time.Duration {
+	next := retransmission
+	for wait := retransmission; next < lost; next += wait {
+		wait = min(2*wait, retransmissionMax)
+	}
+	return next - lost
 }
 
 // reset ends every connection of a party and returns how many there were.

@@ -83,7 +83,11 @@ func (w *workload) consumes(ctx context.Context, app *application) {
 // and join it again.
 func (w *workload) memberUntil(ctx context.Context, app *application, from, to time.Duration) {
 	for from < to && ctx.Err() == nil {
-		from = w.member(ctx, app, from, to)
+		if w.java != nil && inJava(app.group) {
+			from = w.javaMember(ctx, app, from, to)
+		} else {
+			from = w.member(ctx, app, from, to)
+		}
 	}
 }
 
@@ -162,6 +166,7 @@ func (w *workload) member(ctx context.Context, app *application, from, to time.D
 type application struct {
 	group    *scenarios.Consumer
 	name     string
+	zone     string
 	reader   *reader
 	options  []kgo.Opt
 	join     func(name string, opts ...kgo.Opt) (*kgo.Client, error)
@@ -170,7 +175,7 @@ type application struct {
 }
 
 func (w *workload) newApplication(group *scenarios.Consumer, name, zone string, number int32) *application {
-	app := &application{group: group, name: name, reader: w.readerOf(group, number), join: w.reader}
+	app := &application{group: group, name: name, zone: zone, reader: w.readerOf(group, number), join: w.reader}
 	if group.Share {
 		s := w.newSharer(group, app.reader)
 		app.options, app.join, app.conclude = shareOptions(group), s.join, s.acknowledge

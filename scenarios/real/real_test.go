@@ -428,7 +428,7 @@ workload:
 `)
 	n := newNetwork(1)
 	defer n.close()
-	c, err := newCluster(s, "", t.TempDir(), n)
+	c, err := newCluster(s, brokerdServer(""), t.TempDir(), n)
 	if err != nil {
 		t.Fatal(err)
 	}

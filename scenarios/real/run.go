@@ -27,6 +27,10 @@ type Options struct {
 	Seed     uint64            // of the load's random choices; processes have their own
 	Progress func(text string) // may be nil
 	Guest    *Guest            // nil: there is none
+	// Kafka runs the scenario on Apache Kafka and its Java clients; nil runs it on Brokerd and franz-go.
+	Kafka *Kafka
+	// BeforeLoad is called when the cluster is ready; the clients start when it returns. It may be nil.
+	BeforeLoad func()
 }
 
 const (
@@ -42,6 +46,14 @@ const (
 // Run carries the scenario out, as it is: see Shorten. An error means that the
 // cluster could not be built; everything that happens then is in the result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+	if o.Kafka != nil {
+		if o.Guest != nil {
+			return nil, errors.New("a run against Apache Kafka takes no guest")
+		}
+		if err := CheckForKafka(s); err != nil {
+			return nil, err
+		}
+	}
 	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, errRecreated)
 	}
@@ -95,29 +107,43 @@ func emptyFolder(dir string) error {
 
 func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*reports.Result, error) {
 	n := newNetwork(o.Seed)
+	n.kafka = o.Kafka != nil
 	defer n.close()
-	c, err := newCluster(s, o.Brokerd, dir, n)
+	c, err := newCluster(s, serverOf(&o), dir, n)
 	if err != nil {
 		return nil, err
 	}
 	defer c.close()
 	o.Progress("starting the cluster")
-	if err := c.startAll(); err != nil {
+	if err := c.startAll(ctx); err != nil {
 		return nil, err
 	}
 	loading, endLoad := context.WithCancel(ctx)
 	defer endLoad()
 	l := newLedger(s)
-	w := &workload{scenario: s, seeds: c.seeds(), net: c.net, ledger: l, seed: o.Seed, lives: newLives(ctx)}
+	w := &workload{scenario: s, seeds: c.seeds(), net: c.net, ledger: l, seed: o.Seed, lives: newLives(ctx), replicas: newReplicaWatch()}
 	defer w.close()
 	admin, err := w.client("admin")
 	if err != nil {
 		return nil, err
 	}
+	w.admin = admin
 	f := &faults{scenario: s, cluster: c, workload: w, ledger: l, admin: admin, random: rand.New(rand.NewPCG(o.Seed, 0)),
 		loading: loading, say: o.Progress}
 	if err := f.prepare(ctx); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, c.lastWords())
+	}
+	if o.Kafka != nil {
+		if w.java, err = startJVMs(o.Kafka, s, dir); err != nil {
+			return nil, err
+		}
+		defer w.java.close()
+		if err := f.warmUpKafka(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if o.BeforeLoad != nil {
+		o.BeforeLoad()
 	}
 	l.origin = time.Now().Add(warmUp)
 	reading, stopReading := context.WithCancel(ctx)
@@ -130,12 +156,21 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 		n.receive(w.party(guestName, o.Guest.Zone))
 		l.guest = true
 	}
+	watcher, err := w.client("admin")
+	if err != nil {
+		return nil, err
+	}
+	w.consuming.Go(func() { w.replicas.run(reading, watcher, c.nodes, l.now) })
 	w.startConsumers(reading)
 	if err := w.startWitness(reading); err != nil {
 		return nil, err
 	}
 	if err := w.startProducers(loading); err != nil {
 		return nil, err
+	}
+	if o.Kafka != nil {
+		f.applyDistances()
+		f.noteFranzGo()
 	}
 	loaded := make(chan struct{})
 	go func() { f.run(ctx); w.producing.Wait(); close(loaded) }()
@@ -153,7 +188,15 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	}
 	stopReading()
 	w.consuming.Wait()
-	return f.result(failures, refused), nil
+	if o.Kafka != nil {
+		failures = append(failures, w.kafkaFailures()...)
+	}
+	res := f.result(failures, refused)
+	w.replicas.report(res)
+	if o.Kafka != nil {
+		res.Against = o.Kafka.String()
+	}
+	return res, nil
 }
 
 // settle waits until everything has come to rest, and audits. It returns what
@@ -216,7 +259,7 @@ func watch(l *ledger, total time.Duration, progress func(string), loaded <-chan 
 
 // prepare waits for the brokers and makes the topics.
 func (f *faults) prepare(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, readyTime)
+	ctx, cancel := context.WithTimeout(ctx, f.cluster.readyTime())
 	defer cancel()
 	want := len(f.cluster.brokers())
 	for have := 0; have < want; {
@@ -230,7 +273,7 @@ func (f *faults) prepare(ctx context.Context) error {
 			have = len(m.Brokers)
 		}
 		if have < want && !sleep(ctx, 200*time.Millisecond) {
-			return fmt.Errorf("%d of %d brokers were ready within %v", have, want, readyTime)
+			return fmt.Errorf("%d of %d brokers were ready within %v", have, want, f.cluster.readyTime())
 		}
 	}
 	req := kmsg.NewPtrCreateTopicsRequest()

@@ -26,6 +26,9 @@ type workload struct {
 	scenario  *scenarios.Scenario
 	seeds     []string
 	net       *network // nil: nothing stands between clients and brokers
+	java      *jvms    // nil: the clients are franz-go's
+	admin     *kgo.Client
+	replicas  *replicaWatch
 	ledger    *ledger
 	seed      uint64
 	names     []string // of every client: the parties of the network, with their zones
@@ -129,7 +132,11 @@ func (w *workload) startProducers(ctx context.Context) error {
 
 // given tells whether groups that still read have been given all acknowledged records. More is
 // asked of those that copy, and of share groups.
-func (w *workload) given(context.Context, *kgo.Client) error {
+func (w *workload) given(ctx context.Context, cl *kgo.Client) error {
+	ends, err := w.list(ctx, cl, -1, uncommitted) // a log that has lost records may end before what was acknowledged
+	if err != nil {
+		return err
+	}
 	sum := int64(0)
 	for g := range w.scenario.Workload.Consumers {
 		group := &w.scenario.Workload.Consumers[g]
@@ -140,7 +147,8 @@ func (w *workload) given(context.Context, *kgo.Client) error {
 			t := w.topic(topic)
 			for i := range int32(len(w.ledger.Topics[t].Partitions)) {
 				p := history.At(t, i)
-				sum += w.ledger.behind(p, w.ledger.reached(group.Group, p))
+				at := w.ledger.reached(group.Group, p)
+				sum += min(w.ledger.behind(p, at), max(0, ends[p]-at))
 			}
 		}
 	}
@@ -157,7 +165,7 @@ type producer struct {
 	name       string
 	options    []kgo.Opt
 	life       context.Context // of its process
-	client     *kgo.Client
+	client     producerClient
 	txn        *transaction // nil: there is none
 	number     int          // of all producers, from 1
 	index      int          // within its group
@@ -318,7 +326,10 @@ func (p *producer) connect(ctx context.Context) (err error) {
 	return err
 }
 
-func (p *producer) newClient() (*kgo.Client, error) {
+func (p *producer) newClient() (producerClient, error) {
+	if p.java != nil {
+		return p.newJavaProducer()
+	}
 	cl, err := p.workload.client(p.name, append(slices.Clip(p.options), kgo.WithContext(p.life))...)
 	if err == nil {
 		context.AfterFunc(p.life, cl.Close)

@@ -113,7 +113,7 @@ func (d *decision) reportStalls() {
 }
 
 // UnderReplicated names the stall of a result in which some replica was out of sync.
-const UnderReplicated = "a partition under-replicated"
+const UnderReplicated = reports.StallUnderReplicated
 
 func (d *decision) reportPartition(t, p int) {
 	h := d.History

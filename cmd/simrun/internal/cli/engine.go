@@ -19,16 +19,20 @@ type Engine func(s *scenarios.Scenario, o Options) (*Outcome, error)
 // Run carries it out on real processes.
 type World interface {
 	Shorten(s *scenarios.Scenario) (short *scenarios.Scenario, note string)
+	// Check returns what rules a run out, so that nothing is started in vain.
+	Check(ctx context.Context, s *scenarios.Scenario, o WorldOptions) error
 	Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error)
 }
 
 // WorldOptions are what a real run needs besides its scenario.
 type WorldOptions struct {
-	Brokerd  string // as named by the user; empty is found
-	Dir      string // for data and logs; empty is a temporary one
-	Seed     uint64
-	Progress func(text string)
-	Guest    *Guest // nil: there is none
+	Brokerd   string // as named by the user; empty is found
+	Kafka     bool   // Apache Kafka runs instead of brokerd
+	KafkaHome string // as named by the user; empty is fetched with Maven
+	Dir       string // for data and logs; empty is a temporary one
+	Seed      uint64
+	Progress  func(text string)
+	Guest     *Guest // nil: there is none
 }
 
 // Guest is the user's own program: Run begins with the load, and ends it.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"strconv"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/pflag"
@@ -29,12 +30,14 @@ type outputFlags struct {
 // runFlags are the flags of a run.
 type runFlags struct {
 	outputFlags
-	seed    seedFlag
-	runs    runsFlag
-	jobs    jobsFlag
-	verify  bool
-	real    bool
-	brokerd string
+	seed      seedFlag
+	runs      runsFlag
+	jobs      jobsFlag
+	verify    bool
+	real      bool
+	brokerd   string
+	against   againstFlag
+	kafkaHome string
 }
 
 func (f *outputFlags) addTo(set *pflag.FlagSet) {
@@ -56,7 +59,9 @@ func (f *runFlags) addTo(set *pflag.FlagSet) {
 	f.jobs = jobsFlag(min(runtime.NumCPU(), jobsMax))
 	set.Var(&f.jobs, "jobs", "how many runs at a time, each in a process of its own")
 	set.BoolVar(&f.verify, "verify", false, "run each seed in two processes and compare everything that happens")
-	set.BoolVar(&f.real, "real", false, "run the scenario against real brokerd processes too, and set both worlds side by side")
+	set.BoolVar(&f.real, "real", false, "run the scenario on real processes too, and set both worlds side by side")
+	set.Var(&f.against, "against", "what --real runs: brokerd with franz-go (the default), or Apache Kafka with its Java clients")
+	set.Var((*pathFlag)(&f.kafkaHome), "kafka-home", "the `directory` of an unpacked Kafka release for --against kafka (default: fetch one with Maven)")
 	set.Var((*pathFlag)(&f.brokerd), "brokerd", "the `brokerd` of --real (default: beside simrun, in bin or on the PATH)")
 	f.outputFlags.addTo(set)
 }
@@ -139,6 +144,22 @@ func (j *jobsFlag) Set(text string) error {
 		return fmt.Errorf("a number from 1 to %d", jobsMax)
 	}
 	*j = jobsFlag(count)
+	return nil
+}
+
+// againstFlag is the program that a real run starts; empty is not given.
+type againstFlag string
+
+const againstKafka againstFlag = "kafka"
+
+func (f *againstFlag) Type() string   { return "brokerd|kafka" }
+func (f *againstFlag) String() string { return string(*f) }
+
+func (f *againstFlag) Set(text string) error {
+	if text = strings.ToLower(text); text != "brokerd" && againstFlag(text) != againstKafka {
+		return errors.New("it is brokerd or kafka")
+	}
+	*f = againstFlag(text)
 	return nil
 }
 

@@ -48,6 +48,13 @@ func (toyWorld) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
 	return &short, "half of it"
 }
 
+func (toyWorld) Check(_ context.Context, s *scenarios.Scenario, o WorldOptions) error {
+	if o.Kafka && s.Name == "impossible" {
+		return errors.New("not on Kafka")
+	}
+	return nil
+}
+
 func (toyWorld) Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error) {
 	if s.Description == "waits" {
 		o.Progress("0 acked")
@@ -60,6 +67,9 @@ func (toyWorld) Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) 
 		}
 	}
 	res := &reports.Result{Scenario: s.Name, Real: true, Verdict: reports.Pass, VirtualSeconds: s.Duration.Seconds()}
+	if o.Kafka {
+		res.Against = "Toy Kafka in " + o.KafkaHome
+	}
 	if o.Guest != nil {
 		if err := o.Guest.Run(ctx, toyVisit{}); err != nil {
 			res.Verdict, res.Reasons = reports.Fail, []string{err.Error()}

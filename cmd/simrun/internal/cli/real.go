@@ -21,12 +21,23 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 		return errors.New("--real does not go with --runs and --verify: reality has no seeds")
 	case f.trace != "" || f.cpuProfile != "" || f.memProfile != "":
 		return errors.New("--real does not go with --trace and profiles")
+	case f.against == againstKafka && f.brokerd != "":
+		return errors.New("--brokerd does not go with --against kafka, which starts no brokerd")
+	case f.against != againstKafka && f.kafkaHome != "":
+		return errors.New("--kafka-home is for --against kafka: add that")
 	}
 	if err := probeDirectory(f.out); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
+	ctx, cancel := a.stop.context()
+	defer cancel()
+	for _, one := range all {
+		if err := a.World.Check(ctx, one.scenario, a.worldOptions(one, f)); err != nil {
+			return fmt.Errorf("%s: %w", one.name, err)
+		}
+	}
 	var both reports.Summary
 	for _, one := range all {
 		if err := a.bothWorlds(one, f, &both); err != nil {
@@ -37,18 +48,35 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 	return nil
 }
 
+func (a *App) worldOptions(one loaded, f *runFlags) WorldOptions {
+	return WorldOptions{Brokerd: f.brokerd, Kafka: f.against == againstKafka, KafkaHome: f.kafkaHome, Progress: func(text string) {
+		if !f.quiet {
+			a.warn("%s: %s\n", one.scenario.Name, text)
+		}
+	}}
+}
+
+// realText is the flags that choose the real world, for the command that repeats a run.
+func (f *runFlags) realText() string {
+	text := "--real"
+	if f.against == againstKafka {
+		text += " --against kafka"
+	}
+	if f.kafkaHome != "" {
+		text += " --kafka-home " + shellQuote(f.kafkaHome)
+	}
+	return text
+}
+
 func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	short, note := a.World.Shorten(one.scenario)
 	seed := uint64(short.Seed)
 	if f.seed.given {
 		seed = f.seed.value
 	}
-	say := func(text string) {
-		if !f.quiet {
-			a.warn("%s: %s\n", one.scenario.Name, text)
-		}
-	}
-	say("simulating")
+	o := a.worldOptions(one, f)
+	o.Seed = seed
+	o.Progress("simulating")
 	simulated, err := a.engage(short, Options{Seed: seed, Progress: func(Progress) bool { return !a.stop.stopped() }})
 	if err != nil {
 		return err
@@ -58,7 +86,6 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	ctx, cancel := a.stop.context()
 	defer cancel()
-	o := WorldOptions{Brokerd: f.brokerd, Seed: seed, Progress: say}
 	if f.out != "" {
 		o.Dir = filepath.Join(f.out, short.Name+"-real", "cluster")
 	}
@@ -68,7 +95,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	real.File, real.Seed = one.name, seed
 	real.Build, simulated.Result.Build = build.ID(), build.ID()
-	real.Replay = fmt.Sprintf("simrun --real %s --seed %s", shellQuote(one.name), reports.SeedText(seed))
+	real.Replay = fmt.Sprintf("simrun %s %s --seed %s", f.realText(), shellQuote(one.name), reports.SeedText(seed))
 	a.printWorlds(simulated.Result, real, note, f)
 	both.Add(simulated.Result)
 	both.Add(real)

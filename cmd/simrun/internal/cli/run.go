@@ -18,6 +18,8 @@ func (a *App) run(files []string, f *runFlags) error {
 	switch {
 	case f.real:
 		return a.runReal(all, f)
+	case f.against != "" || f.kafkaHome != "":
+		return errors.New("--against and --kafka-home say what --real starts: write --real --against kafka")
 	case f.brokerd != "":
 		return errors.New("--brokerd says which brokerd --real shall start, and there is no --real")
 	}

@@ -80,6 +80,10 @@ func TestBadInput(t *testing.T) {
 		{[]string{"--out", "", file}, `simrun: invalid argument "" for "-o, --out" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--trace=", file}, `simrun: invalid argument "" for "--trace" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--brokerd", "brokerd", file}, "simrun: --brokerd says which brokerd --real shall start, and there is no --real"},
+		{[]string{"--against", "kafka", file}, "simrun: --against and --kafka-home say what --real starts: write --real --against kafka"},
+		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home is for --against kafka: add that"},
+		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file}, "simrun: --brokerd does not go with --against kafka, which starts no brokerd"},
+		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: it is brokerd or kafka; simrun --help lists the flags`},
 		{[]string{"replay"}, "simrun: replay takes the directory of one report, not 0; a run writes it with --out DIR"},
 		{[]string{"replay", file}, "simrun: " + file + " is a file; give the directory that a run wrote with --out"},
 	} {
@@ -229,6 +233,20 @@ func TestReportsOfBothWorlds(t *testing.T) {
 	}
 	simrun(t, "replay", simulated).want(t, exitPass, "the same happened")
 	if got := simrun(t, "replay", real); got.status != exitInput || !strings.Contains(got.stderr, "which nothing repeats") {
+		t.Errorf("%+v", got)
+	}
+}
+
+// A run against Kafka says so, and no scenario runs if one of them cannot.
+func TestAgainstKafka(t *testing.T) {
+	file, out := scenarioFile(t, "good", "pass"), t.TempDir()
+	flags := []string{"--real", "--against", "kafka", "--kafka-home", "k", "--quiet"}
+	simrun(t, append(flags, "--out", out, file)...).want(t, exitPass, "simulated and Toy Kafka in k")
+	if res, err := reports.Read(filepath.Join(out, "good-real")); err != nil || !strings.Contains(res.Replay, "--real --against kafka --kafka-home k ") {
+		t.Errorf("%+v, %v", res, err)
+	}
+	got := simrun(t, append(flags, file, scenarioFile(t, "impossible", "pass"))...)
+	if got.status != exitInput || got.stdout != "" || !strings.Contains(got.stderr, "not on Kafka") {
 		t.Errorf("%+v", got)
 	}
 }

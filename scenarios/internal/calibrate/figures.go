@@ -1,0 +1,107 @@
+package main
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// figures are what the calibration compares of one run, simulated or on Kafka.
+type figures struct {
+	Verdict       reports.Verdict `json:"verdict"`
+	ProduceGap    float64         `json:"produce_gap_seconds"`
+	DeliveryDelay float64         `json:"delivery_delay_seconds"`
+	WholeISR      float64         `json:"whole_isr_seconds"`
+	Errors        float64         `json:"errors"`
+	Redelivered   float64         `json:"redelivered"`
+	Lost          float64         `json:"lost"`
+}
+
+func figuresOf(s *scenarios.Scenario, res *reports.Result) figures {
+	f := figures{Verdict: res.Verdict, DeliveryDelay: res.Latency.E2E.Whole.Max / 1000,
+		WholeISR:    max(0, underReplicatedUntil(res)-lastHeal(s).Seconds()),
+		Redelivered: float64(res.Records.Redelivered), Lost: float64(res.Records.Lost)}
+	for _, u := range res.Unavailability {
+		f.ProduceGap = max(f.ProduceGap, u.LongestSeconds)
+	}
+	for _, count := range res.ClientErrors {
+		f.Errors += float64(count)
+	}
+	for _, seconds := range []*float64{&f.ProduceGap, &f.DeliveryDelay, &f.WholeISR} {
+		*seconds = math.Round(*seconds*100) / 100
+	}
+	return f
+}
+
+// lastHeal is when the last fault ends, or the last operation begins.
+func lastHeal(s *scenarios.Scenario) (last time.Duration) {
+	for i := range s.Timeline {
+		last = max(last, s.Timeline[i].End())
+	}
+	return last
+}
+
+// underReplicatedUntil is the last moment at which a partition was under-replicated. A result
+// has the exact end of the longest such time, and of later ones the second.
+func underReplicatedUntil(res *reports.Result) (until float64) {
+	for _, s := range res.Stalls {
+		if s.What == reports.StallUnderReplicated {
+			until = s.FromSeconds + s.LongestSeconds
+		}
+	}
+	for _, p := range res.Series {
+		if p.UnderReplicated > 0 {
+			until = max(until, float64(p.Second))
+		}
+	}
+	return until
+}
+
+// metric is one column of the table.
+type metric struct {
+	title   string
+	seconds bool
+	of      func(*figures) float64
+}
+
+var metrics = []metric{
+	{"produce gap", true, func(f *figures) float64 { return f.ProduceGap }},
+	{"delivery delay", true, func(f *figures) float64 { return f.DeliveryDelay }},
+	{"whole ISR", true, func(f *figures) float64 { return f.WholeISR }},
+	{"errors", false, func(f *figures) float64 { return f.Errors }},
+	{"redelivered", false, func(f *figures) float64 { return f.Redelivered }},
+	{"lost", false, func(f *figures) float64 { return f.Lost }},
+}
+
+// Kafka's median may lie outside the simulator's range by this share, or a time by this many seconds.
+const (
+	toleranceShare   = 0.2
+	toleranceSeconds = 1.0
+)
+
+// comparison is Kafka's median beside the simulator's range.
+type comparison struct {
+	metric
+	median, least, most float64
+}
+
+func (m metric) compare(r *row) comparison {
+	var kafka, simulated []float64
+	for i := range r.kafka {
+		kafka = append(kafka, m.of(&r.kafka[i].figures))
+	}
+	for i := range r.simulated {
+		simulated = append(simulated, m.of(&r.simulated[i]))
+	}
+	slices.Sort(kafka)
+	return comparison{m, (kafka[(len(kafka)-1)/2] + kafka[len(kafka)/2]) / 2, slices.Min(simulated), slices.Max(simulated)}
+}
+
+func (c comparison) withinTolerance() bool {
+	nearest := min(max(c.median, c.least), c.most)
+	off := math.Abs(c.median - nearest)
+	return off <= toleranceShare*nearest || c.seconds && off <= toleranceSeconds
+}

@@ -1,0 +1,111 @@
+package real
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// kafkaNodesMax bounds the JVMs that a run starts on one machine.
+const kafkaNodesMax = 20
+
+// CheckForKafka returns an error that lists everything in a scenario that a run on Apache
+// Kafka cannot do, each with the reason. Run calls it too.
+func CheckForKafka(s *scenarios.Scenario) error {
+	var reasons []string
+	refuse := func(place, reason string) {
+		if reason != "" {
+			reasons = append(reasons, place+": "+reason)
+		}
+	}
+	if len(s.KnownBugs) > 0 {
+		refuse("known_bugs", "only the simulated broker has these switches")
+	}
+	if s.HasHistory() {
+		refuse("history", "Kafka would have to write all of it first")
+	}
+	if n := len(s.Cluster.Nodes()); n > kafkaNodesMax {
+		refuse("cluster", fmt.Sprintf("%d nodes are too many JVMs for one machine; the limit is %d", n, kafkaNodesMax))
+	}
+	for _, kv := range s.Cluster.Brokers.Config {
+		if strings.HasPrefix(kv.Name, "windtunnel.") {
+			refuse(kv.Name, "Kafka has no such property")
+		}
+	}
+	for i := range s.Workload.Producers {
+		p := &s.Workload.Producers[i]
+		refuse("producers "+p.Name, producerRefusal(p))
+		refuse("producers "+p.Name, sharedIDRefusal(s, p.Count))
+	}
+	for i := range s.Workload.Consumers {
+		c := &s.Workload.Consumers[i]
+		refuse("consumers "+c.Name, sharedIDRefusal(s, c.Count))
+	}
+	for i := range s.Timeline {
+		e := &s.Timeline[i]
+		refuse(fmt.Sprintf("line %d, %s", e.Line, e.Verb()), eventRefusal(e))
+	}
+	if len(reasons) == 0 {
+		return nil
+	}
+	return errors.New("this scenario cannot run against Apache Kafka:\n  " + strings.Join(reasons, "\n  "))
+}
+
+func producerRefusal(p *scenarios.Producer) string {
+	if p.BatchRecords > 0 {
+		return "KafkaProducer cannot close a batch at batch_records; use batch.size and linger.ms"
+	}
+	return ""
+}
+
+// hasQuotas reports whether clients of one name must share their client id.
+func hasQuotas(s *scenarios.Scenario) bool {
+	return len(s.Quotas) > 0 || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "alter_quota" })
+}
+
+func sharedIDRefusal(s *scenarios.Scenario, count int64) string {
+	if count > 1 && hasQuotas(s) && (hasDistances(&s.Cluster) || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.HitsClients() })) {
+		return "quotas need one client.id for all of them, and then the proxies cannot tell them apart for network faults and latencies; use count: 1"
+	}
+	return ""
+}
+
+func hasDistances(c *scenarios.Cluster) bool {
+	for _, from := range c.Zones {
+		for _, to := range c.Zones {
+			if l := linkBetween(&c.Network, from, to); l.Latency+l.Jitter > 2*distanceMin || l.Loss > 0 || len(l.Delays) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func eventRefusal(e *scenarios.Event) string {
+	switch e.Verb() {
+	case "disk":
+		return "Kafka writes to this machine's file system, which simrun cannot fill, slow down or damage"
+	case "pause":
+		if e.Target.Kind == scenarios.TargetClients {
+			return "the applications of the clients run inside simrun, which cannot pause itself; use stalls"
+		}
+	case "clock":
+		return "every JVM has this machine's clock"
+	case "recreate_topic":
+		return "Java clients do not say which of the two topics of a name they wrote or read"
+	case "poison_pill":
+		return "the Java driver deserializes nothing"
+	case "link":
+		if e.Duplicate > 0 || e.Reorder > 0 {
+			return "a TCP proxy sees no packets that it could duplicate or reorder"
+		}
+	case "upgrade", "downgrade":
+		if e.Software != "" {
+			return "a run has the jars of one release; changes of feature levels work"
+		}
+	}
+	return ""
+}
