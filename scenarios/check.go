@@ -89,7 +89,11 @@ func (l *loader) checkCluster(s *Scenario) *Error {
 	if c.Disks.Bandwidth > 0 && c.Disks.Bandwidth < diskBandwidthMin {
 		return l.refuse("cluster/disks/bandwidth", "a disk moves at least 1MB a second", "1MB")
 	}
-	settings, err := properties(l, "cluster/brokers/config", c.Brokers.Config, config.ParseBroker)
+	overrides, err := l.readAdvertisedListeners(&c.Brokers)
+	if err != nil {
+		return err
+	}
+	settings, err := properties(l, "cluster/brokers/config", overrides, config.ParseBroker)
 	if err != nil {
 		return err
 	}

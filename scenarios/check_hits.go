@@ -161,6 +161,7 @@ func (s *Scenario) downBy(e *Event, name string) *Event {
 		case o.At >= e.At || until(s, o) < e.End() || !slices.Contains(down(s, o), name):
 		case o.has(freezes), e.Bump != 0 && o.For > 0:
 		case (e.Fault == "reset_connections" || e.ChangeIP) && o.LosesPower(): // its peers still believe in theirs
+		case e.ChangeIP && o.For > 0: // it returns with the new address
 		default:
 			return o
 		}

@@ -109,6 +109,9 @@ func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
 		if key.need == required && !given {
 			return missing(key.name)
 		}
+		if key.name == "for" && given && slices.Contains(v.options, "down_for") {
+			return l.refuse(path+"/for", v.name+" lasts until its nodes serve again; down_for says how long each stays down")
+		}
 		if key.need == never && given {
 			return l.refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.name, key.name))
 		}

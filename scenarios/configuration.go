@@ -140,6 +140,8 @@ func faultTraits(s *Scenario, replicationFactor int) (f lin.FaultTraits) {
 			case o.LosesPower():
 				losing.add(n)
 				unclean.add(n)
+			case o.has(restarts) && s.Cluster.Brokers.LivenessProbe.KillUnlessServingAfter > 0:
+				unclean.others += replicationFactor // the probe may kill each broker as it starts
 			case o.TakesDown():
 				unclean.add(n)
 			case o.Fault == "disk" && (o.Full || o.Error > 0):

@@ -53,12 +53,15 @@ type Event struct {
 	Period time.Duration `key:"period" default:"1s" min:"1ms" max:"1h" doc:"clock: how often it jumps."`
 	Drift  time.Duration `key:"drift" default:"0s" min:"-500ms" max:"500ms" doc:"clock: wall clock and monotonic time gain this much in every second, or lose it if negative, while the fault lasts; every time-out is shorter or longer by it."`
 
-	Fail     bool `key:"fail" default:"false" doc:"dns: lookups by the target get no answer; each fails after two questions of 5 s. Connections that stand go on."`
-	ChangeIP bool `key:"change_ip" default:"false" doc:"dns: the target gets another address. What is connected to the old one hears nothing any more; who asks for the name gets the new one. A node that is stopped or killed takes leave of its peers, so that its address matters to nobody."`
+	Fail     bool `key:"fail" default:"false" doc:"dns: the target's lookups get no response, and each fails after two attempts of 5s, during which a client does nothing else. Open connections and cached names are not affected."`
+	ChangeIP bool `key:"change_ip" default:"false" doc:"dns: the target gets a new IP address, also while it is down. restart, rolling_restart: each node returns with one. Packets to the old address vanish, and a process that has cached it (cluster.network.dns_cache) or was told it (advertised.listeners) keeps using it."`
 
 	CPU PPM `key:"cpu" min:"1%" max:"99.9%" doc:"stress: share of the target's processor that others take; with half of it gone everything takes twice as long."`
 
-	Gap       time.Duration `key:"gap" default:"0s" min:"0s" max:"1h" doc:"rolling_restart, and upgrade or downgrade of software: wait before the next node, after all replicas are in sync again. recreate_topic: for how long there is no topic of that name."`
+	DownFor time.Duration `key:"down_for" default:"0s" min:"0s" max:"720h" doc:"restart, rolling_restart: how long each node stays down between its clean exit and its launch. Without it, restart launches it at once and rolling_restart after 2s."`
+	WaitFor string        `key:"wait_for" default:"in_sync" enum:"in_sync|ready" doc:"rolling_restart: when the next node goes. in_sync waits until every replica is in sync; ready only until the node serves, as a readiness probe on its port does."`
+
+	Gap       time.Duration `key:"gap" default:"0s" min:"0s" max:"1h" doc:"rolling_restart, and upgrade or downgrade of software: an extra wait before the next node. recreate_topic: for how long there is no topic of that name."`
 	Partition string        `key:"partition" doc:"move_leader, reassign, poison_pill, delete_records: topic/partition. reset_offsets: the only one that is meant."`
 
 	Throttle Size `key:"throttle" default:"0B" max:"1TiB" doc:"reassign: bytes a second that each broker may send and get for it, as kafka-reassign-partitions --throttle has it; 0B is no limit. What the partition's replicas in sync are sent counts, too; where that leaves less than producers write, the move never ends."`

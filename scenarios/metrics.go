@@ -57,6 +57,8 @@ var metrics = []metric{
 		doc: "The longest time with any partition short of in-sync replicas; those that a reassignment adds do not count."},
 	{name: "under_min_isr_time", unit: UnitDuration, stats: longest,
 		doc: "The longest time with any partition below min.insync.replicas."},
+	{name: "broker_start_time", unit: UnitDuration, stats: longest, whole: true,
+		doc: "The longest time from a broker's launch until it serves, with any kills by its liveness probe in between."},
 	{name: "produce_errors", unit: UnitCount, series: []string{"count"},
 		doc: "Records whose send failed in the end, by the intended send."},
 	{name: "lost_records", unit: UnitCount, series: []string{"count"}, whole: true,

@@ -69,6 +69,10 @@ type Brokers struct {
 	StartTime *Range     `key:"start_time" doc:"Time from the launch of a process until it runs, drawn from the seed for each start after time zero. Registration and log recovery come on top. Without this key it is a JVM's, 3s..9s, under apache-kafka and 0s under windtunnel."`
 	CPUSpeed  Hundredths `key:"cpu_speed" doc:"Speed of each broker's processor, from 0.01 to 5.00. At 1, the speed without this key, a broker handles about 150,000 small requests or 2.5 GB a second."`
 	Overrides []Override `key:"overrides" doc:"Brokers whose settings or machines differ from the others'. Where entries overlap, the later one wins."`
+
+	LivenessProbe LivenessProbe `key:"liveness_probe" doc:"Kills a broker that takes too long to start, for example while it recovers its logs."`
+	// AdvertiseAddresses is set by an advertised.listeners whose host is POD_IP or an IP address.
+	AdvertiseAddresses bool
 }
 
 // AddedBroker is a broker that joins the running cluster.
@@ -83,6 +87,9 @@ type Network struct {
 	CrossZone Link       `key:"cross_zone" doc:"Between different zones."`
 	Links     []ZoneLink `key:"links" doc:"Between particular zones, instead of cross_zone or same_zone: a region that is far away."`
 	Interface Bandwidth  `key:"interface" default:"0bit" doc:"Capacity of each machine's network interface, in and out, for all of its connections together; 0bit is no limit."`
+
+	IdleTimeout time.Duration `key:"idle_timeout" default:"0s" min:"0s" max:"2h" doc:"A NAT or load balancer between the clients and the brokers drops a connection that is idle for this long, and sends no reset; 0s is none. TCP keep-alive starts only after 2h."`
+	DNSCache    time.Duration `key:"dns_cache" default:"30s" min:"0s" max:"720h" doc:"How long a JVM reuses the address that it has looked up (networkaddress.cache.ttl): the clients' and, with behavior apache-kafka, the nodes'. A failed lookup is remembered for 10s."`
 }
 
 // Link is one direction of a connection between two machines.

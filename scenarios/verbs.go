@@ -52,6 +52,7 @@ const (
 	keepsReplicas                   // every replica goes on following its leader
 	permanent                       // a fault that lasts for good unless it has an end
 	instant                         // an operator's action that is over as it begins
+	restarts                        // processes are shut down cleanly and launched again
 )
 
 func always(t trait) func(*Event) trait { return func(*Event) trait { return t } }
@@ -140,10 +141,12 @@ func verbTable() []verb {
 			check: (*loader).checkPill,
 			doc:   "The next record of a partition is one that no consumer can deserialize: each group stands still there until its applications skip it (on_poison_pill) or an operator takes the group past it (reset_offsets). Share groups reject records instead (reject)."},
 
-		{name: "rolling_restart", operator: true, lasts: never, target: optional, kinds: []string{"zone", "nodes"}, options: []string{"gap"},
-			doc: "Nodes are stopped in order and started again one by one, each after all replicas are in sync; every broker unless a target says otherwise."},
-		{name: "restart", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"},
-			doc: "Nodes are stopped in the controlled way (SIGTERM) and started again at once, all together and whatever state they are in, as an orchestrator does that does not look. It lasts until all of them serve again."},
+		{name: "rolling_restart", operator: true, lasts: never, target: optional, kinds: []string{"zone", "nodes"}, options: []string{"gap", "down_for", "wait_for", "change_ip"},
+			traits: always(restarts), check: (*loader).checkDownFor,
+			doc: "Nodes are shut down cleanly and started again one by one, each when the one before is in sync or ready (wait_for); every broker unless a target says otherwise."},
+		{name: "restart", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"}, options: []string{"down_for", "change_ip"},
+			traits: always(restarts), check: (*loader).checkDownFor,
+			doc: "Nodes are shut down cleanly (SIGTERM), all together and whatever the state of the cluster, and started again at once or after down_for. It lasts until all of them serve again."},
 		{name: "move_leader", operator: true, lasts: never, target: never, options: []string{"partition", "to"}, needs: []string{"partition", "to"},
 			traits: always(keepsReplicas), check: (*loader).checkMove,
 			doc: "A partition's leadership is moved to one of its replicas, by a reassignment to another order and a preferred election."},

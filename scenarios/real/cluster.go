@@ -100,7 +100,9 @@ func (c *cluster) configure(s *scenarios.Scenario, one *node) error {
 	}
 	one.lines = append(one.lines, c.server.properties(s, one)...)
 	for _, kv := range s.Cluster.Machine(one.Node).Config {
-		one.lines = append(one.lines, kv.Name+"="+kv.Value)
+		if kv.Name != "advertised.listeners" { // the run chooses the names
+			one.lines = append(one.lines, kv.Name+"="+kv.Value)
+		}
 	}
 	var err error
 	if one.log, err = os.Create(filepath.Join(c.dir, one.Name+".log")); err != nil {

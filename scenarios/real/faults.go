@@ -149,6 +149,9 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 	if e.LosesPower() {
 		f.note("A power loss is carried out as kill -9: the kernel keeps what was written and not synced.")
 	}
+	if e.ChangeIP && e.Operator != "" {
+		return nil, errors.New("a process here returns on the same loopback address; leave out change_ip")
+	}
 	if e.TakesDown() {
 		return f.onNodes(e, f.kill), nil
 	}
@@ -181,9 +184,13 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 			return nil, f.restoreBackup(nodes, index)
 		}), nil
 	case "rolling_restart":
-		return f.onNodes(e, f.rollingRestart), nil
+		return f.onNodes(e, func(ctx context.Context, nodes []*node) (func() error, error) {
+			return nil, f.rollingRestart(ctx, e, nodes)
+		}), nil
 	case "restart":
-		return f.onNodes(e, f.restart), nil
+		return f.onNodes(e, func(ctx context.Context, nodes []*node) (func() error, error) {
+			return nil, f.restart(ctx, nodes, e.DownFor)
+		}), nil
 	case "hold_rpc":
 		return f.holdRPC(e), nil
 	case "add_partitions":
@@ -323,39 +330,6 @@ const (
 	stopLimit = time.Minute
 	syncLimit = 2 * time.Minute
 )
-
-// rollingRestart stops and starts one node after the other, each after all
-// replicas are in sync again.
-func (f *faults) rollingRestart(ctx context.Context, nodes []*node) (func() error, error) {
-	for _, n := range nodes {
-		if _, err := f.restart(ctx, []*node{n}); err != nil {
-			return nil, err
-		}
-		if err := f.awaitInSync(ctx, syncLimit); err != nil {
-			return nil, err
-		}
-	}
-	return nil, nil
-}
-
-// restart asks nodes to end, all together, and starts each once it has.
-func (f *faults) restart(ctx context.Context, nodes []*node) (func() error, error) {
-	for _, n := range nodes {
-		n.end(syscall.SIGTERM)
-	}
-	for _, n := range nodes {
-		stop, cancel := context.WithTimeout(ctx, stopLimit)
-		err := n.wait(stop)
-		cancel()
-		if err != nil {
-			return nil, err
-		}
-		if err := f.cluster.start(n); err != nil {
-			return nil, err
-		}
-	}
-	return nil, nil
-}
 
 // awaitInSync waits until every replica of every topic is in sync.
 func (f *faults) awaitInSync(ctx context.Context, limit time.Duration) error {

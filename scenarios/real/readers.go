@@ -268,9 +268,12 @@ func (w *workload) memberOptions(group *scenarios.Consumer, name, zone string, a
 	if !s.EnableAutoCommit {
 		opts = append(opts, kgo.DisableAutoCommit())
 	}
-	if s.AutoOffsetReset == clientconfig.ResetEarliest {
+	switch s.AutoOffsetReset {
+	case clientconfig.ResetEarliest:
 		opts = append(opts, kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	} else {
+	case clientconfig.ResetByDuration:
+		opts = append(opts, kgo.ConsumeResetOffset(kgo.NewOffset().AfterMilli(max(time.Now().UnixMilli()-s.AutoOffsetResetMillis, 0))))
+	default:
 		opts = append(opts, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 	}
 	if group.Racks {

@@ -60,6 +60,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 	if s.HasHistory() {
 		return nil, errHistory
 	}
+	if err := refuseKubernetes(&s.Cluster); err != nil {
+		return nil, err
+	}
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}

@@ -102,6 +102,7 @@ func shorten(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note s
 	for i := range c.Timeline {
 		e := &c.Timeline[i]
 		_, e.RestartAfter = scaled.span(e.At, e.RestartAfter)
+		_, e.DownFor = scaled.span(e.At, e.DownFor)
 		_, e.Age = scaled.span(e.At-e.Age, e.Age)
 		_, e.ByDuration = scaled.span(e.At-e.ByDuration, e.ByDuration)
 		e.At, e.For = scaled.span(e.At, e.For)

@@ -35,7 +35,7 @@ func (f *faults) changeSoftware(e *scenarios.Event) action {
 			if !n.running() {
 				continue // it is down, or yet to be added, and begins with it
 			}
-			if _, err := f.rollingRestart(ctx, []*node{n}); err != nil {
+			if err := f.rollingRestart(ctx, e, []*node{n}); err != nil {
 				return "", nil, err
 			}
 			sleep(ctx, e.Gap)

@@ -202,7 +202,7 @@ func (r *run) lostBootstrap(g *history.Group) (lost bool) {
 		}
 		lost = true
 		for _, name := range c.Brokers() {
-			if id, found := r.World.Host(name); found && !slices.Contains(r.Decommissioned, id) {
+			if id, found := r.World.Host(name); !found || !slices.Contains(r.Decommissioned, id) {
 				return false
 			}
 		}

@@ -193,6 +193,7 @@ func (d *drawer) cluster() {
 		links.Links = []scenarios.ZoneLink{{Between: far, Link: scenarios.Link{Latency: d.millis("far latency", 20, 80)}}}
 	}
 	links.Interface = pick[scenarios.Bandwidth](d, "interface", 0, 100e6)
+	d.kubernetes()
 	disks := &c.Disks
 	disks.WriteLatency = pick(d, "write latency", 100*time.Microsecond, time.Millisecond, 0)
 	disks.SyncLatency = pick(d, "sync latency", 500*time.Microsecond, 10*time.Millisecond, 0)

@@ -179,13 +179,16 @@ func (d *drawer) verb(e *scenarios.Event, verb string) {
 	case "poison_pill":
 		d.poison(e)
 	case "rolling_restart":
-		e.Fault, e.Operator, e.For = "", verb, 0
-		e.Gap = d.millis("gap", 0, 3000)
+		e.Fault, e.Operator = "", verb
+		d.restartOptions(e, e.For)
+		e.For, e.Gap = 0, d.millis("gap", 0, 3000)
 		// Without controlled shutdowns every step takes a session: too long for the
 		// run to see the end.
 		d.calm = d.calm && !slices.Contains(d.s.Cluster.Brokers.Config, scenarios.KV{Name: "controlled.shutdown.enable", Value: "false"})
 	case "restart":
-		e.Fault, e.Operator, e.For, e.Target = "", verb, 0, d.target()
+		e.Fault, e.Operator = "", verb
+		d.restartOptions(e, e.For)
+		e.For, e.Target = 0, d.target()
 	case "add_brokers":
 		e.Fault, e.Operator, e.For, e.Zones = "", verb, 0, []string{d.livingZone()}
 	case "admin_storm":
@@ -468,7 +471,7 @@ func (d *drawer) takesDown(e *scenarios.Event) bool {
 	end := e.End()
 	switch {
 	case e.Operator == "restart":
-		end += time.Millisecond // it takes the node as it is, and must not find it down
+		end += e.DownFor + time.Millisecond // it takes the node as it is, and must not find it down
 	case e.For == 0:
 		end = d.s.Duration
 	}

@@ -110,9 +110,10 @@ type ClusterEvents struct {
 	UncleanElections    Tally
 	ISRShrinks          Tally
 	ISRExpands          Tally
-	UnderReplicated     Stall // some partition has a replica out of sync
-	UnderMinISR         Stall // some partition is below min.insync.replicas
-	Admin               Stall // an administrator's changes do not complete
+	UnderReplicated     Stall  // some partition has a replica out of sync
+	UnderMinISR         Stall  // some partition is below min.insync.replicas
+	Admin               Stall  // an administrator's changes do not complete
+	BrokerStarts        []Span // from a launch until the broker serves; recorded only if a threshold or a probe needs them
 }
 
 // New returns an empty history of a run.

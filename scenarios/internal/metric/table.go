@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -52,6 +53,7 @@ var table = map[string]struct {
 	"recovery_time":          {Timing, (*query).recoveryTime},
 	"under_replicated_time":  {Inside, func(q *query) Value { return q.stall(&q.Cluster.UnderReplicated, "", true) }},
 	"under_min_isr_time":     {Inside, func(q *query) Value { return q.stall(&q.Cluster.UnderMinISR, "", true) }},
+	"broker_start_time":      {Inside, (*query).brokerStartTime},
 	"produce_errors":         {Timing, (*query).produceErrors},
 	"lost_records":           {Records, func(q *query) Value { return known(q.result.Records.Lost) }},
 	"reordered_records":      {Records, func(q *query) Value { return known(q.result.Records.Reordered) }},
@@ -100,6 +102,16 @@ func (q *query) recoveryTime() Value {
 		return known(Never)
 	}
 	return known(int64(math.Round(q.result.RTOSeconds * float64(time.Second))))
+}
+
+func (q *query) brokerStartTime() (longest Value) {
+	for _, s := range q.Cluster.BrokerStarts {
+		if s.To == clock.Never {
+			return known(Never)
+		}
+		longest = known(max(longest.Amount, int64(s.To.Sub(s.From))))
+	}
+	return longest
 }
 
 func (q *query) produceErrors() Value {

@@ -36,11 +36,13 @@ func (c *Cluster) bootClient(id netsim.HostID, info sim.BootInfo) edge.Machine {
 	switch h.Role {
 	case RoleProducer:
 		identity.Name = load.Producers[h.Entry].Name // the client.id, which quotas match
+		identity.LongRunning = c.longRunning(info, load.Producers[h.Entry].StartAt)
 		p := client.NewProducer(c.producerConfig(h, identity))
 		c.replaceProducer(h.Number, p, info)
 		return p
 	case RoleConsumer:
 		identity.Name = load.Consumers[h.Entry].Name
+		identity.LongRunning = c.longRunning(info, load.Consumers[h.Entry].StartAt)
 		if info.Number > 1 {
 			c.Observer.restarted(h.Number)
 		}
@@ -58,6 +60,12 @@ func (c *Cluster) bootClient(id netsim.HostID, info sim.BootInfo) edge.Machine {
 		c.Admin, c.AdminHost = client.NewAdmin(c.adminConfig(identity)), id
 		return c.Admin
 	}
+}
+
+// longRunning reports whether a client stands for one that was started long before the scenario, so that the seed
+// chooses the phase of its timers.
+func (c *Cluster) longRunning(info sim.BootInfo, startAt time.Duration) bool {
+	return c.Scenario.BehavesAsKafka() && info.Number == 1 && startAt == 0
 }
 
 // replaceProducer lets a new process continue the load of the one before it.

@@ -165,6 +165,7 @@ func (l *Layout) Topology(s *scenarios.Scenario) netsim.Topology {
 		case RoleConsumer:
 			buffers(&host, &s.Workload.Consumers[h.Entry].Settings.Common)
 		}
+		setAddressing(&host, h.Role, s)
 		t.Hosts = append(t.Hosts, host)
 	}
 	return t
@@ -210,7 +211,7 @@ func (l *Layout) node(h *Host) broker.Config {
 	settings := h.machine.Settings
 	settings.BrokerRack, settings.Release = h.Zone, h.Software
 	return broker.Config{
-		NodeID: h.NodeID, ClusterID: clusterID, Listeners: listener.Plain(h.Name, clientPort), Voters: l.voters,
+		NodeID: h.NodeID, ClusterID: clusterID, Voters: l.voters,
 		IsBroker: h.Role == RoleBroker, IsController: h.Role == RoleController, Broker: settings,
 		Overrides: append(slices.Clip(h.machine.Config),
 			config.KV{Name: "broker.rack", Value: h.Zone}, config.KV{Name: "windtunnel.kafka.release", Value: h.Software.String()}),
@@ -218,12 +219,13 @@ func (l *Layout) node(h *Host) broker.Config {
 }
 
 // nodeHost is the simulated machine of a controller or broker.
-func (l *Layout) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostConfig {
-	m, node := h.machine, l.node(h)
+func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostConfig {
+	m, node := h.machine, c.node(h)
 	return sim.HostConfig{
 		StartTime: sim.StartTime(m.StartTime), NetworkThreads: node.NetworkThreads(),
 		Boot: func(info sim.BootInfo) edge.Machine {
-			cfg := l.node(h)
+			cfg := c.node(h)
+			cfg.Listeners = listener.Plain(c.advertisedHost(h), clientPort)
 			cfg.Seed, cfg.LongRunning = info.Seed, info.Number == 1 && h.AddedBy == 0
 			n := broker.New(cfg)
 			booted(h, n)

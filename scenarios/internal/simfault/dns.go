@@ -1,6 +1,8 @@
 package simfault
 
 import (
+	"slices"
+
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim"
@@ -10,7 +12,7 @@ func init() {
 	define("dns", verb{
 		inject: func(in *Injector, f *Fault) {
 			if f.Event.ChangeIP {
-				f.effects = int64(in.World.Network().HalfOpen(in.now(), f.Hosts, in.allHosts()))
+				changeAddresses(in, f)
 				return
 			}
 			for _, h := range f.Hosts {
@@ -40,4 +42,14 @@ func init() {
 			return options{}.add(e.ChangeIP, "another address").add(e.Fail, "lookups get no answer")
 		},
 	})
+}
+
+// changeAddresses has an effect if it breaks a connection, or if a node that is down returns with its new address.
+func changeAddresses(in *Injector, f *Fault) {
+	for _, h := range f.Hosts {
+		f.effects += int64(in.World.Network().ChangeAddress(in.now(), h))
+		if in.Hosts[h].Role.IsNode() && !in.Alive(h) && in.IsMember(h) && !slices.Contains(in.DownForGood, h) {
+			f.effects++
+		}
+	}
 }

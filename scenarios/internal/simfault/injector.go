@@ -81,6 +81,7 @@ type Injector struct {
 	roll       *rollingRestart
 	restarts   []*groupRestart
 	operations operations
+	startups   startups
 }
 
 // action is one step of an event.
@@ -93,6 +94,7 @@ type action struct {
 // New plans the timeline of a cluster's scenario.
 func New(c *simcluster.Cluster, seed uint64) *Injector {
 	in := &Injector{Cluster: c, random: sim.Streams(seed).New("faults", 0)}
+	in.startups = in.newStartups()
 	for i := range c.Scenario.Timeline {
 		e := &c.Scenario.Timeline[i]
 		f := &Fault{Event: e, index: i, verb: verbs[e.Verb()]}
@@ -110,7 +112,7 @@ func New(c *simcluster.Cluster, seed uint64) *Injector {
 
 // Next implements sim.Timeline.
 func (in *Injector) Next() clock.Instant {
-	at := in.operations.due()
+	at := min(in.operations.due(), in.startups.next)
 	if in.next < len(in.actions) {
 		at = min(at, in.actions[in.next].at)
 	}
@@ -132,6 +134,9 @@ func (in *Injector) Act(now clock.Instant, _ *sim.World) {
 		a.run(in, a.fault)
 	}
 	in.pollRestarts(now)
+	if in.startups.next <= now {
+		in.pollStartups(now)
+	}
 	if in.operations.due() <= now {
 		in.pollOperations()
 	}

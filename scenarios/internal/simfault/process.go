@@ -1,6 +1,8 @@
 package simfault
 
 import (
+	"time"
+
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -36,10 +38,13 @@ func startAgain(in *Injector, f *Fault) {
 	}
 }
 
-// start starts a process that a fault has taken down, unless it has been decommissioned.
-func (in *Injector) start(h netsim.HostID) {
+func (in *Injector) start(h netsim.HostID) { in.startAfter(h, 0) }
+
+// startAfter starts a process that a fault has taken down, unless it has been decommissioned. A restart's down_for
+// is not cut short.
+func (in *Injector) startAfter(h netsim.HostID, wait time.Duration) {
 	if in.IsMember(h) {
-		in.World.Start(h, 0)
+		in.World.Start(h, max(wait, in.downtimeLeft(h)))
 	}
 }
 

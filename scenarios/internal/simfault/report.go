@@ -38,7 +38,7 @@ func (in *Injector) Report() (out []reports.Fault) {
 		}
 		out = append(out, fault)
 	}
-	return out
+	return append(out, in.probeKills()...)
 }
 
 // subject names what an event has hit.

@@ -1,6 +1,7 @@
 package simfault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -15,13 +16,18 @@ import (
 )
 
 func init() {
-	define("restart", verb{operate: restartTogether})
-	define("rolling_restart", verb{operate: func(in *Injector, f *Fault) {
+	define("restart", verb{operate: restartTogether, details: restartDetails})
+	define("rolling_restart", verb{details: restartDetails, operate: func(in *Injector, f *Fault) {
 		if f.Event.Target.Kind == scenarios.TargetNone {
 			f.Hosts = in.memberBrokers()
 		}
 		in.startRoll(f, nil)
 	}})
+}
+
+func restartDetails(e *scenarios.Event) []string {
+	return options{}.add(e.DownFor > 0, "down for "+e.DownFor.String()).
+		add(e.WaitFor == scenarios.WaitForReady, "next when ready").add(e.ChangeIP, "new address")
 }
 
 const (
@@ -36,15 +42,49 @@ type restart struct {
 	host    netsim.HostID
 	boots   int   // before the restart
 	applied int64 // what the active controller had applied then
+	event   *scenarios.Event
+	exited  clock.Instant // when its process was found to have ended; 0 before
 }
 
-func (in *Injector) beginRestart(h netsim.HostID, down time.Duration) restart {
-	r := restart{host: h, boots: in.World.Boots(h)}
+// beginRestart shuts a node down. It stays down for the event's down_for, or else for the usual time.
+func (in *Injector) beginRestart(h netsim.HostID, e *scenarios.Event, usual time.Duration) restart {
+	r, down := restart{host: h, boots: in.World.Boots(h), event: e}, cmp.Or(e.DownFor, usual)
+	if e.ChangeIP {
+		down = max(down, 2*pollEvery) // so that a poll finds it down, and changes its address
+	}
 	if active, _ := in.ActiveController(); active != nil {
 		r.applied = active.Applied()
 	}
 	in.World.Shutdown(h, down)
 	return r
+}
+
+// pollExit notes that a node's process has ended. Its address goes with it if the event says so.
+func (in *Injector) pollExit(r *restart) {
+	if r.exited != 0 || in.Alive(r.host) {
+		return
+	}
+	if r.exited = in.now(); r.event.ChangeIP {
+		in.World.Note("new address of " + in.World.Name(r.host))
+		in.World.Network().ChangeAddress(in.now(), r.host)
+	}
+}
+
+// downtimeLeft is how much longer a restart keeps a node down.
+func (in *Injector) downtimeLeft(h netsim.HostID) (left time.Duration) {
+	var all []restart
+	if in.roll != nil && in.roll.restarting {
+		all = append(all, in.roll.current)
+	}
+	for _, g := range in.restarts {
+		all = append(all, g.nodes...)
+	}
+	for _, r := range all {
+		if r.host == h {
+			left = max(left, cmp.Or(r.exited, in.now()).Add(r.event.DownFor).Sub(in.now()))
+		}
+	}
+	return left
 }
 
 // serves reports whether a broker serves again, or a controller follows an active one and has caught up.
@@ -74,6 +114,9 @@ func (in *Injector) pollRestarts(now clock.Instant) {
 			return false
 		}
 		r.next = now.Add(pollEvery)
+		for i := range r.nodes {
+			in.pollExit(&r.nodes[i])
+		}
 		return in.closeIf(!slices.ContainsFunc(r.nodes, func(n restart) bool { return !in.decommissioned(n.host) && !in.serves(n) }), r.fault)
 	})
 }
@@ -95,7 +138,7 @@ func restartTogether(in *Injector, f *Fault) {
 			in.skip(f, reports.TargetMissing, in.World.Name(h)+" was down")
 			continue
 		}
-		r.nodes, f.Hosts = append(r.nodes, in.beginRestart(h, orchestratorDelay)), append(f.Hosts, h)
+		r.nodes, f.Hosts = append(r.nodes, in.beginRestart(h, f.Event, orchestratorDelay)), append(f.Hosts, h)
 	}
 	if len(r.nodes) > 0 {
 		in.open(f)
@@ -104,7 +147,7 @@ func restartTogether(in *Injector, f *Fault) {
 }
 
 // rollingRestart restarts nodes one by one, as an operator's script does: shut a node down, start it, wait until every
-// replica is in sync, wait for the gap, and continue.
+// replica is in sync or the node is ready, wait for the gap, and continue.
 //
 //	waiting --next--> restarting --recovered--> waiting, or done after the last
 type rollingRestart struct {
@@ -139,6 +182,7 @@ func (r *rollingRestart) advance(in *Injector) bool {
 	hosts := r.fault.Hosts
 	r.next = in.now().Add(pollEvery)
 	if r.restarting {
+		in.pollExit(&r.current)
 		if !in.decommissioned(r.current.host) && !r.recovered(in) {
 			return false
 		}
@@ -154,12 +198,15 @@ func (r *rollingRestart) advance(in *Injector) bool {
 	if r.software != nil {
 		in.Hosts[h].Software = *r.software
 	}
-	r.restarting, r.current = true, in.beginRestart(h, rollDownFor)
+	r.restarting, r.current = true, in.beginRestart(h, r.fault.Event, rollDownFor)
 	return false
 }
 
-// recovered reports whether the node serves again and, if it is a broker, every replica is in sync.
+// recovered reports whether the node serves again and, if it is a broker and the event waits for that, every replica is in sync.
 func (r *rollingRestart) recovered(in *Injector) bool {
+	if r.fault.Event.WaitFor == scenarios.WaitForReady {
+		return in.serves(r.current)
+	}
 	health := in.Health()
 	return in.serves(r.current) && (in.Hosts[r.current.host].Role == simcluster.RoleController || health.InSync == health.Replicas)
 }
