@@ -169,7 +169,7 @@ func (c *cluster) boot(one *node) error {
 	one.cmd, one.exited = cmd, exited
 	one.boots++
 	if one.stands > 0 {
-		_ = cmd.Process.Signal(syscall.SIGSTOP) // likewise
+		_ = cmd.Process.Signal(pauseSignal) // likewise
 	}
 	go func() {
 		_ = cmd.Wait() // how it ended is in its log
@@ -213,9 +213,9 @@ func (one *node) stand(by int) {
 	if one.cmd == nil {
 		return
 	}
-	stop := syscall.SIGCONT
+	stop := resumeSignal
 	if one.stands > 0 {
-		stop = syscall.SIGSTOP
+		stop = pauseSignal
 	}
 	_ = one.cmd.Process.Signal(stop) // if it has ended there is nothing to stop
 }
@@ -289,7 +289,7 @@ func (c *cluster) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()
 	for _, n := range c.nodes {
-		n.signal(syscall.SIGCONT)
+		n.signal(resumeSignal)
 		n.kill()
 	}
 	for _, n := range c.nodes {
@@ -314,6 +314,9 @@ func (c *cluster) lastWords() string {
 // FindBrokerd finds the brokerd to run: the one that was named, or beside this
 // program, or in bin/, or on the PATH.
 func FindBrokerd(named string) (string, error) {
+	if err := checkSystem(); err != nil {
+		return "", err
+	}
 	if named != "" {
 		if _, err := os.Stat(named); err != nil {
 			return "", fmt.Errorf("--brokerd: %w", err)

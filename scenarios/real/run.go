@@ -46,6 +46,9 @@ const (
 // Run carries the scenario out, as it is: see Shorten. An error means that the
 // cluster could not be built; everything that happens then is in the result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+	if err := checkSystem(); err != nil {
+		return nil, err
+	}
 	if o.Kafka != nil {
 		if o.Guest != nil {
 			return nil, errors.New("a run against Apache Kafka takes no guest")
