@@ -48,11 +48,10 @@ var requests = []struct {
 	{brokers, brokers, []string{"AddPartitionsToTxn", "WriteTxnMarkers", "Produce", "DeleteShareGroupState", "Fetch", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
 		"ReadShareGroupStateSummary", "WriteShareGroupState"}},
 	{producers | consumers | operators, brokers, []string{"ApiVersions", "Metadata"}},
-	// A consumer that copies has a transactional producer.
-	{producers | consumers, brokers, []string{"InitProducerID", "Produce", "FindCoordinator", "AddPartitionsToTxn", "EndTxn"}},
+	{producers, brokers, []string{"InitProducerID", "Produce", "FindCoordinator", "AddPartitionsToTxn", "EndTxn"}},
 	{consumers, brokers, []string{"AddOffsetsToTxn", "TxnOffsetCommit"}},
 	{consumers | operators, brokers, []string{"Fetch", "ListOffsets", "OffsetForLeaderEpoch"}},
-	{consumers, brokers, []string{"Heartbeat", "JoinGroup", "LeaveGroup", "OffsetCommit", "OffsetFetch", "SyncGroup",
+	{consumers, brokers, []string{"FindCoordinator", "Heartbeat", "JoinGroup", "LeaveGroup", "OffsetCommit", "OffsetFetch", "SyncGroup",
 		"ConsumerGroupHeartbeat", "ShareAcknowledge", "ShareFetch", "ShareGroupHeartbeat"}},
 	{operators, brokers, []string{"AlterPartitionAssignments", "CreatePartitions", "CreateTopics", "DeleteTopics", "ElectLeaders",
 		"IncrementalAlterConfigs", "UnregisterBroker", "AlterClientQuotas", "DeleteRecords", "UpdateFeatures",
@@ -91,6 +90,14 @@ func talk(a, b party) bool {
 	return false
 }
 
+// party includes the producers for a consumer that copies, which has a transactional producer.
+func (c *Consumer) party() party {
+	if c.CopyTo != "" {
+		return consumers | producers
+	}
+	return consumers
+}
+
 // partiesIn is who lives in a zone, or what a single node is.
 func (s *Scenario) partiesIn(name string) (p party) {
 	for _, node := range s.Cluster.Nodes() {
@@ -113,7 +120,7 @@ func (s *Scenario) partiesIn(name string) (p party) {
 		clients(producers, s.Workload.Producers[i].Zone, s.Workload.Producers[i].Count)
 	}
 	for i := range s.Workload.Consumers {
-		clients(consumers, s.Workload.Consumers[i].Zone, s.Workload.Consumers[i].Count)
+		clients(s.Workload.Consumers[i].party(), s.Workload.Consumers[i].Zone, s.Workload.Consumers[i].Count)
 	}
 	if name == s.Cluster.Zones[0] {
 		p |= operators
@@ -146,7 +153,7 @@ func (s *Scenario) parties(t *Target) (p party) {
 		}
 		for i := range s.Workload.Consumers {
 			if areOf(t.Clients, s.Workload.Consumers[i].Name, s.Workload.Consumers[i].Count) {
-				p |= consumers
+				p |= s.Workload.Consumers[i].party()
 			}
 		}
 		return p
