@@ -5,12 +5,13 @@ import (
 	"io"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: the loader refuses to hold no request that somebody sends. Method: the trace of
-// a run in which nodes die, brokers come and go, partitions move and topics are made.
+// a run with transactions in which nodes die, brokers come and go, partitions move and topics are made.
 func TestWhoSendsWhat(t *testing.T) {
 	s := load(t, safe, `[
   { at: 1s, operator: add_brokers, zones: [a] }, { at: 5s, operator: add_partitions, topic: orders, partitions: 6 },
@@ -18,6 +19,7 @@ func TestWhoSendsWhat(t *testing.T) {
   { at: 10s, for: 3s, fault: kill, target: active_controller }, { at: 25s, operator: decommission, target: { node: broker-4 } },
   { at: 27s, operator: move_leader, partition: orders/1, to: { node: broker-1 } }]`, "{}")
 	s.Workload.Consumers[0].StopAt = s.Duration - 1
+	s.Workload.Producers[0].Transaction.Every = time.Second
 	read, write := io.Pipe()
 	r, err := newRun(s, Options{Seed: 1, TraceTo: write})
 	if err != nil {

@@ -16,4 +16,4 @@ workload:
     - { name: reader, group: readers, topic: orders, start_at: 30s }
 
 timeline:
-  - { at: 5s, for: 10s, fault: hold_rpc, api: Produce, from: { node: broker-1 }, to: { node: broker-2 } }
+  - { at: 5s, for: 10s, fault: hold_rpc, api: JoinGroup, from: { node: broker-1 }, to: { node: broker-2 } }
