@@ -137,7 +137,7 @@ conformance-python: ## clients for Python against real brokers; needs Python 3
 	cd conformance && $(GO) vet -tags python . && $(GO) test -tags python -count=1 -timeout 20m -v -run Python .
 
 conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, its answers and its speed beside ours; needs Java 17 and Maven
-	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle' .
+	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle|OnKafka' .
 	$(MAKE) bench-kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
 .PHONY: against-kafka calibrate
