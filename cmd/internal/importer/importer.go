@@ -60,6 +60,7 @@ func (c *Cluster) Scenario(outage Outage) ([]byte, error) {
 	m.addTopics()
 	m.addProducers()
 	m.addConsumers()
+	m.addHistory()
 	m.addTimeline(outage)
 	text := m.yaml()
 	if _, err := scenarios.Load(text, "the imported scenario"); err != nil {

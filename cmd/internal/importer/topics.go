@@ -26,6 +26,8 @@ type topic struct {
 	config          []config.KV
 	settings        config.Topic
 	stored, written survey.Volume
+	// history is the bytes that the topic begins with; 0 for none.
+	history int64
 }
 
 func (t *topic) replicationFactor() int { return len(t.replicas[0]) }
@@ -80,8 +82,6 @@ func (m *model) addTopics() {
 	m.omit("Topics past a scenario's limits of topics, partitions or replicas", tooLarge)
 	m.omit("The extra replicas of topics whose partitions have different numbers of them, as during a reassignment", moving)
 	m.omit("That replicas are out of sync or offline now; the scenario begins healthy. Topics", behind)
-	m.omitted = append(m.omitted, "Replica placement and existing records, which a scenario cannot express. The topics begin empty, "+
-		"and the simulated controller spreads their replicas over the zones, which may be safer than your placement.")
 	m.addTopicConfigs()
 }
 
@@ -149,6 +149,44 @@ func (t *topic) recordBytes() (bytes int64, measured bool) {
 	}
 	limit := min(t.settings.MaxMessageBytes, t.settings.SegmentBytes) - batchOverhead
 	return max(min(bytes, recordBytesMax, limit), recordBytesMin), measured
+}
+
+// The loader's limits for all history together.
+const (
+	historySegmentsMax = 100_000
+	historyRecordsMax  = 200_000_000_000
+	historyBytesMax    = 100 << 40
+	// historyBytesMin is too little to matter for a recovery, and would only make the file longer.
+	historyBytesMin = 1 << 20
+)
+
+// addHistory gives each topic the size that its log has.
+func (m *model) addHistory() {
+	var unknown, unsupported []string
+	var segments, records int64
+	for _, t := range m.topicList {
+		if t.stored.Bytes.Missing > 0 {
+			unknown = append(unknown, t.name)
+		}
+		size, partitions := roundDown(t.stored.Bytes.Value), int64(len(t.replicas))
+		recordBytes, _ := t.recordBytes()
+		if size < max(historyBytesMin, partitions*recordBytes) {
+			continue
+		}
+		if limit := t.settings.RetentionBytes; limit >= 0 && size/partitions-t.settings.SegmentBytes > limit {
+			size = roundDown(partitions * (limit + t.settings.SegmentBytes)) // the brokers are about to delete the rest
+		}
+		planned := scenarios.Topic{Partitions: partitions, Settings: t.settings, History: scenarios.History{Size: scenarios.Size(size)}}
+		ownSegments := size / max(planned.HistorySegmentBytes(), recordBytes) * int64(t.replicationFactor())
+		shared := slices.ContainsFunc(m.consumers, func(c consumer) bool { return c.share && slices.Contains(c.topics, t.name) })
+		if t.compacted() || shared || size > historyBytesMax || segments+ownSegments > historySegmentsMax || records+size/recordBytes > historyRecordsMax {
+			unsupported = append(unsupported, t.name)
+			continue
+		}
+		t.history, segments, records = size, segments+ownSegments, records+size/recordBytes
+	}
+	m.omit("Some or all of the size of these topics, which could not be read", unknown)
+	m.omit("The existing records of topics that are compacted, read by a share group, or past a scenario's limits", unsupported)
 }
 
 // roundDown keeps three significant digits.

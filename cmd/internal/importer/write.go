@@ -139,9 +139,10 @@ func (m *model) writeTopics(w *writer) {
 	w.line("\ntopics:")
 	for _, t := range m.topicList {
 		w.line("  %s:\n    partitions: %d\n    replication.factor: %d", scalar(t.name), len(t.replicas), t.replicationFactor())
+		w.list("    ", "replicas", each(t.replicas, func(brokers []int) string { return "[" + strings.Join(each(brokers, strconv.Itoa), ", ") + "]" }))
 		w.config("    ", t.config)
-		if t.stored.Bytes.Value > 0 {
-			w.line("    # holds %s", units.Format(roundDown(t.stored.Bytes.Value), decimalSizes))
+		if recordBytes, _ := t.recordBytes(); t.history > 0 {
+			w.line("    history: { size: %s, message_size: %dB }", units.Format(t.history, decimalSizes), recordBytes)
 		}
 	}
 	if slices.ContainsFunc(m.consumers, func(c consumer) bool { return len(c.groupConfig) > 0 }) {
