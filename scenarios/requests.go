@@ -45,7 +45,7 @@ var requests = []struct {
 }{
 	{controllers, controllers, nil}, // raft, under a key of our own
 	{brokers, controllers, []string{"AllocateProducerIDs", "AlterPartition", "BrokerHeartbeat", "BrokerRegistration", "CreateTopics", "Envelope"}},
-	{brokers, brokers, []string{"AddPartitionsToTxn", "WriteTxnMarkers", "Produce", "DeleteShareGroupState", "Fetch", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
+	{brokers, brokers, []string{"AddPartitionsToTxn", "WriteTxnMarkers", "Produce", "DeleteShareGroupState", "Fetch", "FindCoordinator", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
 		"ReadShareGroupStateSummary", "WriteShareGroupState"}},
 	{producers | consumers | operators, brokers, []string{"ApiVersions", "Metadata"}},
 	{producers, brokers, []string{"InitProducerID", "Produce", "FindCoordinator", "AddPartitionsToTxn", "EndTxn"}},

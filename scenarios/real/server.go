@@ -35,7 +35,12 @@ func serverOf(o *Options) server {
 // brokerdServer is the path of brokerd.
 type brokerdServer string
 
-func (brokerdServer) properties(*scenarios.Scenario, *node) []string { return nil }
+func (brokerdServer) properties(s *scenarios.Scenario, _ *node) []string {
+	if s.BehavesAsKafka() {
+		return []string{"windtunnel.behavior=apache-kafka"}
+	}
+	return nil // brokerd's default
+}
 func (brokerdServer) escape(line string) string                      { return line }
 func (brokerdServer) format(context.Context, []*node) error          { return nil }
 func (brokerdServer) readyTime(int) time.Duration                    { return readyTime }
