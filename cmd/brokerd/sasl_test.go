@@ -439,7 +439,7 @@ func TestKeysOfAWebServerAreRotated(t *testing.T) {
 		}
 	}
 	web.Close()
-	p.awaitLog("keys of tokens were not fetched again")
+	p.awaitLog("cannot refresh the JWKS")
 	if err := login(t, p, ca, newer); err != nil {
 		t.Errorf("without the web server: %v", err)
 	}
