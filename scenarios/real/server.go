@@ -41,9 +41,9 @@ func (brokerdServer) properties(s *scenarios.Scenario, _ *node) []string {
 	}
 	return nil // brokerd's default
 }
-func (brokerdServer) escape(line string) string                      { return line }
-func (brokerdServer) format(context.Context, []*node) error          { return nil }
-func (brokerdServer) readyTime(int) time.Duration                    { return readyTime }
+func (brokerdServer) escape(line string) string             { return line }
+func (brokerdServer) format(context.Context, []*node) error { return nil }
+func (brokerdServer) readyTime(int) time.Duration           { return readyTime }
 
 func (b brokerdServer) command(one *node) *exec.Cmd {
 	return exec.Command(string(b), "--config", one.config, "--cluster-id", clusterID)
