@@ -43,7 +43,7 @@ func TestAFullDirectory(t *testing.T) {
 	partitions = 2
 	configure(300_000)
 	p.signal(syscall.SIGHUP)
-	p.awaitLog("settings have changed that count from the next start on\" properties=[num.partitions]")
+	p.awaitLog("changed properties take effect at the next restart\" properties=[num.partitions]")
 	p.awaitLog("reloaded the settings")
 	go func() {
 		p.awaitEnd()
