@@ -34,7 +34,7 @@ type Judgement struct {
 type excuse uint8
 
 const (
-	inexcusable excuse = iota
+	_ excuse = iota // no excuse: what is in no table
 	// missedByChance: a fault or an operation came to nothing. Everything else that the run has shown counts.
 	missedByChance
 	// tookTooLong: other faults, or a slow load, have delayed something beyond the end.

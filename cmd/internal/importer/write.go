@@ -19,7 +19,7 @@ const lineWidth = 118
 // writer writes YAML with comments, which no encoder does.
 type writer struct{ bytes.Buffer }
 
-func (w *writer) line(format string, args ...any) { fmt.Fprintf(w, format+"\n", args...) }
+func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
 
 // wrap writes words after a prefix, and begins each further line with indent.
 func (w *writer) wrap(prefix, indent string, words []string) {
