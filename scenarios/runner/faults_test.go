@@ -365,6 +365,7 @@ func TestFaultsRead(t *testing.T) {
   { at: 15s, for: 1s, fault: stress, target: { node: broker-2 }, cpu: 80% },
   { at: 17s, fault: kill, target: { clients: reader-2 } }]`, "{}")
 	s.Workload.Producers[0].Count = 12
+	s.Cluster.Network.DNSCache = 0 // or nobody looks up a name while the name service is silent
 	want := []string{
 		"partition a ← b, c ()", "link a ↔ b (latency +20ms, loss 1.5%, 10 Mbit/s)", "clock broker-1 (bump -5m0s)", "clock broker-1 (drift 50µs/s)",
 		"hold_rpc AlterPartition leader_of orders/0 → active_controller (met nothing)", "zone_outage zone b (kill)",

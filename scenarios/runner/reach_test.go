@@ -46,6 +46,7 @@ func newBare(t *testing.T, seed uint64, zones, timeline string) *bare {
 	}
 	text := strings.NewReplacer(threeZones, zones, "per_zone: 1, config", brokers, "per_zone: 1 }", "count: 3 }", "%CONFIG%", safe, "%TIMELINE%", "["+timeline+"]", "%EXPECT%", "{}").Replace(small)
 	s := scenariotest.Parse(t, text)
+	s.Cluster.Network.DNSCache = 0 // these tests are about the network, not about what a JVM remembers
 	b := &bare{t: t, Cluster: simcluster.New(s)}
 	topology := b.Topology(s)
 	for i := range topology.Hosts {
