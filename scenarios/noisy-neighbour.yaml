@@ -6,6 +6,7 @@ duration: 2m
 settle: 30s
 
 cluster:
+  behavior: windtunnel # under apache-kafka these three tenants cost the shop little even without quotas
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1 }
@@ -66,4 +67,4 @@ expect:
     fetch_throttle_time: { reports: "max>0s", billing: "max<=0s" }
     isr_shrinks: "==0"
     produce_errors: "==0"
-  minimums: { acked: 80000 }
+  minimums: { acked: 100000 }
