@@ -53,7 +53,8 @@ type cursor struct {
 	passed     bool  // a reader has continued from here, so it is the first to be replaced
 }
 
-// locate returns the last known batch boundary that is not behind an offset of a segment.
+// locate returns the last known batch boundary that is not behind an offset of a segment. If that
+// comes from the index, its offset is unknown and given as the segment's base: it must not be kept.
 func (l *Log) locate(s *segment, offset int64) cursor {
 	best := cursor{file: s.file, offset: s.base, position: s.offsets.floor(s.base, offset)}
 	for _, at := range l.cold.cursors {
@@ -197,7 +198,10 @@ func (l *Log) useLoad(c *step.Context, s *segment, d *load, data *edge.Buffer) {
 			at.offset = known.offset
 		}
 		if d.pool == fetchPool && need > d.room && !d.minOneBatch && s.holdsAt(at, d.wanted) {
-			l.moveCursor(-1, at) // the response has no room for the batch
+			// The response has no room for the batch. The cursor is one for this offset only: what
+			// locate took from the index names the segment's base, whose readers it would send here.
+			at.offset = d.wanted
+			l.moveCursor(-1, at)
 			l.m.changed(l, Loaded)
 			return
 		}
