@@ -9,6 +9,7 @@ runs: 1
 duration: 4h
 
 cluster:
+  behavior: windtunnel # the thresholds below are those of this behavior
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:
