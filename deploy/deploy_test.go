@@ -41,7 +41,9 @@ func TestArchive(t *testing.T) {
 		wantText(t, readFile(t, in.work, "report", "report.html"), "starter")
 	})
 	t.Run("simrun finds brokerd beside itself", func(t *testing.T) {
-		wantText(t, mustRun(t, in.command(t.Context(), "simrun", "exec", "smoke", "--", "sh", "-c", "echo at $KAFKA_BOOTSTRAP_SERVERS; sleep 3")), "at 127.0.0.1:")
+		// The run ends with its program, long before smoke's minimums are reached.
+		writeFile(t, filepath.Join(in.work, "short.yaml"), strings.ReplaceAll(mustRun(t, in.command(t.Context(), "simrun", "show", "smoke")), "2500", "10"))
+		wantText(t, mustRun(t, in.command(t.Context(), "simrun", "exec", "short.yaml", "--", "sh", "-c", "echo at $KAFKA_BOOTSTRAP_SERVERS; sleep 3")), "at 127.0.0.1:")
 	})
 	t.Run("the action's script", in.testAction)
 	t.Run("the Compose file's configuration", in.testCompose)
