@@ -165,7 +165,7 @@ func wantDownload(t *testing.T, url string, texts ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
+	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(response.Body)
 	for _, text := range texts {
 		if err != nil || !strings.Contains(string(body), text) {
