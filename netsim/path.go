@@ -30,7 +30,7 @@ type path struct {
 	pipes        []int32
 	// These two are indexed by the direction's lowest bit: the sender has dialed, or accepted.
 	buffers [2]int64 // the smaller one of the sockets' buffers; 0 is no limit
-	window  [2]int64 // bytes that a connection has on its way at most; 0 is no limit
+	window  [2]int64 // bytes that a connection has in flight at most; 0 is no limit
 }
 
 // pipe is a rate that everything passing through it shares: a frame leaves when

@@ -58,7 +58,7 @@ type connection struct {
 	waiting       []arrived
 	queued        int64 // bytes of waiting
 	closed        bool  // from this side: nothing more of it begins
-	gone          bool  // closed by the peer: what it had sent is still carried out, and answered to nobody
+	gone          bool  // closed by the peer: its pending requests still execute; the responses are dropped
 	muted         bool
 	tokens        bool // frames have no headers
 	nodes         bool // only other nodes send requests, which do not depend on one another

@@ -99,7 +99,7 @@ type Counts struct {
 	ProduceErrors             Tally // by the intended send
 	// Errors counts the errors that applications saw, by their text.
 	Errors map[string]int64
-	// Second counts the current second only; whoever samples the run resets it.
+	// Second counts the current second only; the sampler resets it.
 	Second struct{ Acked, Delivered, Errors int64 }
 }
 

@@ -10,7 +10,7 @@ import (
 // failedLookupCache is a JVM's networkaddress.cache.negative.ttl.
 const failedLookupCache = 10 * time.Second
 
-// setAddressing says how a host looks up names, and whether a NAT lies on its way. The simulator's own clients have neither
+// setAddressing says how a host looks up names, and whether it is behind a NAT. The simulator's own clients have neither
 // a cache nor a NAT: they are there to check the cluster, not to suffer with its users.
 func setAddressing(host *netsim.Host, role Role, s *scenarios.Scenario) {
 	network := &s.Cluster.Network

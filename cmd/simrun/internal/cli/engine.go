@@ -19,7 +19,7 @@ type Engine func(s *scenarios.Scenario, o Options) (*Outcome, error)
 // Run carries it out on real processes.
 type World interface {
 	Shorten(s *scenarios.Scenario) (short *scenarios.Scenario, note string)
-	// Check returns what rules a run out, so that nothing is started in vain.
+	// Check returns what prevents a run, before any process starts.
 	Check(ctx context.Context, s *scenarios.Scenario, o WorldOptions) error
 	Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error)
 }
