@@ -40,6 +40,11 @@ type Result struct {
 	Replay         string   `json:"replay"`          // the command that repeats this run
 	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 
+	// Causes explain missed thresholds, violated guarantees, losses and long stalls. A real run has none.
+	Causes []Cause `json:"causes,omitempty"`
+	// Timeline is nil for a real run.
+	Timeline *Timeline `json:"timeline,omitempty"`
+
 	// Fidelity is nil for a real run.
 	Fidelity *Fidelity `json:"fidelity,omitempty"`
 

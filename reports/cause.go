@@ -1,0 +1,113 @@
+package reports
+
+import "slices"
+
+// Cause explains one or more symptoms of a simulated run from the state that the simulator recorded. Incidents
+// of the same kind, on the same node and with the same setting are one Cause; it describes the worst of them.
+type Cause struct {
+	// Kind is that of the largest part, or CauseUnknown.
+	Kind CauseKind `json:"kind"`
+	Text string    `json:"text"`
+	// Explains lists the symptoms, those that fail the run first.
+	Explains []Symptom `json:"explains"`
+
+	Node      string `json:"node,omitempty"` // where the time went, or the data was lost
+	Partition string `json:"partition,omitempty"`
+	Group     string `json:"group,omitempty"`
+	Client    string `json:"client,omitempty"`
+
+	FromSeconds float64 `json:"from_seconds"`
+	ToSeconds   float64 `json:"to_seconds"`
+	// Parts divide that time, the largest first. Time that nothing explains is a part of kind CauseUnknown.
+	Parts []CausePart `json:"parts,omitempty"`
+	// Count is the number of incidents: stalls of single partitions or groups, or elections that lost records.
+	Count int `json:"count"`
+
+	// Setting governs the cause; nil if none does.
+	Setting *Setting `json:"setting,omitempty"`
+	// Sweep is the shell command that runs the scenario with other values of Setting.
+	Sweep string `json:"sweep,omitempty"`
+}
+
+// Symptom is something that a Cause explains.
+type Symptom struct {
+	Kind SymptomKind `json:"kind"`
+	// Name is Threshold.Name, Claim.Name or Anomaly.Kind; of other symptoms the partition, group or node.
+	Name  string `json:"name"`
+	Phase string `json:"phase,omitempty"` // of a threshold
+}
+
+// SymptomKind classifies a Symptom.
+type SymptomKind string
+
+// The kinds of symptom.
+const (
+	SymptomThreshold SymptomKind = "threshold" // a missed threshold
+	SymptomGuarantee SymptomKind = "guarantee" // a violated guarantee
+	SymptomFinding   SymptomKind = "finding"   // a finding that belongs to no guarantee
+	SymptomLoss      SymptomKind = "loss"      // acknowledged records are gone, or a group never received them
+	SymptomStall     SymptomKind = "stall"     // a partition or a group made no progress for a long time
+	SymptomHalt      SymptomKind = "halt"      // a node stopped itself
+)
+
+// CausePart is the share of one kind of wait in an incident.
+type CausePart struct {
+	Kind    CauseKind `json:"kind"`
+	Seconds float64   `json:"seconds"`
+	Node    string    `json:"node,omitempty"`
+	Text    string    `json:"text"`
+	Setting *Setting  `json:"setting,omitempty"`
+}
+
+// Setting is a Kafka property or a scenario key, with the value that it had in the run.
+type Setting struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	// Path addresses it in simrun's --set and --vary.
+	Path string `json:"path"`
+	// Try lists other values that are expected to reduce the symptom.
+	Try []string `json:"try,omitempty"`
+}
+
+// CauseKind classifies a Cause. CauseKinds lists them.
+type CauseKind string
+
+// The kinds of cause.
+const (
+	CauseUnknown            CauseKind = "unknown" // no cause was found
+	CauseFencing            CauseKind = "fencing"
+	CauseElection           CauseKind = "election"
+	CauseISRShrink          CauseKind = "isr_shrink"
+	CauseMinISR             CauseKind = "min_isr"
+	CauseClientTimeout      CauseKind = "client_timeout"
+	CauseClientBackoff      CauseKind = "client_backoff"
+	CauseProducerBuffer     CauseKind = "producer_buffer"
+	CauseDiskSaturated      CauseKind = "disk_saturated"
+	CauseLinkSaturated      CauseKind = "link_saturated"
+	CauseProcessorSaturated CauseKind = "processor_saturated"
+	CauseDiskFull           CauseKind = "disk_full"
+	CauseCoordinator        CauseKind = "coordinator"
+	CauseRebalance          CauseKind = "rebalance"
+	CauseOpenTransaction    CauseKind = "open_transaction"
+	CauseThrottle           CauseKind = "throttle"
+	CauseLogRecovery        CauseKind = "log_recovery"
+	CauseUnsyncedData       CauseKind = "unsynced_data"
+	CauseUncleanElection    CauseKind = "unclean_election"
+	CauseRetention          CauseKind = "retention"
+)
+
+// CauseKinds lists every kind of cause but CauseUnknown.
+func CauseKinds() []CauseKind {
+	return []CauseKind{
+		CauseFencing, CauseElection, CauseISRShrink, CauseMinISR, CauseClientTimeout, CauseClientBackoff, CauseProducerBuffer,
+		CauseDiskSaturated, CauseLinkSaturated, CauseProcessorSaturated, CauseDiskFull, CauseCoordinator, CauseRebalance,
+		CauseOpenTransaction, CauseThrottle, CauseLogRecovery, CauseUnsyncedData, CauseUncleanElection, CauseRetention,
+	}
+}
+
+// Fails reports whether the cause explains a missed threshold, a violated guarantee or a finding.
+func (c *Cause) Fails() bool {
+	return slices.ContainsFunc(c.Explains, func(s Symptom) bool {
+		return s.Kind == SymptomThreshold || s.Kind == SymptomGuarantee || s.Kind == SymptomFinding
+	})
+}
