@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
@@ -48,6 +47,9 @@ type App struct {
 	status int
 	unsaid error // the first failure to write to stdout
 	stop   *interrupt
+
+	scenarioFlags scenarioFlags
+	commandNames  []string // a mistyped one looks like a file
 }
 
 // Main is the program: it returns the exit status for the arguments.
@@ -101,9 +103,6 @@ func (a *App) complain(err error) {
 	}
 }
 
-// commandNames are those that a user may mistype, which makes them look like files.
-var commandNames = []string{"validate", "list", "schema", "replay", "shrink", "exec", "import", "init", "show", "completion", "help"}
-
 const longHelp = `simrun runs scenarios against a deterministic Kafka cluster and judges them.
 
 FILE is a scenario file, or the name of a scenario that comes with the program
@@ -135,13 +134,36 @@ func (a *App) rootCommand() *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w; %s --help lists the flags", err, cmd.CommandPath())
 	})
-	root.AddCommand(a.validateCommand(), a.listCommand(), a.schemaCommand(), a.replayCommand(), a.shrinkCommand(), a.execCommand(), a.importCommand(), a.childCommand())
-	root.AddCommand(a.initCommand(), a.showCommand())
-	root.ValidArgsFunction = completeScenario
+	root.AddCommand(a.commands()...)
+	a.commandNames = []string{"completion", "help"}
 	for _, cmd := range root.Commands() {
-		if slices.Contains([]string{"validate", "shrink", "exec"}, cmd.Name()) {
-			cmd.ValidArgsFunction = completeScenario
+		if !cmd.Hidden {
+			a.commandNames = append(a.commandNames, cmd.Name())
 		}
 	}
-	return root
+	return a.withScenario(root)
+}
+
+// commands is the table of subcommands.
+func (a *App) commands() []*cobra.Command {
+	return []*cobra.Command{
+		a.initCommand(),
+		a.importCommand(),
+		a.withScenario(a.validateCommand()),
+		a.withScenario(a.execCommand()),
+		a.withScenario(a.shrinkCommand()),
+		a.replayCommand(),
+		a.listCommand(),
+		a.showCommand(),
+		a.schemaCommand(),
+		a.childCommand(),
+	}
+}
+
+// withScenario adds the scenario flags and the completion of scenario names to a command that
+// calls App.load.
+func (a *App) withScenario(cmd *cobra.Command) *cobra.Command {
+	a.scenarioFlags.addTo(cmd.Flags())
+	cmd.ValidArgsFunction = completeScenario
+	return cmd
 }

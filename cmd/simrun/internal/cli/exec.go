@@ -60,7 +60,7 @@ func (a *App) execCommand() *cobra.Command {
 			return nil
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			one, err := load(args[0])
+			one, err := a.load(args[0])
 			if err != nil {
 				return err
 			}
@@ -102,7 +102,7 @@ func (a *App) exec(one loaded, command []string, f *execFlags) error {
 		return fmt.Errorf("%s: %w", one.name, err)
 	}
 	res.File, res.Seed, res.Build = one.name, o.Seed, build.ID()
-	res.Replay = "simrun exec " + shellQuote(one.name) + " --"
+	res.Replay = "simrun exec " + one.args() + " --"
 	for _, word := range command {
 		res.Replay += " " + shellQuote(word)
 	}

@@ -49,7 +49,7 @@ func jobsOf(all []loaded, f *runFlags) ([]job, error) {
 		for i := range count {
 			jobs = append(jobs, job{
 				File: one.name, Source: one.text, Seed: first + i, name: one.scenario.Name,
-				Replay: fmt.Sprintf("simrun %s --seed %s", shellQuote(one.name), reports.SeedText(first+i)),
+				Replay: fmt.Sprintf("simrun %s --seed %s", one.args(), reports.SeedText(first+i)),
 			})
 		}
 	}

@@ -22,7 +22,7 @@ func (a *App) validateCommand() *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, name := range args {
-				one, err := load(name)
+				one, err := a.load(name)
 				if err != nil {
 					a.complain(err)
 					a.status = exitInput

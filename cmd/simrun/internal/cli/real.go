@@ -95,7 +95,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	real.File, real.Seed = one.name, seed
 	real.Build, simulated.Result.Build = build.ID(), build.ID()
-	real.Replay = fmt.Sprintf("simrun %s %s --seed %s", f.realText(), shellQuote(one.name), reports.SeedText(seed))
+	real.Replay = fmt.Sprintf("simrun %s %s --seed %s", f.realText(), one.args(), reports.SeedText(seed))
 	a.printWorlds(simulated.Result, real, note, f)
 	both.Add(simulated.Result)
 	both.Add(real)

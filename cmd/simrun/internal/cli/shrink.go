@@ -30,7 +30,7 @@ func (a *App) shrinkCommand() *cobra.Command {
 			return nil
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			one, err := load(args[0])
+			one, err := a.load(args[0])
 			if err != nil {
 				return err
 			}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/spf13/pflag"
 )
 
 // sourceBytesMax is more than the loader accepts: enough of any file for it to
@@ -26,7 +27,7 @@ type source struct {
 
 // readSource reads a scenario file or, for a bare name, a shipped scenario. A
 // file of that name comes first, as it is nearer to the user.
-func readSource(name string) (source, error) {
+func readSource(name string, commandNames []string) (source, error) {
 	info, err := os.Stat(name)
 	bare := !strings.ContainsAny(name, `/\.`)
 	switch {
@@ -75,7 +76,11 @@ func readBounded(name string) ([]byte, error) {
 type loaded struct {
 	source
 	scenario *scenarios.Scenario
+	flags    string // the scenario flags that were applied, each with a leading space
 }
+
+// args returns the file and the scenario flags, quoted for a shell.
+func (l loaded) args() string { return shellQuote(l.name) + l.flags }
 
 // loadAll loads every file and complains about every bad one, so that one call
 // shows all that has to be mended.
@@ -83,7 +88,7 @@ func (a *App) loadAll(names []string) ([]loaded, error) {
 	var all []loaded
 	bad := false
 	for _, name := range names {
-		one, err := load(name)
+		one, err := a.load(name)
 		if err != nil {
 			a.complain(err)
 			bad = true
@@ -105,14 +110,55 @@ func (a *App) warnOfOverloads(one loaded) {
 	}
 }
 
-func load(name string) (loaded, error) {
-	src, err := readSource(name)
+// load reads a scenario and applies the scenario flags to it.
+func (a *App) load(name string) (loaded, error) {
+	src, err := readSource(name, a.commandNames)
 	if err != nil {
 		return loaded{}, err
 	}
-	s, err := scenarios.Load(src.text, src.name)
-	if err != nil {
-		return loaded{}, err
+	return a.scenarioFlags.apply(src)
+}
+
+// scenarioFlags change a scenario as it is loaded. Every command that takes a scenario has them.
+type scenarioFlags struct {
+	settings settingsFlag
+}
+
+func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
+	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
+}
+
+// apply returns the scenario with the flags applied. They become part of its text, so child
+// processes and the copy in a report need not know about them.
+func (f *scenarioFlags) apply(src source) (loaded, error) {
+	one := loaded{source: src}
+	var err error
+	if len(f.settings) > 0 {
+		for _, s := range f.settings {
+			one.flags += " --set " + shellQuote(s.String())
+		}
+		one.text, err = scenarios.Apply(src.text, src.name, f.settings)
+		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
+			return loaded{}, fmt.Errorf("%s: %w", src.name, err)
+		}
+		if err != nil {
+			return loaded{}, fmt.Errorf("%w\n(in the scenario as changed by%s)", err, one.flags)
+		}
 	}
-	return loaded{src, s}, nil
+	one.scenario, err = scenarios.Load(one.text, src.name)
+	return one, err
+}
+
+// settingsFlag collects each --set.
+type settingsFlag []scenarios.Setting
+
+func (s *settingsFlag) Type() string   { return "PATH=VALUE" }
+func (s *settingsFlag) String() string { return "" }
+
+func (s *settingsFlag) Set(text string) error {
+	setting, err := scenarios.ParseSetting(text)
+	if err == nil {
+		*s = append(*s, setting)
+	}
+	return err
 }

@@ -1,0 +1,141 @@
+package scenarios
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+const settingsBase = `name: base
+duration: 30s
+cluster:
+  zones: [a, b, c]
+  controllers: { per_zone: 1 }
+  brokers: { per_zone: 1 }
+topics:
+  orders: { partitions: 3, replication.factor: 3, config: { min.insync.replicas: 2 } }
+  orders.v2: { partitions: 4, replication.factor: 2 }
+workload:
+  producers:
+    - { name: shop, topic: orders, executor: constant-arrival-rate, rate: 100/s }
+  consumers:
+    - { name: reader, group: readers, topic: orders }
+timeline:
+  - { at: 10s, for: 5s, fault: pause, target: { node: broker-1 } }
+expect:
+  thresholds: { produce_errors: "==0" }
+`
+
+func applyText(text string, settings ...string) ([]byte, error) {
+	var parsed []Setting
+	for _, one := range settings {
+		s, err := ParseSetting(one)
+		if err != nil {
+			return nil, err
+		}
+		parsed = append(parsed, s)
+	}
+	return Apply([]byte(text), "base.yaml", parsed)
+}
+
+func canonical(t *testing.T, text []byte) string {
+	t.Helper()
+	s, err := Load(text, "base.yaml")
+	if err != nil {
+		t.Fatalf("%v\n%s", err, text)
+	}
+	return string(Marshal(s))
+}
+
+// A setting gives the same scenario as the same edit in the file.
+func TestApplyEqualsAnEdit(t *testing.T) {
+	for _, test := range []struct{ settings, old, new string }{
+		{"duration=1m", "30s", "1m"},
+		{"cluster.brokers.config.broker.session.timeout.ms=4000", "brokers: {", "brokers: { config: { broker.session.timeout.ms: 4000 },"},
+		{"cluster.disks.flush=every 10", "  zones:", "  disks: { flush: every 10 }\n  zones:"},
+		{"topics.orders.config.min.insync.replicas=1", "replicas: 2", "replicas: 1"},
+		{"topics.orders.replication.factor=2", "factor: 3", "factor: 2"},
+		{"topics.orders.v2.partitions=5", "partitions: 4", "partitions: 5"},
+		{"topics.new={partitions: 1, replication.factor: 1}", "workload:", "  new: { partitions: 1, replication.factor: 1 }\nworkload:"},
+		{"workload.producers.shop.config.linger.ms=7", "rate: 100/s", "rate: 100/s, config: { linger.ms: 7 }"},
+		{"workload.producers.0.rate=5/s", "100/s", "5/s"},
+		{"workload.consumers.reader.topic=[orders, orders.v2]", "topic: orders }", "topic: [orders, orders.v2] }"},
+		{"groups.readers.config.consumer.session.timeout.ms=50000", "workload:", "groups: { readers: { config: { consumer.session.timeout.ms: 50000 } } }\nworkload:"},
+		{"timeline.0.for=2s", "for: 5s", "for: 2s"},
+		{"timeline[0].target.zone=b", "node: broker-1", "zone: b"},
+		{"timeline.0=null;timeline.0={at: 1s, for: 5s, fault: pause, target: {node: broker-1}}", "at: 10s", "at: 1s"},
+		{"cluster.brokers.per_zone=null;cluster.brokers.count=4", "brokers: { per_zone: 1", "brokers: { count: 4"},
+		{"cluster.zones.2=z", "b, c]", "b, z]"},
+		{"expect.thresholds.produce_errors=>=1", "==0", ">=1"},
+		{"description=it's: #1 <ü>", "duration:", "description: \"it's: #1 <ü>\"\nduration:"},
+		{"seed=2;seed=3", "duration:", "seed: 3\nduration:"},
+	} {
+		t.Run(test.settings, func(t *testing.T) {
+			got, err := applyText(settingsBase, strings.Split(test.settings, ";")...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := strings.Replace(settingsBase, test.old, test.new, 1)
+			if diff := cmp.Diff(canonical(t, []byte(want)), canonical(t, got)); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+func TestApplyErrors(t *testing.T) {
+	for _, test := range []struct{ setting, want string }{
+		{"duration", "write PATH=VALUE"},
+		{"duration=", "write duration=null"},
+		{"cluster..zones=a", "empty key"},
+		{"cluster.broker.count=3", `did you mean "cluster.brokers.count"?`},
+		{"topics.order.partitions=3", `did you mean "topics.orders.partitions"?`},
+		{"topics.orders.replication_factor=3", `did you mean "topics.orders.replication.factor"?`},
+		{"topics.orders.min.insync.replicas=1", `did you mean "topics.orders.config.min.insync.replicas"?`},
+		{"broker.session.timeout.ms=4000", `did you mean "cluster.brokers.config.broker.session.timeout.ms"?`},
+		{"linger.ms=1", `did you mean "workload.producers.shop.config.linger.ms"?`},
+		{"partitions=6", `did you mean "topics.orders.partitions"?`},
+		{"workload.producers.shops.rate=1/s", `did you mean "workload.producers.shop.rate"?`},
+		{"timeline.1.for=1s", `timeline has no entry "1" (it has 0)`},
+		{"duration.unit=s", "duration is a single value"},
+		{"topics.orders.config.min.insync.replica=1", `did you mean "min.insync.replicas"?`},
+		{"topics.orders.partitions=many", "topics.orders.partitions=many: partitions must be a whole number"},
+		{"cluster.behavior=windtunel", `did you mean "windtunnel"?`},
+		{"cluster.zones=[a, b", "not valid YAML"},
+		{"topics.orders.config.min.insync.replica=null", "nothing to remove"},
+		{"cluster.zones=[a, b]", "base.yaml:8:"}, // three replicas no longer fit
+	} {
+		if _, err := applyText(settingsBase, test.setting); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: got %v, want %s", test.setting, err, test.want)
+		}
+	}
+}
+
+// A setting can correct a file, and an error that it leaves is reported where the file has it.
+func TestApplyToABrokenFile(t *testing.T) {
+	broken := strings.Replace(settingsBase, "100/s", "fast", 1)
+	if _, err := applyText(broken, "workload.producers.shop.rate=1/s"); err != nil {
+		t.Error(err)
+	}
+	_, want := Load([]byte(broken), "base.yaml")
+	_, err := applyText(broken, "seed=2")
+	if got := new(Error); !errors.As(err, &got) || got.Error() != want.Error() {
+		t.Errorf("got %v, want %v", err, want)
+	}
+}
+
+// Printing the tree changes nothing but the key that is set.
+func TestApplyKeepsEveryShippedScenario(t *testing.T) {
+	for _, name := range Shipped() {
+		text, _ := ReadShipped(name)
+		got, err := Apply(text, name, []Setting{{"name", name}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(canonical(t, text), canonical(t, got)); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
