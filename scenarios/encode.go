@@ -242,43 +242,66 @@ func encodeMetric(list []Assertion, name string) *node {
 	return bySeries
 }
 
-// printNode writes block YAML; lists of words are written in one line.
+// Widths of the longest mapping that is written on one line: as the value of a key, and as an item of a list.
+const (
+	inlineValueMax = 80
+	inlineItemMax  = 130
+)
+
+// printNode writes YAML as people write it: short collections on one line, long ones as blocks, and an empty line
+// before each section of the file.
 func printNode(b *bytes.Buffer, n *node, indent int) {
 	pad := strings.Repeat("  ", indent)
 	for i, value := range n.values {
-		if n.kind == nodeMapping {
-			b.WriteString(pad + quoted(n.keys[i].text) + ":")
-		} else {
-			b.WriteString(pad + "-")
-		}
-		if value.kind == nodeScalar || len(value.values) == 0 || flat(value) {
-			b.WriteString(" " + inline(value) + "\n")
+		line := inline(value)
+		if n.kind == nodeSequence {
+			if flat(value) || len(line) <= inlineItemMax {
+				b.WriteString(pad + "- " + line + "\n")
+				continue
+			}
+			var item bytes.Buffer
+			printNode(&item, value, indent+1)
+			b.WriteString(pad + "- " + strings.TrimLeft(item.String(), " "))
 			continue
 		}
-		b.WriteString("\n")
+		key := pad + quoted(n.keys[i].text) + ":"
+		if flat(value) || indent > 0 && value.kind == nodeMapping && len(line) <= inlineValueMax {
+			b.WriteString(key + " " + line + "\n")
+			continue
+		}
+		if indent == 0 {
+			b.WriteString("\n")
+		}
+		b.WriteString(key + "\n")
 		printNode(b, value, indent+1)
 	}
 }
 
+// flat reports whether a node is a word, is empty, or is a list of such nodes.
 func flat(n *node) bool {
 	for _, value := range n.values {
-		if value.kind == nodeMapping || value.kind == nodeSequence && !flat(value) {
+		if n.kind == nodeMapping || !flat(value) {
 			return false
 		}
 	}
-	return n.kind == nodeSequence
+	return true
 }
 
+// inline writes a node in YAML's flow style.
 func inline(n *node) string {
-	switch n.kind {
-	case nodeMapping:
-		return "{}"
-	case nodeSequence:
-		items := make([]string, len(n.values))
-		for i, value := range n.values {
-			items[i] = inline(value)
+	items := make([]string, len(n.values))
+	for i, value := range n.values {
+		if items[i] = inline(value); n.kind == nodeMapping {
+			items[i] = quoted(n.keys[i].text) + ": " + items[i]
 		}
+	}
+	switch {
+	case n.kind == nodeSequence:
 		return "[" + strings.Join(items, ", ") + "]"
+	case n.kind == nodeMapping && len(items) == 0:
+		return "{}"
+	case n.kind == nodeMapping:
+		return "{ " + strings.Join(items, ", ") + " }"
 	}
 	return quoted(n.text)
 }
@@ -289,9 +312,11 @@ func quoted(text string) string {
 	if text != "" && strings.Trim(text, plain) == "" && !strings.ContainsAny(text[:1], "-%./") && text != "null" && text != "Null" && text != "NULL" {
 		return text
 	}
-	out, err := json.Marshal(text)
-	if err != nil {
+	var out strings.Builder
+	encoder := json.NewEncoder(&out)
+	encoder.SetEscapeHTML(false) // thresholds are full of < and >
+	if err := encoder.Encode(text); err != nil {
 		panic(err) // a string
 	}
-	return string(out)
+	return strings.TrimSuffix(out.String(), "\n")
 }

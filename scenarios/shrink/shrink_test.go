@@ -53,40 +53,26 @@ func TestShrink(t *testing.T) {
 	want := `name: large
 duration: 2s
 settle: 90s
+
 cluster:
   behavior: windtunnel
   zones: [a]
-  controllers:
-    nodes: [a]
-  brokers:
-    count: 1
-  network:
-    same_zone:
-      latency: 250us
-    cross_zone:
-      latency: 1ms
+  controllers: { nodes: [a] }
+  brokers: { count: 1 }
+  network: { same_zone: { latency: 250us }, cross_zone: { latency: 1ms } }
+
 topics:
-  orders:
-    partitions: 10
-    replication.factor: 1
+  orders: { partitions: 10, replication.factor: 1 }
+
 workload:
   producers:
-    -
-      name: p1
-      topic: orders
-      executor: constant-arrival-rate
-      rate: 113/s
-      message_size: 32B
+    - { name: p1, topic: orders, executor: constant-arrival-rate, rate: 113/s, message_size: 32B }
+
 timeline:
-  -
-    at: 704ms
-    for: 160ms
-    fault: pause
-    target:
-      node: broker-1
+  - { at: 704ms, for: 160ms, fault: pause, target: { node: broker-1 } }
+
 expect:
-  minimums:
-    faults: 1
+  minimums: { faults: 1 }
 `
 	if attempts > AttemptsMax {
 		t.Errorf("%d attempts, at most %d are allowed", attempts, AttemptsMax)
