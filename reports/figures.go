@@ -160,11 +160,8 @@ func (r *Result) eventually(s float64) string {
 }
 
 func eventually(s float64) string {
-	switch {
-	case s < 0:
+	if s < 0 {
 		return "never"
-	case s == 0:
-		return "none"
 	}
 	return secondsText(s)
 }

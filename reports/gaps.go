@@ -25,7 +25,7 @@ func (g *gap) cause() string {
 	if g.heldUpBy == "" {
 		return ""
 	}
-	return ", held up by " + clean(g.heldUpBy)
+	return ", delayed by " + clean(g.heldUpBy)
 }
 
 func (r *Result) produceGaps() gaps {

@@ -186,7 +186,7 @@ func (m mark) class() string {
 
 func (v *pageView) judgements(r *Result) {
 	made, held := r.claimTally()
-	v.ClaimsHeld = fmt.Sprintf("%d of %d held", held, made)
+	v.ClaimsHeld = fmt.Sprintf("%d of %d passed", held, made)
 	for _, m := range []mark{markFailed, markUndecided, markHeld, markNotMade} {
 		for i := range r.Claims {
 			if c := &r.Claims[i]; r.claimMark(c) == m {
@@ -194,7 +194,7 @@ func (v *pageView) judgements(r *Result) {
 			}
 		}
 	}
-	v.ThresholdsHeld = fmt.Sprintf("%d of %d held", r.thresholdTally(), len(r.Thresholds))
+	v.ThresholdsHeld = fmt.Sprintf("%d of %d passed", r.thresholdTally(), len(r.Thresholds))
 	for _, h := range r.Thresholds {
 		m := r.thresholdMark(&h)
 		row := thresholdRow{m.class(), m.sign, m.word, h}

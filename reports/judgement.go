@@ -132,15 +132,15 @@ func (r *Result) fates() (list []tile) {
 		say("committed", "%s", join(facts...))
 	}
 	for _, p := range r.PassedOver {
-		say("passed over", "%s never given to group %s: %s", count(p.Records), p.Group, p.Why)
+		say("skipped", "%s never delivered to group %s: %s", count(p.Records), p.Group, p.Why)
 	}
 	for i := range r.Groups {
 		g := &r.Groups[i]
 		if g.GivenUp > 0 {
-			say("given up", "%s by group %s: delivered as often as share.delivery.count.limit allows, and nobody accepted or rejected them in time", count(g.GivenUp), g.Group)
+			say("archived", "%s by group %s: they reached share.delivery.count.limit, and no member accepted or rejected them in time", count(g.GivenUp), g.Group)
 		}
 		if g.Unread > 0 {
-			say("unread", "%s that group %s still had before it when the run ended", count(g.Unread), g.Group)
+			say("unread", "%s that group %s had not read when the run ended", count(g.Unread), g.Group)
 		}
 	}
 	return list
@@ -152,13 +152,13 @@ func (g *Group) disturbed() bool {
 
 // cost is what its rebalances have cost a group.
 func (g *Group) cost() string {
-	facts := []string{"partitions paused for " + secondsText(g.PausedPartitionSeconds) + " in all",
+	facts := []string{"partitions paused for " + secondsText(g.PausedPartitionSeconds) + " in total",
 		plural(g.Rebalances, "rebalance", "rebalances"), count(g.Redelivered) + " redelivered"}
 	if g.LatePolls > 0 {
 		facts = append(facts, plural(g.LatePolls, "poll", "polls")+" later than max.poll.interval.ms")
 	}
 	if g.LateAcknowledgements > 0 {
-		facts = append(facts, count(g.LateAcknowledgements)+" acknowledged when their locks were over")
+		facts = append(facts, count(g.LateAcknowledgements)+" acknowledged after their locks had expired")
 	}
 	return glued(facts...)
 }

@@ -103,7 +103,7 @@ func (s *junitSuite) add(r *Result) {
 		k.Name = "claim " + c.title()
 		switch r.claimMark(c) {
 		case markNotMade:
-			k.Skipped = &junitText{Message: "not made: " + c.Why}
+			k.Skipped = &junitText{Message: "does not apply: " + c.Why}
 		case markUndecided:
 			k.Error = &junitText{"undecided: " + c.title(), string(Inconclusive), r.evidence(c.Name, c.Why)}
 		case markFailed:

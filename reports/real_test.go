@@ -35,7 +35,7 @@ func TestRealRunSaysWhatWasMeasured(t *testing.T) {
 func TestWorldsTellTopicsApart(t *testing.T) {
 	r := &Result{Claims: []Claim{{"no_reorder", []string{"orders"}, true, true, ""}, {"no_reorder", []string{"audit"}, false, true, ""}}}
 	text := Worlds(r, r, "", false)
-	for _, want := range []string{"no_reorder of orders        held ", "no_reorder of audit         not made "} {
+	for _, want := range []string{"no_reorder of orders        passed ", "no_reorder of audit         does not apply "} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in\n%s", want, text)
 		}

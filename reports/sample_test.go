@@ -175,6 +175,16 @@ func failed() *Result {
 	r.Halts = []Halt{{"b-1", 3, "log directory failed: write of orders-3/00000000000000000000.log: no space left on device"}, {"b-2", 1, "metadata log: corrupt"}}
 	r.ProduceErrors, r.ClientErrors = 8_121, map[string]int64{"produce: max.block.ms": 9, "produce: INVALID_TIMESTAMP": 8_112}
 	r.AnomaliesTotal = 14
+	r.Causes = []Cause{{
+		Kind: CauseFencing, Node: "b-1", Partition: "orders-0", FromSeconds: 180.2, ToSeconds: 190, Count: 24,
+		Text:     "orders-0 took no writes for 9.8s. Its leader b-1 lost power at 3m00s, and the controller fenced it at 3m08.9s (broker.session.timeout.ms = 9000).",
+		Explains: []Symptom{{Kind: SymptomThreshold, Name: "produce_latency p99<20ms", Phase: "outside"}, {Kind: SymptomStall, Name: "orders-0"}},
+		Parts: []CausePart{
+			{Kind: CauseFencing, Seconds: 8.7, Node: "b-1", Text: "waiting for the controller to fence b-1"},
+			{Kind: CauseClientBackoff, Seconds: 1.1, Text: "writer-1 backing off"},
+		},
+		Sweep: "simrun sweep scenarios/zone-failure.yaml --vary cluster.brokers.config.broker.session.timeout.ms=9000,4500",
+	}}
 	for i := range 8 {
 		r.Anomalies = append(r.Anomalies, Anomaly{Kind: "lost-ack", Claim: "no_lost_acks", Partition: "orders-3", Offset: int64(42 + i),
 			Text:      fmt.Sprintf("lost-ack orders-3@%d: p7#118 acked at %d by a-1 epoch 3 at t=182.300s (event 9131); b-2 epoch 4 served p2#77 at %d to billing-c at t=182.914s (event 9240).", 42+i, 42+i, 42+i),

@@ -58,6 +58,7 @@ type failure struct {
 	verdict Verdict
 	reason  string
 	replay  string
+	cause   string // the text of its first cause
 }
 
 // Add counts a run.
@@ -118,7 +119,11 @@ func (c *scenarioSummary) add(r *Result) {
 		} else if len(r.Anomalies) > 0 {
 			reason = r.Anomalies[0].sentence()
 		}
-		c.failures = append(c.failures, failure{r.Seed, r.Verdict, reason, r.Replay})
+		f := failure{seed: r.Seed, verdict: r.Verdict, reason: reason, replay: r.Replay}
+		if len(r.Causes) > 0 && r.Causes[0].Kind != CauseUnknown {
+			f.cause = r.Causes[0].Text
+		}
+		c.failures = append(c.failures, f)
 	}
 	c.virtual += r.VirtualSeconds
 	c.cpu += r.CPUSeconds
@@ -228,14 +233,14 @@ func (t *terminal) scenario(c *scenarioSummary) {
 		worst
 		spell func(float64) string
 	}{
-		{"no produce on a partition", c.gap, secondsText},
+		{"longest produce stall", c.gap, secondsText},
 		{"RTO", c.recovery, worstSeconds},
 		{"lag recovery", c.lag, worstSeconds},
 		{"produce p99, no fault", c.produce, worstMillis},
 		{"produce p99, fault", c.during, worstMillis},
 		{"end to end p99, no fault", c.endToEnd, worstMillis},
 		{"rebalances", c.rebalances, worstCount},
-		{"errors to applications", c.errors, worstCount},
+		{"application errors", c.errors, worstCount},
 	} {
 		if row.known {
 			t.line(fmt.Sprintf("    %-26s %12s   seed %s", row.name, row.spell(row.value), SeedText(row.seed)))
@@ -273,6 +278,9 @@ func (t *terminal) failures(c *scenarioSummary) {
 		}
 		m := f.verdict.mark()
 		t.hang("    "+t.paint(m.style, m.sign)+" ", 6, plain, clean(text))
+		if i == 0 && f.cause != "" { // the other seeds mostly repeat it
+			t.hang("      ", 6, plain, "Cause: "+clean(f.cause))
+		}
 		if f.replay != "" {
 			t.command("      ", clean(f.replay))
 		}

@@ -81,15 +81,15 @@ type mark struct {
 }
 
 var (
-	markHeld      = mark{"✓", "held", green}
+	markHeld      = mark{"✓", "passed", green}
 	markFailed    = mark{"✗", "violated", red}
 	markUndecided = mark{"?", "undecided", yellow}
-	markNotMade   = mark{"–", "not made", dim}
+	markNotMade   = mark{"–", "does not apply", dim}
 )
 
 func (t *terminal) marked(m mark, text string) {
-	head := "  " + t.paint(m.style, m.sign+" "+pad(m.word, labelColumns-4))
-	t.hang(head, labelColumns, plain, text)
+	columns := max(labelColumns, 4+textWidth(m.word)+1)
+	t.hang("  "+t.paint(m.style, m.sign+" "+pad(m.word, columns-4)), columns, plain, text)
 }
 
 // command writes a shell command, broken where the shell allows it. A word longer

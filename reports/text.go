@@ -26,6 +26,7 @@ const (
 func Text(r *Result, color bool) string {
 	t := &terminal{color: color}
 	t.verdict(r)
+	t.causes(r)
 	t.claims(r)
 	t.thresholds(r)
 	t.records(r)
@@ -54,7 +55,7 @@ func Line(r *Result, color bool) string {
 		fact = clean(r.Reasons[0])
 	default:
 		made, held := r.claimTally()
-		fact = join(fmt.Sprintf("%d/%d claims", held, made), shortCount(r.Records.Acked)+" acked",
+		fact = join(fmt.Sprintf("%d/%d guarantees", held, made), shortCount(r.Records.Acked)+" acked",
 			speedText(r.VirtualSeconds, r.CPUSeconds))
 	}
 	if r.Partial {
@@ -76,7 +77,7 @@ func (t *terminal) verdict(r *Result) {
 		t.hang("", 0, dim, clean(r.Description))
 	}
 	if len(r.KnownBugs) > 0 {
-		t.hang("", 0, yellow, "The broker is broken on purpose: "+clean(strings.Join(r.KnownBugs, ", ")))
+		t.hang("", 0, yellow, "The broker runs with these bugs switched on: "+clean(strings.Join(r.KnownBugs, ", ")))
 	}
 	if r.Partial {
 		t.hang("", 0, yellow, "Interrupted: everything below covers the first "+
@@ -121,17 +122,17 @@ func (t *terminal) notChecked(prefix string, r *Result) {
 	}
 }
 
-// claims names the ones that held side by side, and says why for all others.
+// claims lists the guarantees that passed side by side, and gives the reason for each of the others.
 func (t *terminal) claims(r *Result) {
 	if len(r.Claims) == 0 {
 		return
 	}
 	made, held := r.claimTally()
-	facts := []string{fmt.Sprintf("%d of %d held", held, made)}
+	facts := []string{fmt.Sprintf("%d of %d passed", held, made)}
 	if n := r.claimsNotMade(); n > 0 {
-		facts = append(facts, fmt.Sprintf("%d not made", n))
+		facts = append(facts, plural(int64(n), "does not apply", "do not apply"))
 	}
-	t.section("Claims", glued(facts...))
+	t.section("Guarantees", glued(facts...))
 	names := map[string][]string{} // by their topics, which are in the order of the first claim
 	var topics []string
 	for i := range r.Claims {
@@ -158,7 +159,7 @@ func (t *terminal) thresholds(r *Result) {
 	if len(r.Thresholds) == 0 {
 		return
 	}
-	t.section("Thresholds", fmt.Sprintf("%d of %d held", r.thresholdTally(), len(r.Thresholds)))
+	t.section("Thresholds", fmt.Sprintf("%d of %d passed", r.thresholdTally(), len(r.Thresholds)))
 	const phase, gap = 7, 2
 	name := 0
 	for i := range r.Thresholds {
@@ -205,7 +206,7 @@ func (t *terminal) records(r *Result) {
 	t.labelled("", glued(count(n.Redelivered)+" redelivered", count(n.Unknown)+" of unknown outcome",
 		count(n.Failed)+" failed"))
 	if n.Compacted > 0 {
-		t.labelled("", count(n.Compacted)+" compacted away")
+		t.labelled("", count(n.Compacted)+" removed by compaction")
 	}
 	for _, f := range r.fates() {
 		t.labelled(f.Name, clean(f.Value))
@@ -250,14 +251,14 @@ func (t *terminal) halts(r *Result) {
 	for i := range r.Halts {
 		total += r.Halts[i].Count
 	}
-	t.section("Halts", plural(int64(total), "time a node gave up by itself", "times a node gave up by itself"))
+	t.section("Halts", plural(int64(total), "time a node stopped itself", "times a node stopped itself"))
 	for i := range r.Halts {
 		if i == textHaltsMax {
 			t.line("  and ", plural(int64(len(r.Halts)-i), "more node", "more nodes"))
 			return
 		}
 		h := &r.Halts[i]
-		t.labelled(clean(h.Node), fmt.Sprintf("%s, last: %s", count(int64(h.Count)), clean(h.Why)))
+		t.labelled(clean(h.Node), fmt.Sprintf("%s, last: %s", plural(int64(h.Count), "time", "times"), clean(h.Why)))
 	}
 }
 
@@ -314,16 +315,16 @@ func (t *terminal) unavailability(r *Result) {
 		}
 	}
 	if len(stalls) > 0 {
-		t.labelled("at most", glued(stalls[:min(len(stalls), textStallsMax)]...))
+		t.labelled("longest", glued(stalls[:min(len(stalls), textStallsMax)]...))
 	}
 }
 
 func (t *terminal) churn(r *Result) {
 	rebalances := plural(int64(r.Rebalances), "rebalance", "rebalances")
-	errors := plural(r.ProduceErrors+r.CallErrors, "error shown to applications", "errors shown to applications")
+	errors := plural(r.ProduceErrors+r.CallErrors, "application error", "application errors")
 	facts := glued(plural(int64(r.Elections), "leader election", "leader elections"),
 		plural(int64(r.ControllerElections), "controller election", "controller elections"), rebalances,
-		fmt.Sprintf("ISR %s out, %s in", count(int64(r.ISRShrinks)), count(int64(r.ISRExpands))),
+		plural(int64(r.ISRShrinks), "ISR shrink", "ISR shrinks"), plural(int64(r.ISRExpands), "ISR expansion", "ISR expansions"),
 		plural(r.ProduceRetries, "produce retry", "produce retries"), errors)
 	if r.Real {
 		facts = glued(rebalances, errors)
@@ -363,28 +364,29 @@ func (t *terminal) zoneTraffic(r *Result) {
 		facts = append(facts, fmt.Sprintf("%s→%s %s", clean(z.From), clean(z.To), BytesText(z.Bytes)))
 	}
 	if n := len(pairs) - textTrafficMax; n > 0 {
-		facts = append(facts, plural(int64(n), "smaller", "smaller"))
+		facts = append(facts, plural(int64(n), "smaller pair", "smaller pairs"))
 	}
 	if len(facts) > 0 {
 		t.labelled("", glued(facts...))
 	}
 }
 
+// anomalies prints the first finding of each kind, with the number of the others.
 func (t *terminal) anomalies(r *Result) {
 	total := max(r.AnomaliesTotal, len(r.Anomalies))
 	if total == 0 {
 		return
 	}
-	shown := min(len(r.Anomalies), textAnomaliesMax)
-	facts := count(int64(total))
-	if shown < total {
-		facts += fmt.Sprintf(", the first %d below; result.json has %d", shown, len(r.Anomalies))
+	folded, facts := foldAnomalies(r.Anomalies), count(int64(total))
+	if total > len(r.Anomalies) {
+		facts += fmt.Sprintf("; result.json has the first %d", len(r.Anomalies))
 	}
 	t.section("Findings", facts)
-	for i := range r.Anomalies[:shown] {
-		a := &r.Anomalies[i]
-		kind, text := clean(a.Kind), clean(a.sentence())
-		t.anomaly(kind, text)
+	for _, f := range folded[:min(len(folded), textAnomaliesMax)] {
+		t.anomaly(clean(f.first.Kind), clean(f.first.sentence()+f.others(total > len(r.Anomalies))))
+	}
+	if n := len(folded) - textAnomaliesMax; n > 0 {
+		t.line("  and ", plural(int64(n), "more kind", "more kinds"))
 	}
 }
 

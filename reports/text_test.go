@@ -217,7 +217,7 @@ func TestFigures(t *testing.T) {
 		{millisText(9.999), "10.00"}, {millisText(9842.1), "9,842"}, {millisText(0), "0.00"},
 		{secondsText(9.84), "9.8s"}, {secondsText(0.31), "310ms"}, {secondsText(0.9996), "1s"}, {secondsText(99.96), "1m40s"},
 		{secondsText(720), "12m00s"}, {secondsText(7500), "2h05m"}, {clockText(180.2), "3m00.2s"}, {clockText(3723), "1h02m03s"},
-		{clockText(59.97), "1m00s"}, {eventually(-1), "never"}, {eventually(0), "none"}, {speedText(720, 9.8), "73.5x"}, {speedText(1, 0), ""},
+		{clockText(59.97), "1m00s"}, {eventually(-1), "never"}, {eventually(0), "0s"}, {speedText(720, 9.8), "73.5x"}, {speedText(1, 0), ""},
 		{shareText(0, 9), "0%"}, {shareText(1, 1000), "less than 1%"}, {shareText(1, 3), "33%"}, {shareText(999, 1000), "more than 99%"}, {shareText(9, 9), "100%"},
 	} {
 		if c[0] != c[1] {

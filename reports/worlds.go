@@ -65,14 +65,14 @@ func claimWord(r *Result, title string) string {
 		switch {
 		case c.title() != title:
 		case !c.Made:
-			return "not made"
+			return "does not apply"
 		case c.Held:
-			return "held"
+			return "passed"
 		default:
 			return "VIOLATED"
 		}
 	}
-	return "not made"
+	return "does not apply"
 }
 
 func shape(q Quantiles) string {

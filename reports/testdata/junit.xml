@@ -9,7 +9,7 @@
     <testcase classname="zone-failure.seed-42" name="claim no_offset_rewind" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="claim single_owner" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="claim read_committed" time="0.000" file="scenarios/zone-failure.yaml">
-      <skipped message="not made: No consumer reads with isolation.level=read_committed."></skipped>
+      <skipped message="does not apply: No consumer reads with isolation.level=read_committed."></skipped>
     </testcase>
     <testcase classname="zone-failure.seed-42" name="threshold produce_unavailability per partition max&lt;=15s during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="threshold produce_errors count==0 during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
@@ -28,7 +28,7 @@
     <testcase classname="zone-failure.seed-244837814094590" name="claim no_offset_rewind" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-244837814094590" name="claim single_owner" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-244837814094590" name="claim read_committed" time="0.000" file="scenarios/zone-failure.yaml">
-      <skipped message="not made: No consumer reads with isolation.level=read_committed."></skipped>
+      <skipped message="does not apply: No consumer reads with isolation.level=read_committed."></skipped>
     </testcase>
     <testcase classname="zone-failure.seed-244837814094590" name="threshold produce_unavailability per partition max&lt;=15s during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-244837814094590" name="threshold produce_errors count==0 during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
@@ -49,7 +49,7 @@
     <testcase classname="zone-failure.seed-42" name="claim no_offset_rewind" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="claim single_owner" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="claim read_committed" time="0.000" file="scenarios/zone-failure.yaml">
-      <skipped message="not made: No consumer reads with isolation.level=read_committed."></skipped>
+      <skipped message="does not apply: No consumer reads with isolation.level=read_committed."></skipped>
     </testcase>
     <testcase classname="zone-failure.seed-42" name="threshold produce_unavailability per partition max&lt;=15s during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>
     <testcase classname="zone-failure.seed-42" name="threshold produce_errors count==0 during" time="0.000" file="scenarios/zone-failure.yaml"></testcase>

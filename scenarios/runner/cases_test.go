@@ -15,12 +15,12 @@ func TestVerdictCases(t *testing.T) {
 		says, not []string
 	}{
 		"aftermath-outside-the-fault": {reports.Pass, []string{"of under-replication that fell after the fault's window", "expect.recovery"}, nil},
-		"commit-fails":                {reports.Pass, []string{"commitSync: default.api.timeout.ms"}, []string{" 0 errors shown"}},
+		"commit-fails":                {reports.Pass, []string{"commitSync: default.api.timeout.ms"}, []string{" 0 application errors"}},
 		"hold-endtxn":                 {reports.Pass, []string{"hold_rpc EndTxn"}, nil},
 		"one-flipped-bit":             {reports.Fail, []string{"the timeline damaged stored data (at 15s, broker-1: t-0/"}, []string{"under every configuration did not"}},
 		"open-transaction":            {reports.Fail, []string{"1 of them after more than transaction.timeout.ms"}, nil},
 		"power-loss-says-permitted":   {reports.Fail, []string{"fsync", "disks.flush", "expect.loss: predicted"}, []string{"permitted"}},
-		"retention-while-away":        {reports.Pass, []string{"passed over 9,600 never given to group bridge"}, nil},
+		"retention-while-away":        {reports.Pass, []string{"skipped 9,600 never delivered to group bridge"}, nil},
 		"slow-healthy-consumer":       {reports.Pass, nil, nil},
 		"stall-after-heal":            {reports.Fail, []string{"recovery_time max<=10s (whole) was"}, nil},
 	} {
