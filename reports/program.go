@@ -1,0 +1,128 @@
+package reports
+
+// Program is what the user's own program did on the wire, checked against a final read of the cluster. A nil count is
+// unknown, and is null in JSON.
+type Program struct {
+	Acked   int64 `json:"acked"`   // records that a broker acknowledged to it, or that it sent with acks=0
+	Fetched int64 `json:"fetched"` // records in the fetch responses that it received
+
+	Lost        *int64 `json:"lost"`        // acknowledged, and not in the log
+	Duplicated  *int64 `json:"duplicated"`  // extra copies that it stored by sending a record again
+	Reordered   *int64 `json:"reordered"`   // stored behind a record that was sent later
+	Skipped     *int64 `json:"skipped"`     // records that one of its groups went past without fetching them
+	Redelivered *int64 `json:"redelivered"` // extra fetches of a record by the same group
+	Lag         *int64 `json:"lag"`         // records behind its groups' committed offsets at the end
+	// Identical counts stored records that equal an earlier one and are not known to be a retry of it.
+	Identical *int64 `json:"identical"`
+	// Failed counts records that it sent, and that were neither acknowledged nor stored.
+	Failed *int64 `json:"failed"`
+	// Unverified counts acknowledged records that the final read could not look for.
+	Unverified int64 `json:"unverified"`
+	Rebalances int64 `json:"rebalances"`
+
+	Latency      ProgramLatency       `json:"latency"`
+	Transactions *ProgramTransactions `json:"transactions,omitempty"`
+	Groups       []ProgramGroup       `json:"groups,omitempty"`
+	Work         []ProgramWork        `json:"work,omitempty"`
+	Findings     []Finding            `json:"findings,omitempty"`
+	Risks        []Risk               `json:"risks,omitempty"`
+	NotChecked   []string             `json:"not_checked,omitempty"`
+}
+
+// ProgramLatency is measured on the program's connections.
+type ProgramLatency struct {
+	Produce Quantiles `json:"produce"` // from a request to its response
+	Commit  Quantiles `json:"commit"`  // likewise, for offsets and transactions
+	E2E     Quantiles `json:"e2e"`     // from a batch's timestamp to its fetch
+}
+
+// ProgramTransactions counts the program's transactions by outcome.
+type ProgramTransactions struct {
+	Committed int64  `json:"committed"`
+	Aborted   int64  `json:"aborted"`
+	Open      *int64 `json:"open"` // at the final read
+}
+
+// ProgramGroup is one of the program's consumer groups.
+type ProgramGroup struct {
+	Group       string `json:"group"`
+	Skipped     *int64 `json:"skipped"`
+	Redelivered *int64 `json:"redelivered"`
+	Lag         *int64 `json:"lag"`
+	PeakLag     int64  `json:"peak_lag"` // in offsets
+	Rebalances  int64  `json:"rebalances"`
+}
+
+// ProgramWork compares the records of a source topic with the results that the program made of them.
+type ProgramWork struct {
+	From        string `json:"from"`
+	To          string `json:"to,omitempty"` // empty: the results are the positions that the program listed
+	ExactlyOnce bool   `json:"exactly_once"`
+	Done        *int64 `json:"done"`      // source records with a result
+	Missing     *int64 `json:"missing"`   // without one, although the program is past them
+	Repeated    *int64 `json:"repeated"`  // extra results
+	Pending     *int64 `json:"pending"`   // without one, and the program would still get them
+	Unmatched   *int64 `json:"unmatched"` // results that belong to no source record
+}
+
+// Finding is one thing that went wrong in the program, with its likely cause.
+type Finding struct {
+	Kind     FindingKind `json:"kind"`
+	Severity Severity    `json:"severity"`
+	Count    int64       `json:"count"`
+	Text     string      `json:"text"`
+	Examples []string    `json:"examples,omitempty"` // the first records
+}
+
+// FindingKind classifies a Finding.
+type FindingKind string
+
+// The kinds of finding.
+const (
+	FindingLost                    FindingKind = "lost"
+	FindingDuplicatedByRetry       FindingKind = "duplicated_by_retry"
+	FindingDuplicatedByResend      FindingKind = "duplicated_by_resend"
+	FindingReordered               FindingKind = "reordered"
+	FindingSkippedByReset          FindingKind = "skipped_by_reset"
+	FindingCommittedUnfetched      FindingKind = "committed_not_fetched"
+	FindingSkippedBySeek           FindingKind = "skipped_by_seek"
+	FindingOpenTransaction         FindingKind = "open_transaction"
+	FindingCommittedUnprocessed    FindingKind = "committed_not_processed"
+	FindingNoResult                FindingKind = "no_result"
+	FindingRepeatedAfterCrash      FindingKind = "repeated_after_crash"
+	FindingRepeatedAfterRevocation FindingKind = "repeated_after_revocation"
+	FindingRepeated                FindingKind = "repeated"
+	FindingAbortedProcessed        FindingKind = "aborted_processed"
+	FindingIncomplete              FindingKind = "incomplete" // a check could not be made
+)
+
+// Severity is what a Finding does to the verdict.
+type Severity string
+
+// The severities.
+const (
+	Fails     Severity = "fail"
+	Undecided Severity = "inconclusive"
+	Warns     Severity = "warning"
+)
+
+// Risk is a client setting, seen on the wire, that can lose or duplicate records. It does not change the verdict.
+type Risk struct {
+	Setting string `json:"setting"`
+	Client  string `json:"client"` // its client.id
+	Text    string `json:"text"`
+}
+
+// Verdict is that of the program's findings alone.
+func (p *Program) Verdict() Verdict {
+	verdict := Pass
+	for _, f := range p.Findings {
+		switch f.Severity {
+		case Fails:
+			return Fail
+		case Undecided:
+			verdict = Inconclusive
+		}
+	}
+	return verdict
+}

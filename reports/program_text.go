@@ -1,0 +1,94 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// ProgramText is the summary of a program on its own, with the full text of its findings.
+func ProgramText(p *Program) string {
+	t := &terminal{}
+	for _, f := range p.Findings {
+		if f.Severity != Warns {
+			t.hang("→ ", 2, plain, clean(f.Text))
+		}
+	}
+	for _, text := range p.NotChecked {
+		t.hang("", 0, plain, "Not checked: "+clean(text))
+	}
+	t.program(p)
+	return strings.TrimPrefix(t.text.String(), "\n")
+}
+
+// known prints a count with its name, or says that it is unknown.
+func known(n *int64, what string) string {
+	if n == nil {
+		return what + " unknown"
+	}
+	return count(*n) + " " + what
+}
+
+// unlessZero is known for a count that matters only if there is something.
+func unlessZero(n *int64, what string) string {
+	if n == nil || *n == 0 {
+		return ""
+	}
+	return known(n, what)
+}
+
+func (t *terminal) program(p *Program) {
+	if p == nil {
+		return
+	}
+	t.section("Your program", glued(count(p.Acked)+" acked", count(p.Fetched)+" fetched"))
+	t.labelled("produced", glued(known(p.Lost, "lost"), known(p.Duplicated, "duplicated"), known(p.Reordered, "reordered"),
+		unlessZero(p.Failed, "failed"), unlessZero(&p.Unverified, "unverified"), unlessZero(p.Identical, "identical to an earlier record")))
+	t.labelled("consumed", glued(known(p.Skipped, "skipped"), known(p.Redelivered, "redelivered"), known(p.Lag, "lag at the end"),
+		plural(p.Rebalances, "rebalance", "rebalances")))
+	for _, g := range p.Groups {
+		facts := []string{clean(g.Group) + ": peak lag " + count(g.PeakLag)}
+		if len(p.Groups) > 1 {
+			facts = append(facts, known(g.Skipped, "skipped"), known(g.Redelivered, "redelivered"), known(g.Lag, "lag at the end"))
+		}
+		t.labelled("group", glued(facts...))
+	}
+	if x := p.Transactions; x != nil {
+		t.labelled("transacted", glued(count(x.Committed)+" committed", count(x.Aborted)+" aborted", known(x.Open, "left open")))
+	}
+	for _, w := range p.Work {
+		t.labelled("work", clean(w.From)+" to "+clean(cmp.Or(w.To, "processed positions"))+": "+glued(known(w.Done, "done"),
+			known(w.Missing, "missing"), known(w.Repeated, "repeated"), unlessZero(w.Pending, "pending"), unlessZero(w.Unmatched, "unmatched")))
+	}
+	t.programLatency(&p.Latency)
+	t.programFindings(p.Findings)
+	for _, r := range p.Risks {
+		t.labelled("risky", fmt.Sprintf("%s (client.id %s): %s", clean(r.Setting), clean(r.Client), clean(r.Text)))
+	}
+}
+
+func (t *terminal) programLatency(l *ProgramLatency) {
+	label := "latency"
+	for _, q := range []namedQuantiles{{"produce", l.Produce}, {"commit", l.Commit}, {"end to end", l.E2E}} {
+		if q.Count > 0 {
+			t.labelled(label, fmt.Sprintf("%s: p50 %s, p99 %s, max %s ms", q.Name, millisText(q.P50), millisText(q.P99), millisText(q.Max)))
+			label = ""
+		}
+	}
+}
+
+// programFindings prints warnings in full. The other findings are among the reasons of the verdict, so only their
+// examples are left to print.
+func (t *terminal) programFindings(findings []Finding) {
+	for _, f := range findings {
+		switch {
+		case f.Severity == Warns:
+			t.hang("  "+t.paint(yellow, pad("warning", labelColumns-2)), labelColumns, plain, clean(f.Text))
+		case len(f.Examples) > 0:
+			t.labelled("examples", "of "+strings.ReplaceAll(string(f.Kind), "_", " ")+":")
+		}
+		for _, example := range f.Examples {
+			t.labelled("", "- "+clean(example))
+		}
+	}
+}

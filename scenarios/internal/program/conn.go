@@ -1,0 +1,217 @@
+package program
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/wire"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Conn is one connection of a process. Frames come without their length prefix and are not retained.
+type Conn struct {
+	checker *Checker
+	process *Process
+	id      uint64 // its place in the checker's sequence
+	closed  bool
+	calls   map[int32]*call // requests without a response, by correlation id
+	// offsets holds what the connection last asked for: an incremental fetch leaves out what has not changed (KIP-227).
+	offsets map[*partition]int64
+}
+
+// call is a request in flight.
+type call struct {
+	client  *client
+	request kmsg.Request // without the records of a Produce
+	sentAt  time.Time
+	batches []*sentBatch
+}
+
+// Moment says which point of the program's work a frame is. The zero value is none.
+type Moment struct {
+	Kind       MomentKind
+	Partitions []TopicPartition // of a produce or a fetch
+}
+
+// TopicPartition names a partition.
+type TopicPartition struct {
+	Topic     string
+	Partition int32
+}
+
+// MomentKind is spelled as in a scenario.
+type MomentKind string
+
+// The moments. A commit is one that moves an offset forward, or that of a transaction.
+const (
+	BeforeProduce MomentKind = "before_produce"
+	AfterProduce  MomentKind = "after_produce"
+	BeforeCommit  MomentKind = "before_commit"
+	AfterCommit   MomentKind = "after_commit"
+	AfterFetch    MomentKind = "after_fetch"
+)
+
+func (m *Moment) add(kind MomentKind, p *partition) {
+	m.Kind, m.Partitions = kind, append(m.Partitions, TopicPartition{p.topic.name, p.number})
+}
+
+// Connect registers a new connection.
+func (p *Process) Connect() *Conn {
+	p.checker.mu.Lock()
+	defer p.checker.mu.Unlock()
+	return &Conn{checker: p.checker, process: p, id: p.checker.next(), calls: map[int32]*call{}, offsets: map[*partition]int64{}}
+}
+
+var decoded = []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.JoinGroup,
+	kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.InitProducerID, kmsg.EndTxn, kmsg.TxnOffsetCommit, kmsg.ConsumerGroupHeartbeat,
+	kmsg.StreamsGroupHeartbeat, kmsg.ShareFetch}
+
+// Request records a request that the program has sent, whether or not it reaches the broker.
+func (n *Conn) Request(frame []byte, at time.Time) (m Moment) {
+	h, body, err := wire.ParseRequestHeader(frame)
+	if err != nil || !slices.Contains(decoded, kmsg.Key(h.Key)) {
+		return m
+	}
+	req := kmsg.RequestForKey(h.Key)
+	req.SetVersion(h.Version)
+	if h.Version > req.MaxVersion() || req.ReadFrom(body) != nil {
+		req = nil // it matters only if a broker understands it, and responds
+	}
+	c := n.checker
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	k := &call{client: n.process.client(h.ClientID), request: req, sentAt: at}
+	switch req := req.(type) {
+	case *kmsg.ProduceRequest:
+		if m = n.produce(k, req); req.Acks == 0 {
+			return m
+		}
+	case *kmsg.FetchRequest:
+		n.fetch(k, req)
+	case *kmsg.OffsetCommitRequest:
+		m = c.requestCommit(k, req.Group, c.offsetsOfCommit(req))
+	case *kmsg.TxnOffsetCommitRequest:
+		c.requestCommit(k, req.Group, c.offsetsOfTxnCommit(req))
+	case *kmsg.EndTxnRequest:
+		m = c.transactions.requestEnd(n.process, req)
+	case *kmsg.ShareFetchRequest:
+		c.seen.shareGroups = true
+		return m
+	}
+	n.abandon(h.CorrelationID)
+	n.calls[h.CorrelationID] = k
+	if n.closed {
+		n.abandon(h.CorrelationID)
+	}
+	return m
+}
+
+// Response records a response that has been delivered to the program.
+func (n *Conn) Response(frame []byte, at time.Time) { n.Hold(frame, at).Deliver(at) }
+
+// Reply is a response that the broker has sent and the program has not received yet.
+type Reply struct {
+	Moment      Moment
+	conn        *Conn
+	correlation int32
+	response    kmsg.Response // aliases the frame
+}
+
+// Hold records what a response says that the broker has done. The program has not learned of it before Deliver, and
+// the frame must not change until then.
+func (n *Conn) Hold(frame []byte, at time.Time) Reply {
+	c := n.checker
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	id, err := wire.ResponseCorrelationID(frame)
+	k := n.calls[id]
+	if err != nil || k == nil {
+		return Reply{}
+	}
+	r := Reply{conn: n, correlation: id, response: decodeResponse(k.request, frame)}
+	switch resp := r.response.(type) {
+	case nil:
+		c.seen.undecoded++
+		n.abandon(id)
+	case *kmsg.ProduceResponse:
+		r.Moment = c.stored(k, resp)
+	case *kmsg.FetchResponse:
+		r.Moment = n.fetchMoment(resp)
+	case *kmsg.MetadataResponse:
+		c.topics.learn(resp)
+	case *kmsg.CreateTopicsResponse:
+		c.topics.created(resp)
+	case *kmsg.DeleteTopicsResponse:
+		c.topics.deleted(resp)
+	case *kmsg.OffsetCommitResponse:
+		r.Moment = c.committed(k, resp, at)
+	case *kmsg.TxnOffsetCommitResponse:
+		c.committedInTransaction(k, resp)
+	case *kmsg.EndTxnResponse:
+		r.Moment = c.ended(k, resp, at)
+	case *kmsg.InitProducerIDResponse:
+		c.transactions.initialized(resp)
+	default:
+		c.observeGroup(k, resp)
+	}
+	return r
+}
+
+func decodeResponse(req kmsg.Request, frame []byte) kmsg.Response {
+	if req == nil {
+		return nil
+	}
+	resp := req.ResponseKind()
+	if _, body, err := wire.ParseResponseHeader(frame, req.Key(), req.GetVersion()); err != nil || resp.ReadFrom(body) != nil {
+		return nil
+	}
+	return resp
+}
+
+// Deliver records that the program has received the response. It does nothing once the connection is closed.
+func (r Reply) Deliver(at time.Time) {
+	if r.conn == nil {
+		return
+	}
+	n, c := r.conn, r.conn.checker
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	k := n.calls[r.correlation]
+	if k == nil {
+		return
+	}
+	delete(n.calls, r.correlation)
+	switch resp := r.response.(type) {
+	case *kmsg.ProduceResponse:
+		c.latency.produce.add(at.Sub(k.sentAt), 1)
+		c.conclude(k, at)
+	case *kmsg.FetchResponse:
+		n.fetched(k, resp, at)
+	case *kmsg.ListOffsetsResponse:
+		c.listed(k, resp)
+	case *kmsg.OffsetCommitResponse, *kmsg.EndTxnResponse:
+		c.latency.commit.add(at.Sub(k.sentAt), 1)
+	}
+}
+
+// Close records that either side has closed the connection: no further response reaches the program.
+func (n *Conn) Close(time.Time) {
+	n.checker.mu.Lock()
+	defer n.checker.mu.Unlock()
+	n.closed = true
+	for _, id := range slices.Sorted(maps.Keys(n.calls)) {
+		n.abandon(id)
+	}
+}
+
+// abandon gives up on the response to a request.
+func (n *Conn) abandon(correlation int32) {
+	if k := n.calls[correlation]; k != nil {
+		delete(n.calls, correlation)
+		for _, b := range k.batches {
+			b.outcome = unacknowledged
+		}
+		n.checker.conclude(k, k.sentAt)
+	}
+}

@@ -1,0 +1,196 @@
+package program
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// cursor is what one client has fetched of one partition.
+type cursor struct {
+	first, requested int64 // its first and latest fetch offset; -1 if there is none, or it was out of range
+	dataEnd          int64 // the offset after the last record that it received, markers aside
+	spans            []span
+	overflow         bool // there were more than spansMax
+
+	// A client without a position lists offsets and fetches from one of them: that is an offset reset.
+	lostPosition resetCause
+	listed       []listedOffset
+	resets       []reset
+}
+
+// span is a range of offsets that a client received in one go. The leader epoch tells a record from another one that
+// has replaced it after a truncation.
+type span struct {
+	from, to int64
+	epoch    int32
+	at       time.Time // when it began
+}
+
+// spansMax bounds how often a client may rewind or jump in one partition.
+const spansMax = 10_000
+
+type resetCause uint8
+
+const (
+	noCommittedOffset resetCause = iota + 1
+	offsetOutOfRange
+)
+
+type listedOffset struct {
+	offset int64
+	latest bool
+}
+
+type reset struct {
+	listedOffset
+	cause resetCause
+}
+
+func (cl *client) cursor(p *partition) *cursor {
+	if cl.cursors[p] == nil {
+		cl.cursors[p] = &cursor{first: -1, requested: -1}
+	}
+	return cl.cursors[p]
+}
+
+// position is the offset up to which the client has fetched or skipped.
+func (u *cursor) position() int64 {
+	if len(u.spans) == 0 {
+		return u.requested
+	}
+	return max(u.requested, u.spans[len(u.spans)-1].to)
+}
+
+func (n *Conn) fetch(k *call, req *kmsg.FetchRequest) {
+	c := n.checker
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			part := c.topics.partition(t.Topic, t.TopicID, p.Partition)
+			if part == nil {
+				c.seen.undecoded++
+				continue
+			}
+			part.topic.fetched, n.offsets[part] = true, p.FetchOffset
+			u := k.client.cursor(part)
+			if u.requested = p.FetchOffset; u.first < 0 {
+				u.first = p.FetchOffset
+			}
+			for _, l := range u.listed {
+				if l.offset != p.FetchOffset || u.lostPosition == 0 || len(u.resets) == spansMax {
+					continue
+				}
+				u.resets, u.lostPosition = append(u.resets, reset{l, u.lostPosition}), 0
+				if l.latest && len(u.listed) == 1 || l.latest && l.offset > 0 {
+					c.risk(k.client, "auto.offset.reset=latest", "a group without a valid committed offset skips what is already in the partition.")
+				}
+			}
+			u.listed = nil
+		}
+	}
+}
+
+// listedMax is enough for sarama and kafka-go, which list both ends before they choose one.
+const listedMax = 4
+
+func (c *Checker) listed(k *call, resp *kmsg.ListOffsetsResponse) {
+	const latest = -1
+	timestamps := map[TopicPartition]int64{}
+	for _, t := range k.request.(*kmsg.ListOffsetsRequest).Topics {
+		for _, p := range t.Partitions {
+			timestamps[TopicPartition{t.Topic, p.Partition}] = p.Timestamp
+		}
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			part := c.topics.partition(t.Topic, [16]byte{}, p.Partition)
+			if part == nil || p.ErrorCode != 0 {
+				continue
+			}
+			u, l := k.client.cursor(part), listedOffset{p.Offset, timestamps[TopicPartition{t.Topic, p.Partition}] == latest}
+			u.listed = append(u.listed[max(0, len(u.listed)-listedMax+1):], l)
+		}
+	}
+}
+
+func (n *Conn) fetchMoment(resp *kmsg.FetchResponse) (m Moment) {
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			part := n.checker.topics.partition(t.Topic, t.TopicID, p.Partition)
+			for batch, rest := record.Split(p.RecordBatches); batch != nil && part != nil; batch, rest = record.Split(rest) {
+				if !batch.Attributes().Control() {
+					m.add(AfterFetch, part)
+					break
+				}
+			}
+		}
+	}
+	return m
+}
+
+func (n *Conn) fetched(k *call, resp *kmsg.FetchResponse, at time.Time) {
+	c := n.checker
+	uncommitted := k.request.(*kmsg.FetchRequest).IsolationLevel == 0
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			part := c.topics.partition(t.Topic, t.TopicID, p.Partition)
+			if part == nil {
+				continue
+			}
+			u := k.client.cursor(part)
+			if p.ErrorCode == kerr.OffsetOutOfRange.Code {
+				u.requested, u.lostPosition = -1, offsetOutOfRange
+			}
+			if p.ErrorCode != 0 {
+				continue
+			}
+			part.highWatermark = max(part.highWatermark, p.HighWatermark)
+			from, known := n.offsets[part]
+			if !known { // the fetch session began on another connection
+				from = max(0, u.requested)
+			}
+			for batch, rest := record.Split(p.RecordBatches); batch != nil; batch, rest = record.Split(rest) {
+				if batch.NextOffset() <= from {
+					continue
+				}
+				if uncommitted && batch.Attributes().Transactional() {
+					c.risk(k.client, "isolation.level=read_uncommitted", "it reads a transactional topic, and also gets the records of aborted transactions.")
+				}
+				c.received(u, batch, from, at)
+				from = batch.NextOffset()
+			}
+		}
+	}
+}
+
+// received records a batch from an offset on: a client drops what lies before its fetch offset.
+func (c *Checker) received(u *cursor, batch record.Batch, from int64, at time.Time) {
+	switch last := len(u.spans) - 1; {
+	case last >= 0 && u.spans[last].to == from && u.spans[last].epoch == batch.LeaderEpoch():
+		u.spans[last].to = batch.NextOffset()
+	case len(u.spans) == spansMax:
+		u.overflow = true
+	default:
+		u.spans = append(u.spans, span{from, batch.NextOffset(), batch.LeaderEpoch(), at})
+	}
+	if batch.Attributes().Control() {
+		return
+	}
+	count := min(int64(batch.Count()), batch.NextOffset()-from)
+	c.seen.fetched += count
+	if batch.NextOffset() <= u.dataEnd {
+		return
+	}
+	u.dataEnd = batch.NextOffset()
+	c.seen.progress++
+	if created := time.UnixMilli(batch.MaxTimestamp()); c.duringRun(batch.MaxTimestamp()) && !created.After(at) {
+		c.latency.e2e.add(at.Sub(created), count)
+	}
+}
+
+// duringRun reports whether a record's timestamp can be the time of its creation. A program may set any other.
+func (c *Checker) duringRun(millis int64) bool {
+	return millis > 0 && millis >= c.config.Start.UnixMilli()
+}

@@ -1,0 +1,333 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// finalLog is what the final read has found in a partition.
+type finalLog struct {
+	read       bool
+	start, end int64
+	offsets    int64            // that hold a record or a marker; compaction removes some
+	aborted    map[int64][]span // by producer id, in order
+	open       map[int64]int64  // the first offset of each producer's transaction that has no marker
+}
+
+// complete reports whether everything that was ever stored in the partition has been read.
+func (l *finalLog) complete() bool { return l.read && l.offsets == l.end }
+
+var errNoFinalRead = errors.New("there was no final read")
+
+const (
+	// readPatience is how long the final read tries a request again.
+	readPatience = 30 * time.Second
+	readBackoff  = 100 * time.Millisecond
+	fetchBytes   = 4 << 20
+)
+
+// ReadCluster does the final read: of every topic that the program has used, and of its groups' offsets. The program
+// must have ended, and the client must not be one that the checker observes. After an error, Finish reports what
+// depends on the missing part as unknown.
+func (c *Checker) ReadCluster(ctx context.Context, cl *kgo.Client) error {
+	c.mu.Lock()
+	names, groups := c.usedTopics(), c.ownGroups()
+	c.mu.Unlock()
+	var err error
+	for _, name := range names {
+		if err = c.readTopic(ctx, cl, name); err != nil {
+			break
+		}
+	}
+	for _, g := range groups {
+		if err == nil {
+			err = retry(ctx, func(ctx context.Context) error { return c.readOffsets(ctx, cl, g) })
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.finalReadErr = err
+	return err
+}
+
+func (c *Checker) usedTopics() (names []string) {
+	for _, t := range c.topics.all {
+		if !t.deleted && (t.written || t.fetched) {
+			names = append(names, t.name)
+		}
+	}
+	for _, g := range c.ownGroups() {
+		for p := range g.partitions {
+			if !p.topic.deleted && g.consumes(p) {
+				names = append(names, p.topic.name)
+			}
+		}
+	}
+	for _, w := range c.work {
+		names = append(names, w.From, cmp.Or(w.To, w.From))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func retry(ctx context.Context, try func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, readPatience)
+	defer cancel()
+	var last error
+	for {
+		err := try(ctx)
+		if err == nil {
+			return nil
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		select {
+		case <-ctx.Done():
+			return last
+		case <-time.After(readBackoff):
+		}
+	}
+}
+
+// describe returns a topic's metadata, or nil if there is no such topic.
+func describe(ctx context.Context, cl *kgo.Client, name string) (*kmsg.MetadataResponseTopic, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}
+	resp, err := req.RequestWith(ctx, cl)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(resp.Topics) != 1:
+		return nil, errors.New("the metadata response does not have the topic")
+	case resp.Topics[0].ErrorCode == kerr.UnknownTopicOrPartition.Code || resp.Topics[0].ErrorCode == kerr.InvalidTopicException.Code:
+		return nil, nil
+	}
+	return &resp.Topics[0], kerr.ErrorForCode(resp.Topics[0].ErrorCode)
+}
+
+// The timestamps that stand for the ends of a log, and the isolation levels.
+const (
+	logStart, logEnd               = -2, -1
+	readUncommitted, readCommitted = 0, 1
+)
+
+func listOffsets(ctx context.Context, cl *kgo.Client, t *kmsg.MetadataResponseTopic, timestamp int64, isolation int8) (map[int32]int64, error) {
+	req, topic := kmsg.NewPtrListOffsetsRequest(), kmsg.ListOffsetsRequestTopic{Topic: *t.Topic}
+	for _, p := range t.Partitions {
+		part := kmsg.NewListOffsetsRequestTopicPartition()
+		part.Partition, part.Timestamp = p.Partition, timestamp
+		topic.Partitions = append(topic.Partitions, part)
+	}
+	req.IsolationLevel, req.Topics = isolation, append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, cl)
+	if err != nil {
+		return nil, err
+	}
+	out := map[int32]int64{}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
+				return nil, fmt.Errorf("partition %d: %w", p.Partition, err)
+			}
+			out[p.Partition] = p.Offset
+		}
+	}
+	if len(out) != len(t.Partitions) {
+		return nil, errors.New("a partition has no leader")
+	}
+	return out, nil
+}
+
+func (c *Checker) readTopic(ctx context.Context, cl *kgo.Client, name string) error {
+	var meta *kmsg.MetadataResponseTopic
+	var starts, ends map[int32]int64
+	err := retry(ctx, func(ctx context.Context) (err error) {
+		if meta, err = describe(ctx, cl, name); err != nil || meta == nil {
+			return err
+		}
+		if starts, err = listOffsets(ctx, cl, meta, logStart, readUncommitted); err == nil {
+			ends, err = listOffsets(ctx, cl, meta, logEnd, readUncommitted)
+		}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("list the offsets of %s: %w", name, err)
+	}
+	if meta == nil {
+		return nil
+	}
+	for _, p := range meta.Partitions {
+		part := c.beginLog(meta, p.Partition, starts[p.Partition], ends[p.Partition])
+		if err := c.readPartition(ctx, cl, part, meta.TopicID, p.Leader); err != nil {
+			return fmt.Errorf("read %s: %w", part, err)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.topics.named(name).read = true
+	return nil
+}
+
+func (c *Checker) beginLog(t *kmsg.MetadataResponseTopic, number int32, start, end int64) *partition {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.topics.identify(*t.Topic, t.TopicID)
+	p := c.topics.partition(*t.Topic, t.TopicID, number)
+	p.log = finalLog{read: start >= end, start: start, end: end, aborted: map[int64][]span{}, open: map[int64]int64{}}
+	return p
+}
+
+func (c *Checker) readPartition(ctx context.Context, cl *kgo.Client, p *partition, id [16]byte, leader int32) error {
+	for offset := p.log.start; offset < p.log.end; {
+		var got *kmsg.FetchResponseTopicPartition
+		err := retry(ctx, func(ctx context.Context) (err error) {
+			if got, err = fetchFrom(ctx, cl.Broker(int(leader)), p, id, offset); err == nil {
+				return nil
+			}
+			if meta, _ := describe(ctx, cl, p.topic.name); meta != nil { // if not, the next attempt asks again
+				for _, m := range meta.Partitions {
+					if m.Partition == p.number {
+						leader = m.Leader
+					}
+				}
+			}
+			return err
+		})
+		if err == nil {
+			offset, err = c.appendLog(p, got.RecordBatches, offset)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func fetchFrom(ctx context.Context, leader *kgo.Broker, p *partition, id [16]byte, offset int64) (*kmsg.FetchResponseTopicPartition, error) {
+	req, part := kmsg.NewPtrFetchRequest(), kmsg.NewFetchRequestTopicPartition()
+	part.Partition, part.FetchOffset, part.PartitionMaxBytes = p.number, offset, fetchBytes
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: p.topic.name, TopicID: id, Partitions: []kmsg.FetchRequestTopicPartition{part}}}
+	resp, err := req.RequestWith(ctx, leader)
+	if err != nil {
+		return nil, err
+	}
+	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+		return nil, cmp.Or(kerr.ErrorForCode(resp.ErrorCode), errors.New("the fetch response does not have the partition"))
+	}
+	got := &resp.Topics[0].Partitions[0]
+	if batch, _ := record.Split(got.RecordBatches); batch == nil || batch.NextOffset() <= offset {
+		return nil, cmp.Or(kerr.ErrorForCode(got.ErrorCode), fmt.Errorf("no records at offset %d", offset))
+	}
+	return got, nil
+}
+
+// appendLog takes the batches of a log from an offset on, and returns the offset behind them.
+func (c *Checker) appendLog(p *partition, batches []byte, offset int64) (next int64, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l := &p.log
+	for batch, rest := record.Split(batches); batch != nil && offset < l.end; batch, rest = record.Split(rest) {
+		producer := record.EmptyProducerID
+		if batch.Attributes().Transactional() {
+			producer = batch.ProducerID()
+		}
+		first, open := l.open[producer]
+		if batch.Attributes().Control() {
+			if marker, err := batch.Marker(); err == nil && marker.Type == record.ControlAbort && open {
+				l.aborted[producer] = append(l.aborted[producer], span{from: first, to: batch.BaseOffset()})
+			}
+			delete(l.open, producer)
+			l.offsets, offset = l.offsets+1, batch.NextOffset()
+			continue
+		}
+		if producer >= 0 && !open {
+			l.open[producer] = batch.BaseOffset()
+		}
+		err := c.eachRecord(batch, func(r *record.Record) {
+			if at := c.records.Offset(); at >= offset {
+				c.storedRecord(p, r, stored{offset: at, producer: producer, epoch: batch.LeaderEpoch()})
+			}
+		})
+		if err != nil {
+			return offset, fmt.Errorf("the batch at offset %d: %w", batch.BaseOffset(), err)
+		}
+		offset = batch.NextOffset()
+	}
+	l.read = offset >= l.end
+	return offset, nil
+}
+
+// stored is where a record is, and whose transaction it belongs to.
+type stored struct {
+	offset   int64
+	producer int64 // -1 outside a transaction
+	epoch    int32
+}
+
+func (c *Checker) storedRecord(p *partition, r *record.Record, at stored) {
+	p.log.offsets++
+	content, value := contentOf(r), previewOf(r.Value)
+	c.positions.add(positionEntry{partition: p.index, offset: at.offset, content: content, producer: at.producer, epoch: at.epoch})
+	if p.topic.written {
+		c.contents.add(contentEntry{topic: p.topic.index, content: content, stored: true, partition: p.index, order: uint64(at.offset), producer: at.producer, preview: value})
+	}
+	for i, w := range c.work {
+		w.read(c.results, uint32(i), p, r, at)
+	}
+}
+
+func (c *Checker) readOffsets(ctx context.Context, cl *kgo.Client, g *group) error {
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Group, req.Groups = g.name, []kmsg.OffsetFetchRequestGroup{{Group: g.name, MemberEpoch: -1}}
+	resp, err := req.RequestWith(ctx, cl)
+	if err == nil {
+		err = kerr.ErrorForCode(resp.ErrorCode)
+		for _, one := range resp.Groups {
+			err = cmp.Or(err, kerr.ErrorForCode(one.ErrorCode))
+		}
+	}
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return fmt.Errorf("fetch the offsets of group %s: %w", g.name, err)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.eachOffset(req, resp, func(g *group, p *partition, offset int64) {
+		if offset >= 0 { // if the program has deleted its offsets, its last commit still counts
+			g.partition(p).found(offset)
+		}
+	})
+	g.read = true
+	return nil
+}
+
+// stateOf says how the transaction of a stored record has ended. A marker may still be in flight when the program
+// already has the coordinator's decision.
+func (c *Checker) stateOf(p *partition, producer, offset int64) transactionState {
+	if producer < 0 {
+		return transactionCommitted
+	}
+	if first, open := p.log.open[producer]; open && offset >= first {
+		if t := c.transactions.latest[producer]; t != nil {
+			if state := c.transactions.states[t.number]; state == transactionCommitted || state == transactionAborted {
+				return state
+			}
+		}
+		return transactionOpen
+	}
+	aborted := p.log.aborted[producer]
+	i, _ := slices.BinarySearchFunc(aborted, offset, func(s span, offset int64) int { return cmp.Compare(s.to, offset) })
+	if i < len(aborted) && aborted[i].from <= offset {
+		return transactionAborted
+	}
+	return transactionCommitted
+}

@@ -1,0 +1,228 @@
+package program
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// group is a consumer group that the program has mentioned.
+type group struct {
+	name       string
+	members    []*client // that joined it or committed for it; without any it is not the program's
+	joined     bool
+	generation int32 // or the highest member epoch (KIP-848)
+	rebalances int64
+	peakLag    int64
+	partitions map[*partition]*groupPartition
+	read       bool // the final read has its offsets
+}
+
+type groupPartition struct {
+	committed int64 // -1: none. It follows the wire until the final read replaces it.
+	requested int64 // the highest offset that the program has tried to commit; -1: none
+	moved     []span
+	commits   map[*Process]commit // the last of each process that moved the offset
+}
+
+type commit struct {
+	offset int64
+	at     time.Time
+}
+
+// offsets are those of one commit request.
+type offsets map[*partition]int64
+
+func (c *Checker) group(name string) *group {
+	if c.groups[name] == nil {
+		c.groups[name] = &group{name: name, partitions: map[*partition]*groupPartition{}}
+	}
+	return c.groups[name]
+}
+
+// ownGroups returns the groups in which the program takes part, by name.
+func (c *Checker) ownGroups() []*group {
+	all := slices.SortedFunc(maps.Values(c.groups), func(a, b *group) int { return cmp.Compare(a.name, b.name) })
+	return slices.DeleteFunc(all, func(g *group) bool { return len(g.members) == 0 })
+}
+
+func (g *group) add(member *client) {
+	if !slices.Contains(g.members, member) {
+		g.members = append(g.members, member)
+	}
+}
+
+func (g *group) partition(p *partition) *groupPartition {
+	if g.partitions[p] == nil {
+		g.partitions[p] = &groupPartition{committed: -1, requested: -1, commits: map[*Process]commit{}}
+	}
+	return g.partitions[p]
+}
+
+// fetchers returns the members that have fetched a partition.
+func (g *group) fetchers(p *partition) (out []*client) {
+	for _, m := range g.members {
+		if u := m.cursors[p]; u != nil && u.first >= 0 {
+			out = append(out, m)
+		}
+	}
+	return out
+}
+
+// consumes reports whether the program reads a partition as this group. A request for its offset alone does not say so.
+func (g *group) consumes(p *partition) bool {
+	gp := g.partitions[p]
+	return gp != nil && (gp.requested >= 0 || len(g.fetchers(p)) > 0)
+}
+
+// observeGroup takes the responses about membership and committed offsets.
+func (c *Checker) observeGroup(k *call, resp kmsg.Response) {
+	switch req := k.request.(type) {
+	case *kmsg.JoinGroupRequest:
+		r := resp.(*kmsg.JoinGroupResponse)
+		c.group(req.Group).join(k.client, r.ErrorCode, r.Generation)
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		r := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
+		c.group(req.Group).join(k.client, r.ErrorCode, r.MemberEpoch)
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		r := resp.(*kmsg.StreamsGroupHeartbeatResponse)
+		c.group(req.Group).join(k.client, r.ErrorCode, r.MemberEpoch)
+	case *kmsg.OffsetFetchRequest:
+		c.eachOffset(req, resp.(*kmsg.OffsetFetchResponse), func(g *group, p *partition, offset int64) {
+			g.partition(p).found(offset)
+			if u := k.client.cursor(p); offset < 0 {
+				u.lostPosition = noCommittedOffset
+			} else if u.lostPosition == noCommittedOffset {
+				u.lostPosition = 0
+			}
+		})
+	}
+}
+
+func (g *group) join(member *client, errorCode int16, generation int32) {
+	g.add(member)
+	if g.joined = true; errorCode != 0 || generation <= g.generation {
+		return
+	}
+	if g.generation > 0 {
+		g.rebalances++
+	}
+	g.generation = generation
+}
+
+// found records an offset that the coordinator has. If the program never asked to commit so much, an operator or
+// another application has moved the group, and the program is not to blame for the records in between.
+func (gp *groupPartition) found(offset int64) {
+	last := len(gp.moved) - 1
+	if offset > max(0, gp.requested) && (last < 0 || gp.moved[last].to < offset) && len(gp.moved) < spansMax {
+		gp.moved = append(gp.moved, span{from: max(0, gp.requested), to: offset})
+	}
+	gp.committed = offset
+}
+
+// eachOffset visits the offsets of an OffsetFetch response of any version.
+func (c *Checker) eachOffset(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchResponse, visit func(*group, *partition, int64)) {
+	if resp.Version < 8 {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				if part := c.topics.partition(t.Topic, [16]byte{}, p.Partition); part != nil && resp.ErrorCode == 0 && p.ErrorCode == 0 {
+					visit(c.group(req.Group), part, p.Offset)
+				}
+			}
+		}
+		return
+	}
+	for _, g := range resp.Groups {
+		for _, t := range g.Topics {
+			for _, p := range t.Partitions {
+				if part := c.topics.partition(t.Topic, t.TopicID, p.Partition); part != nil && g.ErrorCode == 0 && p.ErrorCode == 0 {
+					visit(c.group(g.Group), part, p.Offset)
+				}
+			}
+		}
+	}
+}
+
+func (c *Checker) offsetsOfCommit(req *kmsg.OffsetCommitRequest) offsets {
+	out := offsets{}
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			out[c.topics.partition(t.Topic, t.TopicID, p.Partition)] = p.Offset
+		}
+	}
+	delete(out, nil)
+	return out
+}
+
+func (c *Checker) requestCommit(k *call, name string, wanted offsets) (m Moment) {
+	g := c.group(name)
+	g.add(k.client)
+	for p, offset := range wanted {
+		if gp := g.partition(p); offset > max(0, gp.committed) {
+			m.Kind = BeforeCommit
+		}
+		g.partition(p).requested = max(g.partition(p).requested, offset)
+	}
+	return m
+}
+
+func (c *Checker) committed(k *call, resp *kmsg.OffsetCommitResponse, at time.Time) (m Moment) {
+	req := k.request.(*kmsg.OffsetCommitRequest)
+	accepted := c.offsetsOfCommit(req)
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if p.ErrorCode != 0 {
+				delete(accepted, c.topics.partition(t.Topic, t.TopicID, p.Partition))
+			}
+		}
+	}
+	if c.applyCommit(c.group(req.Group), k.client.process, accepted, at) {
+		m.Kind = AfterCommit
+	}
+	return m
+}
+
+// applyCommit reports whether an offset has moved forward.
+func (c *Checker) applyCommit(g *group, by *Process, accepted offsets, at time.Time) (advanced bool) {
+	g.sampleLag()
+	for p, offset := range accepted {
+		gp := g.partition(p)
+		if offset > max(0, gp.committed) {
+			advanced, gp.commits[by] = true, commit{offset, at}
+			c.seen.progress++
+		}
+		gp.committed = offset
+	}
+	return advanced
+}
+
+func (g *group) sampleLag() {
+	var lag int64
+	for p, gp := range g.partitions {
+		if gp.committed >= 0 || g.consumes(p) {
+			lag += max(0, max(p.highWatermark, p.log.end)-g.resumesAt(p))
+		}
+	}
+	g.peakLag = max(g.peakLag, lag)
+}
+
+// resumesAt is the group's committed offset or, without one, where it began.
+func (g *group) resumesAt(p *partition) int64 {
+	if gp := g.partitions[p]; gp != nil && gp.committed >= 0 {
+		return gp.committed
+	}
+	return g.began(p)
+}
+
+// began is the lowest offset at which a member began to fetch, or 0.
+func (g *group) began(p *partition) (offset int64) {
+	for i, m := range g.fetchers(p) {
+		if first := m.cursors[p].first; i == 0 || first < offset {
+			offset = first
+		}
+	}
+	return offset
+}

@@ -1,0 +1,183 @@
+package program
+
+import (
+	"encoding/binary"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/zeebo/xxh3"
+)
+
+// sentBatch is what one Produce request holds for one partition.
+type sentBatch struct {
+	partition   *partition
+	conn        uint64
+	sequence    uint64 // of its first record
+	records     []sentRecord
+	idempotent  bool
+	transaction uint32 // 0: none
+	undecoded   bool
+	outcome     outcome
+	baseOffset  int64
+}
+
+type sentRecord struct {
+	content   uint64
+	timestamp int64
+	preview   preview
+}
+
+// outcome is what the program has learned of a send.
+type outcome uint8
+
+const (
+	unacknowledged outcome = iota // an error or no response: the records may be stored all the same
+	acknowledged
+	assumed // success without an offset, as with acks=0
+)
+
+func (n *Conn) produce(k *call, req *kmsg.ProduceRequest) (m Moment) {
+	c := n.checker
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			b := &sentBatch{partition: c.topics.partition(t.Topic, t.TopicID, p.Partition), conn: n.id, sequence: c.sequence + 1}
+			if b.partition == nil {
+				c.seen.undecoded++
+				continue
+			}
+			b.partition.topic.written, b.partition.acks = true, req.Acks
+			b.undecoded = c.decodeSent(b, n.process, p.Records) != nil
+			c.sequence += uint64(len(b.records))
+			n.noteProducerRisks(k.client, req.Acks, b)
+			if req.Acks == 0 {
+				b.outcome = assumed
+			}
+			k.batches = append(k.batches, b)
+			m.add(BeforeProduce, b.partition)
+		}
+	}
+	if req.Topics = nil; req.Acks == 0 {
+		c.conclude(k, k.sentAt)
+	}
+	return m
+}
+
+func (c *Checker) decodeSent(b *sentBatch, by *Process, data []byte) error {
+	for len(data) > 0 {
+		batch, rest, err := record.Next(data)
+		if err != nil {
+			return err
+		}
+		if b.idempotent = batch.ProducerID() >= 0; batch.Attributes().Transactional() {
+			b.transaction = c.transactions.current(by, batch.ProducerID(), batch.ProducerEpoch()).number
+		}
+		err = c.eachRecord(batch, func(r *record.Record) {
+			b.records = append(b.records, sentRecord{contentOf(r), c.records.Timestamp(), previewOf(r.Value)})
+		})
+		if err != nil {
+			return err
+		}
+		data = rest
+	}
+	return nil
+}
+
+func (c *Checker) eachRecord(batch record.Batch, visit func(*record.Record)) error {
+	if err := c.records.Reset(batch, &c.scratch); err != nil {
+		return err
+	}
+	for {
+		r, ok, err := c.records.Next()
+		if !ok {
+			return err
+		}
+		visit(r)
+	}
+}
+
+// contentOf hashes a record's key, value and headers. The timestamp is left out: sarama and kafka-go give a record a new
+// one when they retry it.
+func contentOf(r *record.Record) uint64 {
+	sum := xxh3.Hash(r.Value)
+	mix := func(b []byte) {
+		var pair [16]byte
+		binary.LittleEndian.PutUint64(pair[:], sum)
+		binary.LittleEndian.PutUint64(pair[8:], xxh3.Hash(b))
+		sum = xxh3.Hash(pair[:])
+	}
+	mix(r.Key)
+	for _, h := range r.Headers {
+		mix(h.Key)
+		mix(h.Value)
+	}
+	return sum
+}
+
+func (n *Conn) noteProducerRisks(by *client, acks int16, b *sentBatch) {
+	c := n.checker
+	switch acks {
+	case 0:
+		c.risk(by, "acks=0", "a record that no broker stores goes unnoticed. Use acks=all.")
+		return
+	case 1:
+		c.risk(by, "acks=1", "a record is lost if its leader fails before the followers have it. Use acks=all.")
+	}
+	if b.idempotent || b.undecoded {
+		return
+	}
+	c.risk(by, "enable.idempotence=false", "a retry can store a record twice. Turn idempotence on.")
+	for _, earlier := range n.calls {
+		for _, other := range earlier.batches {
+			if other.partition == b.partition {
+				c.risk(by, "max.in.flight.requests.per.connection>1", "without idempotence, a retry can land behind a later record.")
+				return
+			}
+		}
+	}
+}
+
+// stored notes which batches a response acknowledges.
+func (c *Checker) stored(k *call, resp *kmsg.ProduceResponse) (m Moment) {
+	batches := make(map[*partition]*sentBatch, len(k.batches))
+	for _, b := range k.batches {
+		batches[b.partition] = b
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			switch b := batches[c.topics.partition(t.Topic, t.TopicID, p.Partition)]; {
+			case b == nil:
+			case p.ErrorCode == 0 && p.BaseOffset >= 0:
+				b.outcome, b.baseOffset = acknowledged, p.BaseOffset
+				m.add(AfterProduce, b.partition)
+			case p.ErrorCode == 0 || p.ErrorCode == kerr.DuplicateSequenceNumber.Code:
+				b.outcome = assumed
+			}
+		}
+	}
+	return m
+}
+
+// conclude records the sends of a request whose outcome is final for the program.
+func (c *Checker) conclude(k *call, at time.Time) {
+	concluded := c.next()
+	for _, b := range k.batches {
+		if b.outcome != unacknowledged {
+			c.seen.acked += int64(len(b.records))
+			c.seen.progress++
+			if b.undecoded {
+				c.seen.undecoded++
+			}
+		}
+		for i, r := range b.records {
+			c.contents.add(contentEntry{topic: b.partition.topic.index, content: r.content, partition: b.partition.index, order: b.sequence + uint64(i),
+				preview: r.preview, send: send{process: k.client.process.index, conn: b.conn, concluded: concluded, transaction: b.transaction,
+					outcome: b.outcome, idempotent: b.idempotent, createdMillis: r.timestamp, sentMillis: k.sentAt.UnixMilli(), concludedMillis: at.UnixMilli()}})
+			if b.outcome == acknowledged {
+				c.positions.add(positionEntry{partition: b.partition.index, offset: b.baseOffset + int64(i), acked: true, content: r.content,
+					transaction: b.transaction, preview: r.preview})
+			}
+		}
+	}
+}

@@ -1,0 +1,121 @@
+// Package selector finds the id of a record: its key, its value, a header, a JSON field, or its position. Two records
+// with the same id belong together.
+package selector
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/record"
+)
+
+// Selector says where a record has its id. The zero value selects nothing.
+type Selector struct {
+	kind kind
+	text string // as written
+	name string // of a header, or the path of a JSON field
+}
+
+type kind uint8
+
+const (
+	byKey kind = iota + 1
+	byValue
+	byHeader
+	byJSON
+	byPosition
+)
+
+var placeholder = regexp.MustCompile(`\{[^{}]*\}`)
+
+// Parse reads key, value, header:NAME, json:PATH, or a template with {topic}, {partition} and {offset}.
+func Parse(text string) (Selector, error) {
+	prefix, name, _ := strings.Cut(text, ":")
+	name = strings.TrimSpace(name)
+	switch {
+	case text == "key":
+		return Selector{kind: byKey, text: text}, nil
+	case text == "value":
+		return Selector{kind: byValue, text: text}, nil
+	case prefix == "header" && name != "":
+		return Selector{byHeader, text, name}, nil
+	case prefix == "json" && name != "":
+		return Selector{byJSON, text, strings.TrimPrefix(strings.TrimPrefix(name, "$"), ".")}, nil
+	case !placeholder.MatchString(text):
+		return Selector{}, errors.New(`write key, value, header:NAME, json:FIELD, or a template such as "{partition}-{offset}"`)
+	}
+	for _, word := range placeholder.FindAllString(text, -1) {
+		if word != "{topic}" && word != "{partition}" && word != "{offset}" {
+			return Selector{}, fmt.Errorf("a template has {topic}, {partition} and {offset}, but no %s", word)
+		}
+	}
+	if !strings.Contains(text, "{offset}") {
+		return Selector{}, errors.New("a template needs {offset} to tell records apart")
+	}
+	return Selector{kind: byPosition, text: text}, nil
+}
+
+// String returns the selector as it was written.
+func (s Selector) String() string { return s.text }
+
+// IsPosition reports whether the id is made of where the record is, and not of what it holds.
+func (s Selector) IsPosition() bool { return s.kind == byPosition }
+
+// Position is where a record is stored.
+type Position struct {
+	Topic     string
+	Partition int32
+	Offset    int64
+}
+
+// ID returns a record's id, which may alias the record. It is false if the record has none.
+func (s Selector) ID(r *record.Record, at Position) ([]byte, bool) {
+	switch s.kind {
+	case byKey:
+		return r.Key, r.Key != nil
+	case byValue:
+		return r.Value, r.Value != nil
+	case byHeader:
+		for i := len(r.Headers) - 1; i >= 0; i-- { // the last one, as Java's lastHeader
+			if string(r.Headers[i].Key) == s.name {
+				return r.Headers[i].Value, true
+			}
+		}
+	case byJSON:
+		return field(r.Value, s.name)
+	case byPosition:
+		id := strings.ReplaceAll(s.text, "{offset}", strconv.FormatInt(at.Offset, 10))
+		id = strings.ReplaceAll(id, "{partition}", strconv.Itoa(int(at.Partition)))
+		return []byte(strings.ReplaceAll(id, "{topic}", at.Topic)), true
+	}
+	return nil, false
+}
+
+// field follows a dotted path. A string loses its quotes, so that 7, "7" and the key 7 are the same id.
+func field(value []byte, path string) ([]byte, bool) {
+	for name := range strings.SplitSeq(path, ".") {
+		var object map[string]json.RawMessage
+		var array []json.RawMessage
+		if json.Unmarshal(value, &object) == nil {
+			value = object[name]
+		} else if i, err := strconv.Atoi(name); err == nil && json.Unmarshal(value, &array) == nil && i >= 0 && i < len(array) {
+			value = array[i]
+		} else {
+			return nil, false
+		}
+	}
+	var compact bytes.Buffer
+	if json.Compact(&compact, value) != nil || compact.String() == "null" {
+		return nil, false
+	}
+	var text string
+	if json.Unmarshal(value, &text) == nil {
+		return []byte(text), true
+	}
+	return compact.Bytes(), true
+}

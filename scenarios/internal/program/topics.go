@@ -1,0 +1,111 @@
+package program
+
+import (
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// topics resolves the names and ids (KIP-516) by which requests refer to topics.
+type topics struct {
+	byName     map[string]*topic
+	byID       map[[16]byte]*topic
+	all        []*topic
+	partitions []*partition
+}
+
+// topic is one incarnation of a name: a topic that is deleted and created again is another one.
+type topic struct {
+	index      uint32
+	name       string
+	id         [16]byte
+	partitions map[int32]*partition
+	written    bool // by the program
+	fetched    bool // likewise
+	deleted    bool
+	read       bool // by the final read, completely
+}
+
+type partition struct {
+	index         uint32
+	topic         *topic
+	number        int32
+	highWatermark int64 // the highest that a fetch has shown
+	acks          int16 // of the last produce
+	log           finalLog
+}
+
+func (p *partition) String() string { return fmt.Sprintf("%s/%d", p.topic.name, p.number) }
+
+func newTopics() topics { return topics{byName: map[string]*topic{}, byID: map[[16]byte]*topic{}} }
+
+func (ts *topics) named(name string) *topic {
+	if ts.byName[name] == nil {
+		ts.byName[name] = &topic{index: uint32(len(ts.all)), name: name, partitions: map[int32]*partition{}}
+		ts.all = append(ts.all, ts.byName[name])
+	}
+	return ts.byName[name]
+}
+
+// partition returns nil for an id that no response has explained.
+func (ts *topics) partition(name string, id [16]byte, number int32) *partition {
+	t := ts.byID[id]
+	if name != "" {
+		t = ts.named(name)
+	}
+	if t == nil {
+		return nil
+	}
+	if t.partitions[number] == nil {
+		t.partitions[number] = &partition{index: uint32(len(ts.partitions)), topic: t, number: number}
+		ts.partitions = append(ts.partitions, t.partitions[number])
+	}
+	return t.partitions[number]
+}
+
+// identify binds an id to a name. An id that is known stays as it is, because a broker may still show a deleted topic.
+func (ts *topics) identify(name string, id [16]byte) {
+	if id == [16]byte{} || ts.byID[id] != nil {
+		return
+	}
+	if ts.named(name).id != [16]byte{} {
+		ts.retire(ts.named(name))
+	}
+	t := ts.named(name)
+	t.id, ts.byID[id] = id, t
+}
+
+func (ts *topics) retire(t *topic) {
+	t.deleted = true
+	if ts.byName[t.name] == t {
+		delete(ts.byName, t.name)
+	}
+}
+
+func (ts *topics) learn(resp *kmsg.MetadataResponse) {
+	for _, t := range resp.Topics {
+		if t.Topic != nil {
+			ts.identify(*t.Topic, t.TopicID)
+		}
+	}
+}
+
+func (ts *topics) created(resp *kmsg.CreateTopicsResponse) {
+	for _, t := range resp.Topics {
+		if t.ErrorCode == 0 {
+			ts.identify(t.Topic, t.TopicID)
+		}
+	}
+}
+
+func (ts *topics) deleted(resp *kmsg.DeleteTopicsResponse) {
+	for _, t := range resp.Topics {
+		known := ts.byID[t.TopicID]
+		if known == nil && t.Topic != nil {
+			known = ts.byName[*t.Topic]
+		}
+		if known != nil && t.ErrorCode == 0 {
+			ts.retire(known)
+		}
+	}
+}
