@@ -19,6 +19,7 @@ func (n *Network) buildPaths(t *Topology) {
 	loopback := n.compile(&t.Loopback)
 	byZones := n.zoneLinks(t)
 	egress, ingress := n.interfaces(t)
+	n.egress, n.ingress = egress, ingress
 	n.paths = make([]path, 2*int(n.servers)*len(t.Hosts))
 	build := func(from, to HostID) {
 		pair := zoneOf[from]*zones + zoneOf[to]

@@ -68,6 +68,8 @@ type Network struct {
 	paths   []path // of ordered pairs of hosts of which one listens: pathIndex
 	servers int32  // hosts that do
 	pipes   []pipe
+	// egress and ingress are the pipes of each host's interface; -1 is none.
+	egress, ingress []int32
 	// idlePipes belonged to degradations that have ended.
 	idlePipes []int32
 

@@ -38,6 +38,7 @@ type path struct {
 type pipe struct {
 	rate int64 // nanoseconds per byte in units of 1/1024
 	busy clock.Instant
+	used clock.Instant // the time of all bytes so far
 }
 
 func newPipe(bytesPerSecond int64) pipe {
@@ -123,7 +124,8 @@ func (n *Network) pass(p *path, now clock.Instant, bytes int64) clock.Instant {
 	left := now
 	for _, i := range p.pipes {
 		q := &n.pipes[i]
-		q.busy = max(q.busy, now) + clock.Instant(bytes*q.rate>>10)
+		took := clock.Instant(bytes * q.rate >> 10)
+		q.busy, q.used = max(q.busy, now)+took, q.used+took
 		left = max(left, q.busy)
 	}
 	return left

@@ -61,7 +61,8 @@ func (n *Network) requeue(now clock.Instant, list []waiting) {
 		r := &n.dirs[list[i].dir]
 		for _, pipe := range n.paths[r.path].pipes {
 			q := &n.pipes[pipe]
-			q.busy -= clock.Instant(list[i].piped * q.rate >> 10)
+			left := clock.Instant(list[i].piped * q.rate >> 10)
+			q.busy, q.used = q.busy-left, q.used-left
 		}
 		r.acked -= list[i].trips
 	}

@@ -219,6 +219,7 @@ type host struct {
 	threads   networkThreads
 	inbox     inbox
 	busyUntil clock.Instant
+	busyTotal time.Duration
 	dialed    bool          // a lookup may be blocking the process
 	worked    time.Duration // on the last event, if the machine wants to know
 	stress    int64         // parts per million of its processor that others take

@@ -294,7 +294,7 @@ func (w *World) consume(now clock.Instant, h *host) {
 		frame.Release()
 	}
 	worked := h.spent(h.cfg.Cost.of(ev, length, e))
-	h.busyUntil = now.Add(worked)
+	h.busyUntil, h.busyTotal = now.Add(worked), h.busyTotal+worked
 	if h.worked = 0; e.Timed {
 		h.worked = worked
 	}

@@ -45,7 +45,7 @@ func (m *Manager) highWatermarkTarget(c *step.Context, p *Partition) int64 {
 	isr := p.MaximalISR()
 	for i := 0; i < len(p.followers) && mark > present; i++ {
 		f := &p.followers[i]
-		if f.endOffset < mark && (slices.Contains(isr, f.id) || m.awaitsISR(c, p, f)) {
+		if f.endOffset < mark && (slices.Contains(isr, f.id) || m.awaitsISR(c.Now, p, f)) {
 			mark = f.endOffset
 		}
 	}
@@ -55,8 +55,8 @@ func (m *Manager) highWatermarkTarget(c *step.Context, p *Partition) int64 {
 // awaitsISR says that a replica outside the ISR is so close to joining that the
 // high watermark waits for it. Otherwise a leader alone in its ISR would run
 // ahead of every follower for ever.
-func (m *Manager) awaitsISR(c *step.Context, p *Partition, f *follower) bool {
-	return m.isCaughtUp(c.Now, p, f) && m.eligible(f)
+func (m *Manager) awaitsISR(now clock.Instant, p *Partition, f *follower) bool {
+	return m.isCaughtUp(now, p, f) && m.eligible(f)
 }
 
 // isCaughtUp says that a follower has everything, or had it less than

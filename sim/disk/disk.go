@@ -109,6 +109,7 @@ type Disk struct {
 	coldUntil       clock.Instant // when the last read that missed the page cache ends
 	flushPhase      time.Duration
 
+	usage       usage
 	faults      faults
 	archive     *Archive
 	packedBytes int64 // of all files, before packing

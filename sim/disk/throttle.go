@@ -90,6 +90,7 @@ func (d *Disk) occupy(latency time.Duration, bytes int64) (took, busy time.Durat
 	latency = d.spread(latency)
 	move, floor := d.limits().cost(bytes)
 	took = max(latency+move, floor)
+	d.usage.add(latency, move, floor)
 	if d.faults.throttle != (Throttle{}) {
 		if move, floor := (Throttle{d.cfg.BytesPerMilli, d.cfg.OperationsPerSecond}).cost(bytes); took > max(latency+move, floor) {
 			d.stats.Throttled++

@@ -32,6 +32,7 @@ type Stall struct {
 	Aftermath time.Duration
 	// Unending is set if the run ended during a stall.
 	Unending bool
+	Spans    *StallSpans // nil before the first stall
 }
 
 // Wait records that something has been waited for since an instant.
@@ -85,8 +86,10 @@ func (s *Stall) record(from, now clock.Instant, f *Faults) {
 	if in > 0 {
 		s.InFault = max(s.InFault, d)
 	}
+	recovery := s.Recovery
 	if began, found := f.cause(from, now); found && d >= StallMin+s.own {
 		s.Recovery, s.Aftermath = max(s.Recovery, now.Sub(began)), max(s.Aftermath, d-in-s.own)
 	}
 	s.Outside = max(s.Outside, d-in)
+	s.note(Span{from, now}, in, s.Recovery > recovery)
 }

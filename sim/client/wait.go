@@ -1,0 +1,238 @@
+package client
+
+import (
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/wire"
+	"github.com/windtunnel/windtunnel/clock"
+)
+
+// The methods of this file let an observer see what a client waits for. They change nothing.
+
+// WaitState is what a client waits for.
+type WaitState uint8
+
+// The states.
+const (
+	WaitNothing     WaitState = iota
+	WaitResponse              // to a request on Wait.Conn
+	WaitConnection            // a connection to Wait.Broker is being made
+	WaitReconnect             // for reconnect.backoff.ms
+	WaitThrottle              // for the throttle time of Wait.Broker
+	WaitMetadata              // it knows no leader, or no coordinator
+	WaitBackoff               // for retry.backoff.ms
+	WaitLinger                // for linger.ms
+	WaitProducerID            // for InitProducerId
+	WaitTransaction           // for the transaction coordinator
+	WaitBuffer                // for buffer.memory
+	WaitProcessing            // the application works on the records of its last poll
+	WaitHung                  // the application does not poll
+	WaitCommit                // the application waits for a commit of offsets
+	WaitGroup                 // the member joins its group
+	WaitOffsets               // for the group's committed offsets
+	WaitClosed                // the consumer has not been started, or has been closed
+)
+
+// Wait is what a client waits for, and from which broker.
+type Wait struct {
+	State  WaitState
+	Broker int32       // -1 if the state is about none
+	Conn   edge.ConnID // in WaitResponse
+	Since  clock.Instant
+}
+
+// peerWait is what the connection to a broker waits for; WaitNothing if it is idle and usable.
+func (n *network) peerWait(now clock.Instant, id, broker int32) Wait {
+	w, p := Wait{Broker: broker}, n.find(id)
+	switch {
+	case p == nil:
+		w.State = WaitMetadata
+	case p.throttledUntil > now:
+		w.State = WaitThrottle
+	case len(p.calls) > 0:
+		w.State, w.Conn, w.Since = WaitResponse, p.conn, p.calls[0].sent
+	case p.state == peerDialing:
+		w.State, w.Since = WaitConnection, p.attemptAt
+	case p.state == peerIdle && p.retryAt > now:
+		w.State = WaitReconnect
+	}
+	return w
+}
+
+// metadataWait is what the request for metadata waits for; WaitNothing if none is in flight.
+func (n *network) metadataWait(now clock.Instant) Wait {
+	dialing := Wait{Broker: noBroker}
+	for _, p := range n.peers {
+		for i := range p.calls {
+			if p.calls[i].kind == callMetadata {
+				return n.peerWait(now, p.id, p.id)
+			}
+		}
+		if p.state == peerDialing {
+			dialing = Wait{State: WaitConnection, Broker: p.id, Since: p.attemptAt}
+		}
+	}
+	return dialing
+}
+
+// BatchWait is what the oldest batch of a partition waits for.
+type BatchWait struct {
+	TopicPartition
+	Due clock.Instant // of its first record
+	Wait
+}
+
+// AppendWaits appends the wait of each batch that is in flight, and of the first queued batch of every other partition.
+func (p *Producer) AppendWaits(list []BatchWait, now clock.Instant) []BatchWait {
+	if p.outstanding == 0 {
+		return list
+	}
+	add := func(b *batch, w Wait) {
+		if !b.done && len(b.view.Intended) > 0 {
+			list = append(list, BatchWait{TopicPartition{b.view.Topic, b.view.Partition}, b.view.Intended[0].At, w})
+		}
+	}
+	for i := range p.requests {
+		if batches := p.requests[i].batches; len(batches) > 0 {
+			w := p.net.peerWait(now, batches[0].view.Leader, batches[0].view.Leader)
+			for _, b := range batches {
+				add(b, w)
+			}
+		}
+	}
+	for i := range p.queued.all {
+		if q := &p.partitions[i]; q.flying == 0 {
+			add(q.queue[0], p.queuedWait(now, q))
+		}
+	}
+	return list
+}
+
+func (p *Producer) queuedWait(now clock.Instant, q *partitionQueue) Wait {
+	b := q.queue[0]
+	known := p.meta.partition(0, b.view.Partition)
+	w := Wait{Broker: known.leader}
+	switch {
+	case known.leader < 0:
+		w.State = WaitMetadata
+	case b.backoffUntil > now && known.epoch <= b.leaderEpoch:
+		w.State = WaitBackoff
+	case !b.retried && !b.closed && len(q.queue) == 1 && !p.blocked && (!p.lingers() || now.Sub(b.created) < millis(p.settings.LingerMillis)):
+		w.State = WaitLinger
+	case p.txn.on && !p.txn.includes(b.view.Partition):
+		w.State = WaitTransaction
+	case p.settings.EnableIdempotence && p.identity.id < 0:
+		w.State = WaitProducerID
+	default:
+		return p.net.peerWait(now, known.leader, known.leader)
+	}
+	return w
+}
+
+// AppendOldestRequest appends the partitions of the oldest Produce request in flight to a broker. A broker responds
+// in order, so everything on the connection waits for these.
+func (p *Producer) AppendOldestRequest(list []TopicPartition, broker int32) []TopicPartition {
+	if to := p.net.find(broker); to != nil && len(to.calls) > 0 && to.calls[0].key == wire.KeyProduce {
+		for _, b := range p.requests[to.calls[0].slot].batches {
+			list = append(list, TopicPartition{b.view.Topic, b.view.Partition})
+		}
+	}
+	return list
+}
+
+// Blocked returns what the application waits for in send or in a call about its transaction: WaitBuffer,
+// WaitMetadata, WaitTransaction or WaitNothing. due is when the record that waits was due.
+func (p *Producer) Blocked(now clock.Instant) (state WaitState, due clock.Instant) {
+	switch due = p.load.next(); {
+	case p.txn.awaited() && due <= now:
+		return WaitTransaction, due
+	case !p.blocked:
+		return WaitNothing, 0
+	case p.blockedBy < 0 || p.meta.bootstrapping():
+		return WaitMetadata, min(due, now)
+	}
+	return WaitBuffer, min(due, now)
+}
+
+// MetadataWait is what the producer's request for metadata waits for.
+func (p *Producer) MetadataWait(now clock.Instant) Wait { return p.net.metadataWait(now) }
+
+// CoordinatorWait is what the producer's request to its transaction coordinator waits for.
+func (p *Producer) CoordinatorWait(now clock.Instant) Wait {
+	if p.txn.coordinator < 0 {
+		return Wait{State: WaitMetadata, Broker: noBroker}
+	}
+	return p.net.peerWait(now, p.txn.coordinator, p.txn.coordinator)
+}
+
+// Identity returns the producer's transactional.id and its current producer id.
+func (p *Producer) Identity() (transactionalID string, producerID int64) {
+	return p.settings.TransactionalID, p.identity.id
+}
+
+// ApplicationWait is what the consumer's application does instead of polling; WaitNothing if it polls.
+func (c *Consumer) ApplicationWait(now clock.Instant) Wait {
+	w := Wait{Broker: noBroker, Since: c.lastPoll}
+	switch c.app {
+	case appIdle, appClosing, appClosed:
+		w.State = WaitClosed
+	case appProcessing:
+		w.State = WaitProcessing
+	case appCommitting:
+		w.State = WaitCommit
+	case appPolling:
+		for _, stall := range c.cfg.Stalls {
+			if now >= stall.From && now < stall.To {
+				w.State = WaitHung
+			}
+		}
+	}
+	return w
+}
+
+// PollsLate reports whether the application's current work lasts longer than max.poll.interval.ms.
+func (c *Consumer) PollsLate() bool {
+	return c.app == appProcessing && c.until.Sub(c.lastPoll) > millis(c.settings.MaxPollIntervalMillis)
+}
+
+// Joining reports whether the consumer is on its way into its group.
+func (c *Consumer) Joining() bool { return c.group.state != stable }
+
+// PartitionWait is what a consumer that polls waits for before it gets records of a partition.
+func (c *Consumer) PartitionWait(now clock.Instant, of TopicPartition) Wait {
+	var p *readPartition
+	for t := range c.cfg.Topics {
+		if c.cfg.Topics[t].Index == of.Topic {
+			p = c.partition(t, of.Partition)
+		}
+	}
+	switch {
+	case p == nil:
+		return Wait{State: WaitMetadata, Broker: noBroker}
+	case !p.assigned || p.revoking:
+		return Wait{State: WaitGroup, Broker: noBroker}
+	case p.state == positionNone:
+		return Wait{State: WaitOffsets, Broker: noBroker}
+	}
+	from := c.meta.partition(int(p.topic), p.number).leader
+	if p.replica >= 0 && p.replicaUntil > now {
+		from = p.replica
+	}
+	switch {
+	case from < 0:
+		return Wait{State: WaitMetadata, Broker: noBroker}
+	case p.retryAt > now:
+		return Wait{State: WaitBackoff, Broker: from}
+	}
+	return c.net.peerWait(now, from, from)
+}
+
+// MetadataWait is what the consumer's request for metadata waits for.
+func (c *Consumer) MetadataWait(now clock.Instant) Wait { return c.net.metadataWait(now) }
+
+// CoordinatorWait is what the consumer's connection to its group's coordinator waits for.
+func (c *Consumer) CoordinatorWait(now clock.Instant) Wait {
+	if c.group.coordinator < 0 {
+		return Wait{State: WaitMetadata, Broker: noBroker}
+	}
+	return c.net.peerWait(now, coordinatorPeer(c.group.coordinator), c.group.coordinator)
+}

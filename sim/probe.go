@@ -1,0 +1,36 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/netsim"
+)
+
+// Processor is the load of a host's processor.
+type Processor struct {
+	Busy      time.Duration // since the world began
+	Backlog   time.Duration // how long the oldest event has waited
+	StressPPM int64         // see SetStress
+}
+
+// Processor returns the load of a host's processor at an instant before the next event.
+func (w *World) Processor(now clock.Instant, h netsim.HostID) Processor {
+	x := &w.hosts[h]
+	p := Processor{Busy: x.busyTotal, StressPPM: x.stress}
+	if x.state == Running && x.inbox.n > 0 {
+		p.Backlog = now.Sub(x.inbox.first())
+	}
+	return p
+}
+
+// WaitingFrames calls visit for the frames among the first events that wait for a host's processor.
+func (w *World) WaitingFrames(h netsim.HostID, events int, visit func(c edge.ConnID, bytes int)) {
+	b := &w.hosts[h].inbox
+	for i := range min(b.n, events) {
+		if ev := &b.ring[(b.head+i)%len(b.ring)].event; ev.Kind == edge.EventFrame {
+			visit(ev.Conn, ev.Frame.Len())
+		}
+	}
+}
