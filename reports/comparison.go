@@ -1,0 +1,236 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Comparison sets variants of a scenario side by side, each with the spread of its figures
+// over its seeds. It keeps a few figures of each run, never the run itself.
+type Comparison struct {
+	Title string
+	// Paths are the keys and properties in which the variants differ.
+	Paths    []string
+	Variants []*Variant
+	// Notes say what a reader must know about all variants. Notes about seeds, builds and
+	// fidelity are added to them.
+	Notes []string
+}
+
+// Variant is one row of a Comparison.
+type Variant struct {
+	// Name is empty if the Values name the variant.
+	Name string
+	// Values has one value for each of Comparison.Paths.
+	Values []string
+
+	runs       []variantRun // by seed
+	thresholds []*thresholdTally
+	builds     []string
+	notes      []string
+}
+
+type variantRun struct {
+	seed                          uint64
+	verdict                       Verdict
+	reason, cause, replay, report string
+	figures                       []float64 // by comparedMetrics; nil if the run did not complete
+}
+
+// thresholdTally counts the runs of a variant that met a threshold.
+type thresholdTally struct {
+	name         string
+	met, decided int
+	measured     string // in the first run that missed it, or else in the first run
+}
+
+// Add counts a run. report is the URL of its page, relative to the comparison's; it may be empty.
+func (v *Variant) Add(r *Result, report string) {
+	run := variantRun{seed: r.Seed, verdict: r.Verdict, replay: r.Replay, report: report}
+	if len(r.Reasons) > 0 {
+		run.reason = r.Reasons[0]
+	}
+	if len(r.Causes) > 0 {
+		run.cause = r.Causes[0].Text
+	}
+	// A run that crashed has zeros for figures, and one that was interrupted has only some.
+	if !r.Partial && r.VirtualSeconds > 0 {
+		for _, m := range comparedMetrics {
+			run.figures = append(run.figures, m.measure(r))
+		}
+		v.addThresholds(r.Thresholds)
+	}
+	at, _ := slices.BinarySearchFunc(v.runs, r.Seed, func(run variantRun, seed uint64) int { return cmp.Compare(run.seed, seed) })
+	v.runs = slices.Insert(v.runs, at, run)
+	v.builds = appendNew(v.builds, r.Build)
+	v.notes = appendNew(v.notes, r.Fidelity.Notes()...)
+	for _, text := range r.NotChecked {
+		v.notes = appendNew(v.notes, "Not checked: "+text)
+	}
+	if r.Real {
+		v.notes = appendNew(v.notes, "Runs on real processes are included. Their figures vary from one run to the next.")
+	}
+}
+
+func (v *Variant) addThresholds(thresholds []Threshold) {
+	for _, t := range thresholds {
+		if t.Undecided {
+			continue
+		}
+		name := join(t.Name, t.Phase)
+		tally := v.threshold(name)
+		if tally == nil {
+			tally = &thresholdTally{name: name, measured: t.Measured}
+			v.thresholds = append(v.thresholds, tally)
+		}
+		if t.Held {
+			tally.met++
+		} else if tally.met == tally.decided {
+			tally.measured = t.Measured
+		}
+		tally.decided++
+	}
+}
+
+func (v *Variant) threshold(name string) *thresholdTally {
+	if i := slices.IndexFunc(v.thresholds, func(t *thresholdTally) bool { return t.name == name }); i >= 0 {
+		return v.thresholds[i]
+	}
+	return nil
+}
+
+// comparisonNotesMax bounds lists of texts that may differ for each seed.
+const comparisonNotesMax = 12
+
+func appendNew(list []string, texts ...string) []string {
+	for _, text := range texts {
+		if !slices.Contains(list, text) && len(list) < comparisonNotesMax {
+			list = append(list, text)
+		}
+	}
+	return list
+}
+
+func (v *Variant) runsWith(verdict Verdict) (n int) {
+	for i := range v.runs {
+		if v.runs[i].verdict == verdict {
+			n++
+		}
+	}
+	return n
+}
+
+// verdict is the worst of the runs, and Inconclusive without any.
+func (v *Variant) verdict() Verdict {
+	switch {
+	case v.runsWith(Fail) > 0:
+		return Fail
+	case len(v.runs) == 0 || v.runsWith(Pass) < len(v.runs):
+		return Inconclusive
+	}
+	return Pass
+}
+
+// verdictCell returns the verdict and how many runs have it.
+func (v *Variant) verdictCell() comparisonCell {
+	if len(v.runs) == 0 {
+		return comparisonCell{Text: "not run"}
+	}
+	verdict := v.verdict()
+	return comparisonCell{strings.ToUpper(string(verdict)), fmt.Sprintf("%d of %d", v.runsWith(verdict), len(v.runs))}
+}
+
+// example returns the first run that has the variant's verdict, or nil.
+func (v *Variant) example() *variantRun {
+	verdict := v.verdict()
+	if i := slices.IndexFunc(v.runs, func(run variantRun) bool { return run.verdict == verdict }); i >= 0 {
+		return &v.runs[i]
+	}
+	return nil
+}
+
+// Verdict is the worst verdict of all variants.
+func (c *Comparison) Verdict() Verdict {
+	verdict := Pass
+	for _, v := range c.Variants {
+		if verdict != Fail && v.verdict() != Pass {
+			verdict = v.verdict()
+		}
+	}
+	return verdict
+}
+
+func (c *Comparison) haveSameSeeds() bool {
+	return !slices.ContainsFunc(c.Variants, func(v *Variant) bool {
+		return !slices.EqualFunc(v.runs, c.Variants[0].runs, func(a, b variantRun) bool { return a.seed == b.seed })
+	})
+}
+
+// subtitle says how many variants and which seeds there are.
+func (c *Comparison) subtitle() string {
+	text := plural(int64(len(c.Variants)), "variant", "variants")
+	if len(c.Variants) == 0 || len(c.Variants[0].runs) == 0 || !c.haveSameSeeds() {
+		return text
+	}
+	runs := c.Variants[0].runs
+	first, last := runs[0].seed, runs[len(runs)-1].seed
+	switch {
+	case len(runs) == 1:
+		return text + " on seed " + SeedText(first)
+	case last-first == uint64(len(runs)-1):
+		return text + " on seeds " + SeedText(first) + " to " + SeedText(last)
+	}
+	return fmt.Sprintf("%s on the same %d seeds", text, len(runs))
+}
+
+func (c *Comparison) allNotes() []string {
+	notes := slices.Clone(c.Notes)
+	if !c.haveSameSeeds() {
+		notes = append(notes, "The variants did not run on the same seeds, so a small difference may be chance.")
+	}
+	var builds, shared []string
+	incomplete := 0
+	for _, v := range c.Variants {
+		builds, shared = appendNew(builds, v.builds...), appendNew(shared, v.notes...)
+		for i := range v.runs {
+			if v.runs[i].figures == nil {
+				incomplete++
+			}
+		}
+	}
+	if len(builds) > 1 {
+		notes = append(notes, "The reports are from different builds of simrun, so a difference may come from the simulator.")
+	}
+	if incomplete > 0 {
+		notes = append(notes, "The figures leave out "+plural(int64(incomplete), "run", "runs")+" that did not complete.")
+	}
+	return append(notes, shared...)
+}
+
+// pathLabels shortens each path to its Kafka property or its last two keys, if that is unique.
+func (c *Comparison) pathLabels() []string {
+	labels := make([]string, len(c.Paths))
+	for i, path := range c.Paths {
+		keys := strings.Split(path, ".")
+		if _, property, found := strings.Cut(path, ".config."); found {
+			labels[i] = property
+		} else if keys[0] == "timeline" {
+			labels[i] = path
+		} else {
+			labels[i] = strings.Join(keys[max(0, len(keys)-2):], ".")
+		}
+	}
+	if len(slices.Compact(slices.Sorted(slices.Values(labels)))) < len(labels) {
+		return slices.Clone(c.Paths)
+	}
+	return labels
+}
+
+func (c *Comparison) hasNames() bool {
+	return slices.ContainsFunc(c.Variants, func(v *Variant) bool { return v.Name != "" })
+}
+
+// comparisonCell is a figure with a second line below it, mostly the range over the seeds.
+type comparisonCell struct{ Text, Below string }
