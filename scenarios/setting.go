@@ -232,3 +232,22 @@ func (e *editor) findElsewhere(problem *SettingError) string {
 	}
 	return ""
 }
+
+// Settings lists every key and property of the scenario that differs from its default, in the
+// form that Apply takes.
+func (s *Scenario) Settings() []Setting {
+	return appendSettings(nil, "", encodeStruct(reflect.ValueOf(s).Elem()))
+}
+
+func appendSettings(list []Setting, path string, n *node) []Setting {
+	switch {
+	case n.kind == nodeScalar:
+		return append(list, Setting{path, n.text})
+	case flat(n):
+		return append(list, Setting{path, inline(n)})
+	}
+	for i, value := range n.values {
+		list = appendSettings(list, joinDotted(path, childName(n, i)), value)
+	}
+	return list
+}

@@ -146,8 +146,8 @@ func (p *pathEdit) descendList(n *node, entry shape, at int) (*node, *SettingErr
 		return nil, problem
 	}
 	names := make([]string, len(list.values))
-	for i, item := range list.values {
-		names[i] = entryName(item, i)
+	for i := range names {
+		names[i] = childName(list, i)
 	}
 	index, next := p.longestMatch(names, at), at+1
 	if index >= 0 {
@@ -286,9 +286,12 @@ func valueOf(n *node, key string) *node {
 	return nil
 }
 
-// entryName returns the name of a list's entry, or its index if it has none.
-func entryName(item *node, index int) string {
-	if name := valueOf(item, "name"); name != nil && name.text != "" {
+// childName returns the key of a mapping's value, and the name or else the index of a list's entry.
+func childName(n *node, index int) string {
+	if n.kind == nodeMapping {
+		return n.keys[index].text
+	}
+	if name := valueOf(n.values[index], "name"); name != nil && name.text != "" {
 		return name.text
 	}
 	return strconv.Itoa(index)
@@ -306,12 +309,8 @@ func candidatePaths(n *node, s shape, path string, problem *SettingError) (paths
 		paths = append(paths, joinDotted(path, problem.rest))
 	case s.typ.Kind() == reflect.Slice && n != nil:
 		for i, item := range n.values {
-			name := entryName(item, i)
-			if n.kind == nodeMapping {
-				name = n.keys[i].text
-			}
 			if i == 0 || !inside {
-				paths = append(paths, candidatePaths(item, s.entry(), joinDotted(path, name), problem)...)
+				paths = append(paths, candidatePaths(item, s.entry(), joinDotted(path, childName(n, i)), problem)...)
 			}
 		}
 	default:

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -137,5 +138,21 @@ func TestApplyKeepsEveryShippedScenario(t *testing.T) {
 		if diff := cmp.Diff(canonical(t, text), canonical(t, got)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
+	}
+}
+
+// Each listed setting addresses the value that it came from.
+func TestSettingsCanBeApplied(t *testing.T) {
+	s, err := Load([]byte(settingsBase), "base.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings := s.Settings()
+	got, err := Apply([]byte(settingsBase), "base.yaml", settings)
+	if err != nil || !slices.Contains(settings, Setting{"workload.producers.shop.rate", "100/s"}) {
+		t.Fatalf("%v: %v", settings, err)
+	}
+	if diff := cmp.Diff(string(Marshal(s)), canonical(t, got)); diff != "" {
+		t.Error(diff)
 	}
 }

@@ -77,7 +77,7 @@ func (a *App) child() error {
 	orders := json.NewDecoder(bufio.NewReader(a.Stdin))
 	var j job
 	if err := orders.Decode(&j); err != nil {
-		return fmt.Errorf("%s is for simrun itself: %w", childName, err)
+		return fmt.Errorf("%s is an internal command of simrun: %w", childName, err)
 	}
 	var stopped atomic.Bool
 	report := make(chan *reportOrder, 1)

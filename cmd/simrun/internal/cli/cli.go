@@ -1,6 +1,6 @@
-// Package cli owns simrun's command line: which runs are asked for, in which
-// processes they happen, what is printed, and the exit status. It never judges
-// a run, except that two processes with one seed must do the same.
+// Package cli owns simrun's command line: which runs to start and in which processes, what to
+// print, and the exit status. It never decides a verdict, except that two runs of one seed must
+// be identical.
 package cli
 
 import (
@@ -43,10 +43,10 @@ type App struct {
 	// is no terminal; 0 is ten seconds.
 	ProgressEvery time.Duration
 
-	color  bool // of stdout
-	status int
-	unsaid error // the first failure to write to stdout
-	stop   *interrupt
+	color     bool // of stdout
+	status    int
+	stdoutErr error // the first failure to write to stdout
+	stop      *interrupt
 
 	scenarioFlags scenarioFlags
 	commandNames  []string // a mistyped one looks like a file
@@ -67,22 +67,21 @@ func (a *App) Main(args []string) int {
 		}
 		return exitInput
 	}
-	if a.unsaid != nil {
-		a.complain(fmt.Errorf("print to stdout: %w", a.unsaid))
+	if a.stdoutErr != nil {
+		a.complain(fmt.Errorf("print to stdout: %w", a.stdoutErr))
 		return exitInput
 	}
 	return a.status
 }
 
-// print writes to stdout. A result that nobody could read is an error, which
-// Main reports.
+// print writes to stdout. Main reports a failure to do so.
 func (a *App) print(format string, args ...any) {
-	if _, err := fmt.Fprintf(a.Stdout, format, args...); err != nil && a.unsaid == nil {
-		a.unsaid = err
+	if _, err := fmt.Fprintf(a.Stdout, format, args...); err != nil && a.stdoutErr == nil {
+		a.stdoutErr = err
 	}
 }
 
-// warn writes to stderr; if that fails there is nobody left to be told.
+// warn writes to stderr; a failure there cannot be reported.
 func (a *App) warn(format string, args ...any) {
 	_, _ = fmt.Fprintf(a.Stderr, format, args...)
 }
@@ -103,29 +102,36 @@ func (a *App) complain(err error) {
 	}
 }
 
-const longHelp = `simrun runs scenarios against a deterministic Kafka cluster and judges them.
+const longHelp = `simrun runs a scenario on a simulated Kafka cluster and checks its guarantees
+and thresholds.
 
-FILE is a scenario file, or the name of a scenario that comes with the program
-(see simrun list). The same scenario and seed are the same run, everywhere.
+FILE is a scenario file or the name of a built-in scenario (see simrun list).
+The same build, scenario and seed always give the same run.
 
-Exit status: 0 every claim and threshold held, 1 one failed, 2 bad input,
-3 inconclusive; of several runs the worst. After Ctrl-C 130: what was found so
-far is printed and said to be partial; a second Ctrl-C ends at once.`
+Exit status: 0 passed, 1 failed, 2 bad input, 3 inconclusive. With several runs
+the worst one counts. Ctrl-C stops the runs, prints their partial results and
+exits with 130; a second Ctrl-C quits immediately.`
+
+const rootExample = `  simrun init && simrun scenario.yaml
+  simrun zone-failure --seed 0x2a --out report
+  simrun smoke --set topics.orders.config.min.insync.replicas=1
+  simrun --runs 100 --format json scenarios/*.yaml
+  simrun --runs 1000 --shard 2/8 --out results scenario.yaml`
 
 func (a *App) rootCommand() *cobra.Command {
 	var f runFlags
 	root := &cobra.Command{
 		Use:           "simrun [flags] FILE...",
-		Short:         "Run scenarios against a deterministic Kafka cluster",
+		Short:         "Run scenarios on a simulated Kafka cluster",
 		Long:          longHelp,
-		Example:       "  simrun scenarios/zone-failure.yaml\n  simrun zone-failure --seed 0x2a --out report\n  simrun --runs 100 --format json scenarios/*.yaml",
+		Example:       rootExample,
 		Version:       build.Version(),
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("which scenario? Give a file or a name of simrun list; simrun --help says more")
+				return errors.New("no scenario given; name a file or a built-in scenario (simrun list), or see simrun --help")
 			}
 			return a.run(args, &f)
 		},
@@ -136,7 +142,9 @@ func (a *App) rootCommand() *cobra.Command {
 	})
 	root.AddCommand(a.commands()...)
 	a.commandNames = []string{"completion", "help"}
+	completeFormat(root)
 	for _, cmd := range root.Commands() {
+		completeFormat(cmd)
 		if !cmd.Hidden {
 			a.commandNames = append(a.commandNames, cmd.Name())
 		}
@@ -150,6 +158,9 @@ func (a *App) commands() []*cobra.Command {
 		a.initCommand(),
 		a.importCommand(),
 		a.withScenario(a.validateCommand()),
+		a.withScenario(a.sweepCommand()),
+		a.compareCommand(),
+		a.mergeCommand(),
 		a.withScenario(a.execCommand()),
 		a.withScenario(a.shrinkCommand()),
 		a.replayCommand(),
@@ -165,5 +176,6 @@ func (a *App) commands() []*cobra.Command {
 func (a *App) withScenario(cmd *cobra.Command) *cobra.Command {
 	a.scenarioFlags.addTo(cmd.Flags())
 	cmd.ValidArgsFunction = completeScenario
+	completeFlag(cmd, "set", completeSettingPath)
 	return cmd
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/pflag"
 )
@@ -17,7 +18,7 @@ const (
 	jobsMax = 1024
 )
 
-// outputFlags say what becomes of a run's findings.
+// outputFlags say what is printed and written.
 type outputFlags struct {
 	out        string
 	format     formatFlag
@@ -33,6 +34,7 @@ type runFlags struct {
 	seed      seedFlag
 	runs      runsFlag
 	jobs      jobsFlag
+	shard     shard.Spec
 	verify    bool
 	real      bool
 	brokerd   string
@@ -40,26 +42,45 @@ type runFlags struct {
 	kafkaHome string
 }
 
+// addTo adds the flags of a command that runs a single seed.
 func (f *outputFlags) addTo(set *pflag.FlagSet) {
-	set.SortFlags = false
-	set.VarP((*pathFlag)(&f.out), "out", "o", "write a report into this `directory`; of several runs each into its own below it")
-	f.format = "text"
-	set.Var(&f.format, "format", "what is printed: text, or json with one object a line")
-	set.Var((*pathFlag)(&f.trace), "trace", "write a line for everything that happens to this `file`")
-	set.BoolVarP(&f.quiet, "quiet", "q", false, "no progress, one line a run, and details only of what did not pass")
+	f.addReportFlags(set, "write the report into this `directory`, with a subdirectory for each of several runs")
+	f.addQuietFlag(set)
+	set.Var((*pathFlag)(&f.trace), "trace", "write one line for each simulated event to this `file`")
 	set.Var((*pathFlag)(&f.cpuProfile), "cpuprofile", "write a CPU profile to this `file`")
 	set.Var((*pathFlag)(&f.memProfile), "memprofile", "write a heap profile to this `file`")
 }
 
-func (f *runFlags) addTo(set *pflag.FlagSet) {
+func (f *outputFlags) addReportFlags(set *pflag.FlagSet, outUsage string) {
 	set.SortFlags = false
-	set.Var(&f.seed, "seed", "first seed, decimal or 0x (default: the scenario's)")
-	f.runs.count = 1
-	set.Var(&f.runs, "runs", "how many seeds, counting up from the first; all is the scenario's own number")
+	set.VarP((*pathFlag)(&f.out), "out", "o", outUsage)
+	f.format = "text"
+	set.Var(&f.format, "format", "print text, or JSON with one object on each line")
+}
+
+func (f *outputFlags) addQuietFlag(set *pflag.FlagSet) {
+	set.BoolVarP(&f.quiet, "quiet", "q", false, "show no progress, and only one line for a run that passes")
+}
+
+// addBatchFlags adds the flags that runs and sweeps share.
+func (f *runFlags) addBatchFlags(set *pflag.FlagSet, defaultRuns uint64) {
+	set.SortFlags = false
+	set.Var(&f.seed, "seed", "the first seed, decimal or 0x (default: the scenario's)")
+	f.runs.count = defaultRuns
+	set.Var(&f.runs, "runs", "the number of consecutive seeds, or all for the scenario's own number")
 	f.jobs = jobsFlag(min(runtime.NumCPU(), jobsMax))
-	set.Var(&f.jobs, "jobs", "how many runs at a time, each in a process of its own")
-	set.BoolVar(&f.verify, "verify", false, "run each seed in two processes and compare everything that happens")
-	set.BoolVar(&f.real, "real", false, "run the scenario on real processes too, and set both worlds side by side")
+	set.Var(&f.jobs, "jobs", "the number of runs at a time, each in its own process")
+	addShardFlag(set, &f.shard)
+}
+
+func addShardFlag(set *pflag.FlagSet, spec *shard.Spec) {
+	set.Var(spec, "shard", "run only shard I of N (from 1) into --out, for simrun merge; the same command resumes it")
+}
+
+func (f *runFlags) addTo(set *pflag.FlagSet) {
+	f.addBatchFlags(set, 1)
+	set.BoolVar(&f.verify, "verify", false, "run each seed in two processes, and fail if their traces differ")
+	set.BoolVar(&f.real, "real", false, "also run the scenario on real processes, and compare the results")
 	set.Var(&f.against, "against", "what --real runs: brokerd with franz-go (the default), or Apache Kafka with its Java clients")
 	set.Var((*pathFlag)(&f.kafkaHome), "kafka-home", "the `directory` of an unpacked Kafka release for --against kafka (default: fetch one with Maven)")
 	set.Var((*pathFlag)(&f.brokerd), "brokerd", "the `brokerd` of --real (default: beside simrun, in bin or on the PATH)")
@@ -127,7 +148,7 @@ func (r *runsFlag) Set(text string) error {
 	}
 	count, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || count < 1 || count > runsMax {
-		return fmt.Errorf("a number from 1 to %d, or all", runsMax)
+		return fmt.Errorf("must be a number from 1 to %d, or all", runsMax)
 	}
 	r.count, r.all = count, false
 	return nil
@@ -141,7 +162,7 @@ func (j *jobsFlag) String() string { return strconv.Itoa(int(*j)) }
 func (j *jobsFlag) Set(text string) error {
 	count, err := strconv.Atoi(text)
 	if err != nil || count < 1 || count > jobsMax {
-		return fmt.Errorf("a number from 1 to %d", jobsMax)
+		return fmt.Errorf("must be a number from 1 to %d", jobsMax)
 	}
 	*j = jobsFlag(count)
 	return nil
@@ -157,7 +178,7 @@ func (f *againstFlag) String() string { return string(*f) }
 
 func (f *againstFlag) Set(text string) error {
 	if text = strings.ToLower(text); text != "brokerd" && againstFlag(text) != againstKafka {
-		return errors.New("it is brokerd or kafka")
+		return errors.New("must be brokerd or kafka")
 	}
 	*f = againstFlag(text)
 	return nil
@@ -170,7 +191,7 @@ func (f *formatFlag) String() string { return string(*f) }
 
 func (f *formatFlag) Set(text string) error {
 	if text != "text" && text != "json" {
-		return errors.New("it is text or json")
+		return errors.New("must be text or json")
 	}
 	*f = formatFlag(text)
 	return nil

@@ -34,7 +34,7 @@ func watchInterrupt(stderr io.Writer) *interrupt {
 			}
 			i.number.Store(int32(number))
 			close(i.first)
-			_, _ = fmt.Fprintln(stderr, "\nsimrun: stopping; once more to end at once")
+			_, _ = fmt.Fprintln(stderr, "\nsimrun: stopping; press Ctrl-C again to quit immediately")
 		}
 	}()
 	return i

@@ -25,38 +25,44 @@ type job struct {
 	TraceOnly bool  `json:"trace_only,omitempty"`
 	TraceFrom int64 `json:"trace_from,omitempty"` // virtual nanoseconds
 
-	name string // the scenario's
-	out  string // directory for the report; "" is none
-	// check may judge a result further, before it is written; nil does not. It
-	// returns a line for people.
+	name     string // the scenario's
+	scenario int    // index of the file, or of a sweep's variant
+	out      string // directory for the report; "" is none
+	// check, if not nil, may change a result before it is written. It returns a line to print.
 	check func(*reports.Result) (note string)
 }
 
 // jobsOf lists the runs that the flags ask for, in order.
 func jobsOf(all []loaded, f *runFlags) ([]job, error) {
 	var jobs []job
-	for _, one := range all {
-		first, count := uint64(one.scenario.Seed), f.runs.count
-		if f.seed.given {
-			first = f.seed.value
-		}
-		if f.runs.all {
-			count = uint64(one.scenario.Runs)
-		}
+	for index, one := range all {
+		first, count := f.seedsOf(one.scenario)
 		if first+count-1 < first {
-			return nil, fmt.Errorf("%d seeds from %d on are more than there are; the last is 0xffffffffffffffff", count, first)
+			return nil, fmt.Errorf("%d seeds from %d would pass the last seed, 0xffffffffffffffff", count, first)
+		}
+		if uint64(len(jobs))+count > runsMax {
+			return nil, fmt.Errorf("too many runs for one command; the limit is %d", runsMax)
 		}
 		for i := range count {
 			jobs = append(jobs, job{
-				File: one.name, Source: one.text, Seed: first + i, name: one.scenario.Name,
+				File: one.name, Source: one.text, Seed: first + i, name: one.scenario.Name, scenario: index,
 				Replay: fmt.Sprintf("simrun %s --seed %s", one.args(), reports.SeedText(first+i)),
 			})
 		}
 	}
-	if len(jobs) > runsMax {
-		return nil, fmt.Errorf("%d runs are too many for one call; at most %d", len(jobs), runsMax)
-	}
 	return jobs, nil
+}
+
+// seedsOf returns the range of seeds that the flags select for a scenario.
+func (f *runFlags) seedsOf(s *scenarios.Scenario) (first, count uint64) {
+	first, count = uint64(s.Seed), f.runs.count
+	if f.seed.given {
+		first = f.seed.value
+	}
+	if f.runs.all {
+		count = uint64(s.Runs)
+	}
+	return first, count
 }
 
 // shellQuote makes one word of any text for a POSIX shell.
@@ -76,14 +82,14 @@ type crash struct {
 
 func (c *crash) Error() string { return "the simulator crashed: " + c.what }
 
-// watcher is who looks at a run while it lasts.
+// watcher observes a run in progress.
 type watcher struct {
 	progress func(Progress) // may be nil
 	stopped  func() bool    // whether the run shall end early
 	traceTo  io.Writer      // may be nil
 }
 
-// execute carries out a job in this process.
+// execute runs a job in this process.
 func (a *App) execute(j *job, w watcher) (out *Outcome, err error) {
 	s, err := scenarios.Load(j.Source, j.File)
 	if err != nil {
@@ -103,7 +109,7 @@ func (a *App) execute(j *job, w watcher) (out *Outcome, err error) {
 		},
 	})
 	if c, ok := err.(*crash); ok {
-		r := failedResult(j, reports.Fail, fmt.Sprintf("%v; this is a bug of the simulator, please report it with the command below", c))
+		r := failedResult(j, reports.Fail, fmt.Sprintf("%v; this is a bug in the simulator, please report it with the command below", c))
 		r.Scenario = s.Name
 		a.warn("simrun: %v (%s)\n%s", c, j.Replay, c.stack)
 		out, err = &Outcome{Result: r}, nil

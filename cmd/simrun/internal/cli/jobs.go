@@ -14,11 +14,12 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 )
 
-// finished is what has become of one job.
+// finished is the outcome of one job.
 type finished struct {
 	result *reports.Result
-	note   string // for people, below the result; may be empty
-	err    error  // the job could not be carried out, or its report not written
+	note   string // printed below the result; may be empty
+	err    error  // the job could not run, or its report could not be written
+	lost   bool   // the process died, and result is a stand-in
 }
 
 // stderrBytesMax bounds what is kept of a child's complaints: the end of it.
@@ -50,7 +51,7 @@ type process struct {
 func startChild(j *job, maxProcs int) (*process, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find this program to start it again: %w", err)
+		return nil, fmt.Errorf("find the simrun executable: %w", err)
 	}
 	p := &process{cmd: exec.Command(self, childName)}
 	if maxProcs > 0 {
@@ -104,7 +105,7 @@ type attempt struct {
 	answers *json.Decoder
 	done    *childDone
 	lost    bool  // the process ended without an answer; done stands for it
-	err     error // the job could not be carried out
+	err     error // the job could not run
 }
 
 // attemptIn runs a job in a process of its own.
@@ -128,7 +129,7 @@ func (a *App) attemptIn(j *job, maxProcs int, progress func(childProgress)) *att
 	case err != nil:
 		why := fmt.Sprintf("the process of this run ended without a result (%v); was it killed, or out of memory?", p.cmd.ProcessState)
 		if text := bytes.TrimSpace(p.stderr.kept); len(text) > 0 {
-			why += " It said: " + firstLine(string(text))
+			why += " Its output: " + firstLine(string(text))
 			a.warn("%s\n", text)
 		}
 		t.done = &childDone{Result: failedResult(j, reports.Inconclusive, why)}
@@ -163,18 +164,17 @@ func (t *attempt) finish(out string) error {
 	return err
 }
 
-// runInChild is a job carried out once.
+// runInChild runs a job once, in a process of its own.
 func (a *App) runInChild(j *job, maxProcs int, progress func(childProgress)) finished {
 	t := a.attemptIn(j, maxProcs, progress)
 	if t.err != nil {
 		return finished{err: errors.Join(t.err, t.finish(""))}
 	}
-	return finished{result: t.done.Result, err: t.finish(j.out)}
+	return finished{result: t.done.Result, lost: t.lost, err: t.finish(j.out)}
 }
 
-// inOrder carries out jobs, up to parallel at a time, and hands over what has
-// become of them in their order. It returns how many were never begun because
-// of an interrupt.
+// inOrder runs jobs, up to parallel at a time, and passes on their outcomes in order.
+// It returns how many an interrupt kept from starting.
 func (a *App) inOrder(jobs []job, parallel int, one func(index int) finished, each func(index int, f finished)) (left int) {
 	done := make([]chan finished, len(jobs))
 	for i := range done {

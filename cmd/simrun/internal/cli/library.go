@@ -16,7 +16,7 @@ func (a *App) validateCommand() *cobra.Command {
 		Short: "Check scenario files without running them",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("which scenario? Give files or names of simrun list")
+				return errors.New("no scenario given; name files or built-in scenarios (simrun list)")
 			}
 			return nil
 		},
@@ -35,7 +35,7 @@ func (a *App) validateCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVarP(&quiet, "quiet", "q", false, "print nothing about valid files but warnings")
+	cmd.Flags().BoolVarP(&quiet, "quiet", "q", false, "print only errors and warnings")
 	return cmd
 }
 
@@ -43,7 +43,7 @@ func (a *App) listCommand() *cobra.Command {
 	var museum bool
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the scenarios that come with the program",
+		Short: "List the built-in scenarios",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
@@ -67,7 +67,7 @@ func (a *App) listCommand() *cobra.Command {
 			return table.Flush()
 		},
 	}
-	cmd.Flags().BoolVar(&museum, "museum", false, "list the museum instead: scenarios that turn on a known bug, and fail")
+	cmd.Flags().BoolVar(&museum, "museum", false, "list the museum instead: scenarios that switch on a known bug and fail")
 	return cmd
 }
 

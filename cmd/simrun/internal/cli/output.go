@@ -9,40 +9,85 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 )
 
-// printer prints results as they come and keeps count of them.
-type printer struct {
+// sink receives the outcomes of jobs, in order.
+type sink interface {
+	add(index int, f finished)
+	// close returns the exit status. left is the number of jobs that never started.
+	close(left int) int
+}
+
+// tally is what every sink keeps: the counts behind the exit status, and the runs for JUnit.
+type tally struct {
 	app     *App
 	flags   *outputFlags
 	jobs    []job
+	results int
+	errors  int // jobs without a result, and files that could not be written
+	ended   int // so many jobs completed before the first that was interrupted
+	junit   []*reports.Result
+}
+
+func (t *tally) count(index int, f finished) {
+	if t.ended == index && (f.result == nil || !f.result.Partial) {
+		t.ended++
+	}
+	if f.result != nil {
+		t.results++
+	}
+	t.report(f.err)
+}
+
+// report prints an error, if there is one, and makes it count in the exit status.
+func (t *tally) report(err error) {
+	if err != nil {
+		t.errors++
+		t.app.complain(err)
+	}
+}
+
+// keepForJUnit keeps a run without its bulky parts.
+func (t *tally) keepForJUnit(r *reports.Result, suite string) {
+	small := *r
+	small.Scenario, small.Series, small.Timeline, small.Histograms = suite, nil, nil, nil
+	small.Unavailability, small.PartitionLatency, small.Nodes = nil, nil, nil
+	t.junit = append(t.junit, &small)
+}
+
+// finish writes the JUnit file and returns the exit status.
+func (t *tally) finish(verdict reports.Verdict) int {
+	if len(t.junit) > 0 {
+		t.report(t.writeJUnit())
+	}
+	switch {
+	case t.ended < len(t.jobs) && t.app.stop != nil && t.app.stop.stopped():
+		return t.app.stop.status()
+	case t.errors > 0 || t.results == 0:
+		return exitInput
+	}
+	return statusOf(verdict)
+}
+
+// printer prints each result as it arrives, and a summary of several.
+type printer struct {
+	tally
 	summary reports.Summary
-	judged  int // runs in the summary
-	failed  int // runs that came to nothing, and reports that could not be written
-	ended   int // the first so many jobs came to an end; the next one was interrupted
-	all     []*reports.Result
+	// ofShard leaves the files about all runs to simrun merge, since shards may share a directory.
+	ofShard bool
 }
 
 func (a *App) newPrinter(f *outputFlags, jobs []job) *printer {
-	return &printer{app: a, flags: f, jobs: jobs}
+	return &printer{tally: tally{app: a, flags: f, jobs: jobs}}
 }
 
-// add prints what has become of a job. They come in order.
 func (p *printer) add(i int, f finished) {
-	j := &p.jobs[i]
-	if p.ended == i && (f.result == nil || !f.result.Partial) {
-		p.ended++
-	}
 	if r := f.result; r != nil {
-		p.judged++
 		p.summary.Add(r)
-		f.err = errors.Join(f.err, p.print(j, f))
-		if len(p.jobs) > 1 && p.flags.out != "" {
-			p.all = append(p.all, r)
+		f.err = errors.Join(f.err, p.print(&p.jobs[i], f))
+		if len(p.jobs) > 1 && p.flags.out != "" && !p.ofShard {
+			p.keepForJUnit(r, r.Scenario)
 		}
 	}
-	if f.err != nil {
-		p.failed++
-		p.app.complain(f.err)
-	}
+	p.count(i, f)
 }
 
 func (p *printer) print(j *job, f finished) error {
@@ -58,7 +103,7 @@ func (p *printer) print(j *job, f finished) error {
 	case r.Verdict == reports.Pass && !r.Partial && (p.flags.quiet || len(p.jobs) > 1):
 		text = reports.Line(r, p.app.color)
 	default:
-		text = reports.Text(r, p.app.color) + p.whereabouts(j, f)
+		text = reports.Text(r, p.app.color) + p.reportHint(j, f)
 	}
 	if f.note != "" {
 		text += f.note + "\n"
@@ -67,49 +112,35 @@ func (p *printer) print(j *job, f finished) error {
 	return nil
 }
 
-// whereabouts says where the report is, or how to get it.
-func (p *printer) whereabouts(j *job, f finished) string {
+// reportHint says where the report is, or how to get it.
+func (p *printer) reportHint(j *job, f finished) string {
 	switch {
 	case j.out != "" && f.err == nil:
 		return fmt.Sprintf("\nReport         %s\n", j.out)
 	case j.out == "" && f.result.Verdict != reports.Pass:
-		return "\nAdd --out DIR to the command above for the whole report.\n"
+		return "\nAdd --out DIR to the command above for the full report.\n"
 	}
 	return ""
 }
 
-// close prints the summary of several runs and returns the exit status. left is
-// how many runs were never begun.
 func (p *printer) close(left int) int {
 	if p.flags.format != "json" && len(p.jobs) > 1 {
 		p.app.print("\n%s", p.summary.Text(p.app.color))
 	}
-	if left > 0 {
-		p.app.warn("simrun: interrupted: %d of %d runs were never begun%s\n", left, len(p.jobs), p.rest())
+	if left > 0 && !p.ofShard {
+		p.app.warn("simrun: interrupted: %d of %d runs did not start%s\n", left, len(p.jobs), p.continueHint())
 	}
-	if len(p.all) > 0 {
-		if err := p.writeJUnit(); err != nil {
-			p.failed++
-			p.app.complain(err)
-		}
-	}
-	switch {
-	case p.ended < len(p.jobs) && p.app.stop.stopped():
-		return p.app.stop.status()
-	case p.failed > 0 || p.judged == 0:
-		return exitInput
-	}
-	return statusOf(p.summary.Verdict())
+	return p.finish(p.summary.Verdict())
 }
 
-// rest is the command that carries out what an interrupt has left, if one does.
-func (p *printer) rest() string {
+// continueHint names the command that runs what an interrupt has left, if there is one.
+func (p *printer) continueHint() string {
 	left := p.jobs[p.ended:]
 	first, last := &left[0], &left[len(left)-1]
 	if first.File != last.File || last.Seed-first.Seed != uint64(len(left)-1) { // several files, or one twice
 		return ""
 	}
-	return fmt.Sprintf("; go on with: %s --runs %d", first.Replay, len(left))
+	return fmt.Sprintf("; continue with: %s --runs %d", first.Replay, len(left))
 }
 
 // statusOf is the exit status of a verdict.
@@ -123,17 +154,20 @@ func statusOf(v reports.Verdict) int {
 	return exitInconclusive
 }
 
-// writeJUnit writes one file for all runs, besides that of each: CI servers take
-// one. A report of a single run that was there before would be taken for theirs.
-func (p *printer) writeJUnit() error {
-	data, err := reports.JUnit(p.all...)
+// writeJUnit writes one file for all runs, which is what CI servers want. It removes the report
+// of an earlier single run, which would be taken for theirs.
+func (t *tally) writeJUnit() error {
+	data, err := reports.JUnit(t.junit...)
 	if err != nil {
 		return err
 	}
-	if err := reports.Clear(p.flags.out); err != nil {
+	if err := reports.Clear(t.flags.out); err != nil {
 		return err
 	}
-	path := filepath.Join(p.flags.out, reports.FileJUnit)
+	return writeOutputFile(filepath.Join(t.flags.out, reports.FileJUnit), data)
+}
+
+func writeOutputFile(path string, data []byte) error {
 	if err := os.WriteFile(path, data, 0o644); err != nil {
 		return explain("write", path, "--out", err)
 	}

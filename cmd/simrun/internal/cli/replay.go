@@ -19,7 +19,7 @@ func (a *App) replayCommand() *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
 		Use:   "replay DIR",
-		Short: "Repeat the run of a report and compare everything that happens",
+		Short: "Repeat the run of a report and check that it is identical",
 		Long: "replay repeats the run whose report is in DIR, from the copy of the scenario there, and fails unless the\n" +
 			"trace and the verdict are the same. If another build made the report, replay says so: only the same build\n" +
 			"is certain to repeat a run.",
@@ -37,20 +37,19 @@ func (a *App) replayCommand() *cobra.Command {
 	return cmd
 }
 
-// replay repeats a reported run. What it finds is judged like any other run;
-// besides, it must be what the report says.
+// replay repeats a reported run. It is checked like any other run, and must also match the report.
 func (a *App) replay(dir string, f *runFlags) error {
 	want, err := reports.Read(dir)
 	if err != nil {
 		return err
 	}
 	if want.Real {
-		return fmt.Errorf("%s is the report of a run on real processes, which nothing repeats; another one begins with %s", dir, want.Replay)
+		return fmt.Errorf("%s is the report of a run on real processes, which cannot be replayed; start a new one with %s", dir, want.Replay)
 	}
 	path := filepath.Join(dir, fileScenario)
 	text, err := readBounded(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("no %s: the copy of the scenario, which a run writes beside its result, is gone", path)
+		return fmt.Errorf("no %s: the copy of the scenario is missing from the report", path)
 	}
 	if err != nil {
 		return err
@@ -63,7 +62,7 @@ func (a *App) replay(dir string, f *runFlags) error {
 		s.Cluster.Behavior = config.BehaviorWindtunnel.String()
 		text = scenarios.Marshal(s)
 	}
-	j := job{File: path, Source: text, Seed: want.Seed, Replay: "simrun replay " + shellQuote(dir), name: s.Name}
+	j := job{File: path, Source: text, Seed: want.Seed, Replay: "simrun replay " + shellQuote(dir), name: s.Name, out: f.out}
 	if want.Partial {
 		j.StopAtEvent = want.Events
 	}
@@ -73,7 +72,8 @@ func (a *App) replay(dir string, f *runFlags) error {
 		}
 		return compareReplay(want, r)
 	}
-	return a.carryOut([]job{j}, f)
+	jobs := []job{j}
+	return a.runJobs(jobs, f, a.newPrinter(&f.outputFlags, jobs), nil)
 }
 
 // compareReplay fails a result that is not what was reported.

@@ -55,35 +55,35 @@ func TestBadInput(t *testing.T) {
 		args []string
 		want string
 	}{
-		{nil, "simrun: which scenario? Give a file or a name of simrun list; simrun --help says more"},
+		{nil, "simrun: no scenario given; name a file or a built-in scenario (simrun list), or see simrun --help"},
 		{[]string{"--sed", "1", file}, "simrun: unknown flag: --sed; simrun --help lists the flags"},
 		{[]string{"--seed", "0xg", file}, `simrun: invalid argument "0xg" for "--seed" flag: a seed is a whole number of at most 64 bits, decimal or 0x; simrun --help lists the flags`},
 		{[]string{"--seed", "-1", file}, `simrun: invalid argument "-1" for "--seed" flag: a seed is a whole number of at most 64 bits, decimal or 0x; simrun --help lists the flags`},
 		{[]string{"--seed", "18446744073709551616", file}, `simrun: invalid argument "18446744073709551616" for "--seed" flag: a seed is a whole number of at most 64 bits, decimal or 0x; simrun --help lists the flags`},
-		{[]string{"--seed", "0xffffffffffffffff", "--runs", "2", file}, "simrun: 2 seeds from 18446744073709551615 on are more than there are; the last is 0xffffffffffffffff"},
-		{[]string{"--runs", "0", file}, `simrun: invalid argument "0" for "--runs" flag: a number from 1 to 1000000, or all; simrun --help lists the flags`},
-		{[]string{"--jobs", "0", file}, `simrun: invalid argument "0" for "--jobs" flag: a number from 1 to 1024; simrun --help lists the flags`},
-		{[]string{"--format", "xml", file}, `simrun: invalid argument "xml" for "--format" flag: it is text or json; simrun --help lists the flags`},
-		{[]string{"--trace", "x", "--runs", "2", file}, "simrun: --trace is for a single run, and these are 2: give one file, one --seed and no --runs"},
-		{[]string{"--cpuprofile", "x", "--verify", file}, "simrun: --cpuprofile does not go with --verify, which runs each seed twice"},
+		{[]string{"--seed", "0xffffffffffffffff", "--runs", "2", file}, "simrun: 2 seeds from 18446744073709551615 would pass the last seed, 0xffffffffffffffff"},
+		{[]string{"--runs", "0", file}, `simrun: invalid argument "0" for "--runs" flag: must be a number from 1 to 1000000, or all; simrun --help lists the flags`},
+		{[]string{"--jobs", "0", file}, `simrun: invalid argument "0" for "--jobs" flag: must be a number from 1 to 1024; simrun --help lists the flags`},
+		{[]string{"--format", "xml", file}, `simrun: invalid argument "xml" for "--format" flag: must be text or json; simrun --help lists the flags`},
+		{[]string{"--trace", "x", "--runs", "2", file}, "simrun: --trace needs a single run, not 2: give one file, one --seed and no --runs"},
+		{[]string{"--cpuprofile", "x", "--verify", file}, "simrun: --cpuprofile cannot be used with --verify, which runs each seed twice"},
 		{[]string{"zone-failur"}, `simrun: no file "zone-failur" here and no shipped scenario "zone-failur"; did you mean "zone-failure"? (simrun list shows all)`},
-		{[]string{"no/such.yaml"}, `simrun: no file "no/such.yaml"; simrun list shows the scenarios that need no file`},
+		{[]string{"no/such.yaml"}, `simrun: no file "no/such.yaml"; simrun list shows the built-in scenarios`},
 		{[]string{directory}, "simrun: " + directory + " is a directory; give the scenario files in it"},
 		{[]string{"--out", file + "/report", file}, "simrun: cannot create the directory " + file + "/report: not a directory (a file is where a directory is needed; remove it, or give another path with --out)"},
 		{[]string{"--trace", directory + "/no/trace", file}, "simrun: cannot write " + directory + "/no/trace: no such file or directory (create the directory that it is in, or give another path with --trace)"},
 		{[]string{"--memprofile", directory, file}, "simrun: cannot write " + directory + ": is a directory (it is a directory; add the name of a file)"},
 		{[]string{"--out", directory, "--runs", "2", file, file}, "simrun: " + file + " and " + file + " would both be written to " + directory + "/good-1; give them different names, or run them with different directories for --out"},
 		{[]string{"replay", directory}, "simrun: read " + directory + "/result.json: no such file (a run writes it with --out DIR; is " + directory + " such a DIR?)"},
-		{[]string{"validate"}, "simrun: which scenario? Give files or names of simrun list"},
+		{[]string{"validate"}, "simrun: no scenario given; name files or built-in scenarios (simrun list)"},
 		{[]string{"validat", file}, `simrun: no file "validat" here and no shipped scenario "validat" (simrun list shows all); or the command simrun validate?`},
-		{[]string{"no/smoke.yml"}, `simrun: no file "no/smoke.yml"; the scenario of that name that comes with the program is simrun smoke`},
+		{[]string{"no/smoke.yml"}, `simrun: no file "no/smoke.yml"; for the built-in scenario of that name, run simrun smoke`},
 		{[]string{"--out", "", file}, `simrun: invalid argument "" for "-o, --out" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--trace=", file}, `simrun: invalid argument "" for "--trace" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
-		{[]string{"--brokerd", "brokerd", file}, "simrun: --brokerd says which brokerd --real shall start, and there is no --real"},
-		{[]string{"--against", "kafka", file}, "simrun: --against and --kafka-home say what --real starts: write --real --against kafka"},
+		{[]string{"--brokerd", "brokerd", file}, "simrun: --brokerd needs --real"},
+		{[]string{"--against", "kafka", file}, "simrun: --against and --kafka-home need --real: write --real --against kafka"},
 		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home is for --against kafka: add that"},
 		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file}, "simrun: --brokerd does not go with --against kafka, which starts no brokerd"},
-		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: it is brokerd or kafka; simrun --help lists the flags`},
+		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: must be brokerd or kafka; simrun --help lists the flags`},
 		{[]string{"replay"}, "simrun: replay takes the directory of one report, not 0; a run writes it with --out DIR"},
 		{[]string{"replay", file}, "simrun: " + file + " is a file; give the directory that a run wrote with --out"},
 	} {
@@ -164,7 +164,7 @@ func TestLostChild(t *testing.T) {
 	}
 	crash := scenarioFile(t, "crashing", "crash")
 	got = simrun(t, "--runs", "2", crash)
-	got.want(t, exitFail, "bug of the simulator", "toyEngine", "simrun "+crash+" --seed 2")
+	got.want(t, exitFail, "bug in the simulator", "toyEngine", "simrun "+crash+" --seed 2")
 }
 
 func TestOutputFiles(t *testing.T) {
@@ -232,7 +232,7 @@ func TestReportsOfBothWorlds(t *testing.T) {
 		t.Errorf("%v, %q", err, worlds)
 	}
 	simrun(t, "replay", simulated).want(t, exitPass, "the same happened")
-	if got := simrun(t, "replay", real); got.status != exitInput || !strings.Contains(got.stderr, "which nothing repeats") {
+	if got := simrun(t, "replay", real); got.status != exitInput || !strings.Contains(got.stderr, "which cannot be replayed") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -317,7 +317,7 @@ func TestVerify(t *testing.T) {
 		t.Errorf("the report says %s %q", r.Verdict, r.Reasons)
 	}
 	simrun(t, "--verify", scenarioFile(t, "judged", "judged by threads")).want(t, exitFail,
-		"the same happened in both processes", `produce_retries`)
+		"the trace is the same in both processes", `produce_retries`)
 	simrun(t, "--verify", "--format", "json", "--runs", "2", good, threads).want(t, exitFail, `"verdict":"fail"`, "event 57 with 1 threads")
 }
 
@@ -335,7 +335,7 @@ func TestInterrupt(t *testing.T) {
 		{"one run", syscall.SIGINT, 130, nil, []string{"Interrupted: everything below covers"}},
 		{"terminate", syscall.SIGTERM, 143, nil, []string{"Interrupted: everything below covers"}},
 		{"children", syscall.SIGINT, 130, []string{"--runs", "5", "--jobs", "2"},
-			[]string{"Interrupted: everything below covers", "2 interrupted", "3 of 5 runs were never begun; go on with: simrun " + endless + " --seed 1 --runs 5\n"}},
+			[]string{"Interrupted: everything below covers", "2 interrupted", "3 of 5 runs did not start; continue with: simrun " + endless + " --seed 1 --runs 5\n"}},
 		{"verify", syscall.SIGINT, 130, []string{"--verify", "--jobs", "2"}, []string{"Not verified", "Interrupted"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

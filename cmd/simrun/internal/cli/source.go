@@ -46,9 +46,9 @@ func readSource(name string, commandNames []string) (source, error) {
 	case err == nil:
 		return source{}, fmt.Errorf("%s is a directory; give the scenario files in it", name)
 	case errors.Is(err, fs.ErrNotExist) && slices.Contains(builtInNames(""), bareName(name)):
-		return source{}, fmt.Errorf("no file %q; the scenario of that name that comes with the program is simrun %s", name, bareName(name))
+		return source{}, fmt.Errorf("no file %q; for the built-in scenario of that name, run simrun %s", name, bareName(name))
 	case errors.Is(err, fs.ErrNotExist):
-		return source{}, fmt.Errorf("no file %q; simrun list shows the scenarios that need no file", name)
+		return source{}, fmt.Errorf("no file %q; simrun list shows the built-in scenarios", name)
 	}
 	return source{}, fmt.Errorf("read the scenario: %w", err)
 }
@@ -83,7 +83,7 @@ type loaded struct {
 func (l loaded) args() string { return shellQuote(l.name) + l.flags }
 
 // loadAll loads every file and complains about every bad one, so that one call
-// shows all that has to be mended.
+// shows all that has to be fixed.
 func (a *App) loadAll(names []string) ([]loaded, error) {
 	var all []loaded
 	bad := false
@@ -105,10 +105,13 @@ func (a *App) loadAll(names []string) ([]loaded, error) {
 
 // warnOfOverloads says before a run which machines cannot sustain its load.
 func (a *App) warnOfOverloads(one loaded) {
-	for _, text := range one.scenario.Overloads() {
+	for _, text := range warningsOf(one.scenario) {
 		a.warn("%s: warning: %s\n", one.name, text)
 	}
 }
+
+// warningsOf lists what a user should know about a valid scenario before it runs.
+func warningsOf(s *scenarios.Scenario) []string { return s.Overloads() }
 
 // load reads a scenario and applies the scenario flags to it.
 func (a *App) load(name string) (loaded, error) {

@@ -60,12 +60,12 @@ func createFile(path string, text []byte) error {
 func (a *App) showCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "show NAME",
-		Short:   "Print a shipped or museum scenario",
-		Long:    "show prints the file of a scenario that comes with the program. simrun list and simrun list --museum show the names.",
+		Short:   "Print a built-in scenario",
+		Long:    "show prints the file of a built-in scenario. simrun list and simrun list --museum show the names.",
 		Example: "  simrun show zone-failure > mine.yaml",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return errors.New("show takes one name of simrun list or simrun list --museum")
+				return errors.New("show takes one name from simrun list or simrun list --museum")
 			}
 			return nil
 		},

@@ -51,7 +51,7 @@ func (a *App) runTwice(j *job, pair bool, progress func(childProgress)) finished
 	default:
 		difference := compare(first.done, other.done)
 		if difference == "" {
-			note = fmt.Sprintf("Verified: two processes, GOMAXPROCS %d and %d, did the same: trace %s", procs[0], procs[1], r.TraceHash)
+			note = fmt.Sprintf("Verified: two processes, GOMAXPROCS %d and %d, gave the same trace: %s", procs[0], procs[1], r.TraceHash)
 			break
 		}
 		r.Verdict = reports.Fail
@@ -63,7 +63,7 @@ func (a *App) runTwice(j *job, pair bool, progress func(childProgress)) finished
 		}
 		r.Reasons = slices.Concat(why, r.Reasons) // first, as nothing else can be relied on
 	}
-	return finished{result: r, note: note, err: first.finish(j.out)}
+	return finished{result: r, note: note, lost: first.lost || other.lost, err: first.finish(j.out)}
 }
 
 // compare says how two runs of the same seed differ; "" is not at all.
@@ -77,7 +77,7 @@ func compare(first, second *childDone) string {
 	}
 	// The same happened; it must also have been seen and judged in the same way.
 	if line1, line2, differ := firstDifferentLine(measured(a), measured(b)); differ {
-		return fmt.Sprintf("the same happened in both processes, but one result says %q and the other %q",
+		return fmt.Sprintf("the trace is the same in both processes, but one result says %q and the other %q",
 			strings.TrimSpace(line1), strings.TrimSpace(line2))
 	}
 	return ""
@@ -128,7 +128,7 @@ func (a *App) bisect(j *job, procs [2]int, first, second *childDone) divergence 
 	found, err := a.compareTraces(&again, procs)
 	switch {
 	case err != nil:
-		return divergence{summary: fmt.Sprintf("the first difference is %s; looking closer failed: %v", where, err)}
+		return divergence{summary: fmt.Sprintf("the first difference is %s; tracing it failed: %v", where, err)}
 	case found == nil:
 		return divergence{summary: "the first difference is " + where + "; when both ran again, no line of their traces differed"}
 	}

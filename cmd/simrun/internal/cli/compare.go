@@ -1,0 +1,249 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/spf13/cobra"
+)
+
+const compareHelp = `compare prints one table of finished reports, as sweep does of its variants.
+Each DIR is a directory that --out wrote. It becomes one row with the spread
+over its seeds, or one row for each scenario if it holds several. Settings in
+which the scenarios differ become columns.
+
+With --out, compare also writes a page with plots, compare.html. It exits with 0
+whatever the verdicts of the reports are.`
+
+func (a *App) compareCommand() *cobra.Command {
+	var f outputFlags
+	cmd := &cobra.Command{
+		Use:               "compare DIR DIR...",
+		Short:             "Compare finished reports in one table",
+		Long:              compareHelp,
+		Example:           "  simrun my.yaml --runs 5 --out before\n  simrun my.yaml --runs 5 --set cluster.disks.flush=before_ack --out after\n  simrun compare before after",
+		ValidArgsFunction: completeDirectories,
+		RunE: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("no reports given; name the directories that simrun wrote with --out")
+			}
+			return a.compareReports(args, &f)
+		},
+	}
+	f.addReportFlags(cmd.Flags(), "write the page into this `directory`")
+	return cmd
+}
+
+// reportGroup is the reports of one scenario below one argument.
+type reportGroup struct {
+	variant  *reports.Variant
+	name     string // the scenario's
+	text     string // of the scenario; empty if the reports have no copy
+	real     bool
+	firstDir string
+}
+
+func (a *App) compareReports(args []string, f *outputFlags) error {
+	var groups []*reportGroup
+	progress := a.newCounter("reading report")
+	for _, arg := range args {
+		dirs, err := findReports(arg)
+		if errors.Is(err, errNotAReport) && len(args) > 1 { // such as the junit.xml of DIR/*
+			a.warn("simrun: skipped %s, which is a file\n", arg)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		first := len(groups)
+		for i, dir := range dirs {
+			progress(i, len(dirs))
+			r, err := reports.Read(dir)
+			if err != nil {
+				return err
+			}
+			text, _ := readBounded(filepath.Join(dir, fileScenario)) // the figures need no scenario
+			at := slices.IndexFunc(groups[first:], func(g *reportGroup) bool { return g.name == r.Scenario && g.real == r.Real && g.text == string(text) })
+			if at < 0 {
+				at, groups = len(groups)-first, append(groups, &reportGroup{&reports.Variant{Name: dir}, r.Scenario, string(text), r.Real, dir})
+			}
+			variant := groups[first+at].variant
+			variant.Name = commonDirectory(variant.Name, dir)
+			variant.Add(r, pageLink(f.out, dir))
+		}
+		if len(groups) > variantsMax {
+			return fmt.Errorf("more than %d rows to compare; name fewer reports, or the directory that holds the seeds of a scenario", variantsMax)
+		}
+	}
+	if len(groups) == 0 {
+		return errors.New("no reports given; name the directories that simrun wrote with --out")
+	}
+	if err := probeDirectory(f.out); err != nil {
+		return err
+	}
+	return a.showComparison(comparisonOf(groups), "compare", f)
+}
+
+var errNotAReport = errors.New("give the directory that a run wrote with --out")
+
+// reportDepthMax reaches the runs of a sweep: DIR/variant-1/seed-1.
+const reportDepthMax = 2
+
+// findReports lists the report directories at or below a path.
+func findReports(path string) ([]string, error) {
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, fmt.Errorf("no directory %q; a run writes its report with --out DIR", path)
+	case err != nil:
+		return nil, err
+	case !info.IsDir() && (info.Name() == reports.FileResult || info.Name() == reports.FilePage):
+		return []string{filepath.Dir(path)}, nil
+	case !info.IsDir():
+		return nil, fmt.Errorf("%s is a file; %w", path, errNotAReport)
+	}
+	dirs, err := reportsBelow(filepath.Clean(path), reportDepthMax)
+	if err == nil && len(dirs) == 0 {
+		err = fmt.Errorf("%s holds no report (no %s); a run writes one with --out DIR", path, reports.FileResult)
+	}
+	return dirs, err
+}
+
+func reportsBelow(dir string, depth int) (dirs []string, err error) {
+	if _, err := os.Stat(filepath.Join(dir, reports.FileResult)); err == nil {
+		return []string{dir}, nil
+	}
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() && depth > 0 && err == nil {
+			var below []string
+			below, err = reportsBelow(filepath.Join(dir, e.Name()), depth-1)
+			dirs = append(dirs, below...)
+		}
+	}
+	return dirs, err
+}
+
+func commonDirectory(a, b string) string {
+	const separator = string(filepath.Separator)
+	for !strings.HasPrefix(b+separator, a+separator) && a != filepath.Dir(a) {
+		a = filepath.Dir(a)
+	}
+	return a
+}
+
+// settingColumnsMax is how many differing settings fit into the table.
+const settingColumnsMax = 3
+
+func comparisonOf(groups []*reportGroup) *reports.Comparison {
+	c := &reports.Comparison{Title: groups[0].name}
+	several := slices.ContainsFunc(groups, func(g *reportGroup) bool { return g.name != c.Title })
+	paths, values := differingSettings(groups)
+	if len(paths) > settingColumnsMax {
+		c.Notes = append(c.Notes, fmt.Sprintf("The scenarios differ in %d settings, among them %s.", len(paths), strings.Join(paths[:settingColumnsMax], ", ")))
+		paths = nil
+	}
+	if several {
+		c.Title, c.Paths = "Several scenarios", []string{"name"}
+	}
+	c.Paths = append(c.Paths, paths...)
+	for i, g := range groups {
+		if several {
+			g.variant.Values = []string{g.name}
+		}
+		for _, path := range paths {
+			g.variant.Values = append(g.variant.Values, cmp.Or(values[i][path], "not set"))
+		}
+		c.Variants = append(c.Variants, g.variant)
+	}
+	return c
+}
+
+// differingSettings returns the paths whose values are not the same in all groups, and each
+// group's values. It returns nothing if a group has no scenario that loads.
+func differingSettings(groups []*reportGroup) (paths []string, values []map[string]string) {
+	listed := map[string]bool{"name": true, "description": true, "seed": true, "runs": true} // not what is simulated
+	for _, g := range groups {
+		s, err := scenarios.Load([]byte(g.text), filepath.Join(g.firstDir, fileScenario))
+		if err != nil {
+			return nil, nil
+		}
+		own := map[string]string{}
+		for _, setting := range s.Settings() {
+			own[setting.Path] = setting.Value
+			if !listed[setting.Path] {
+				listed[setting.Path], paths = true, append(paths, setting.Path)
+			}
+		}
+		values = append(values, own)
+	}
+	return slices.DeleteFunc(paths, func(path string) bool {
+		return !slices.ContainsFunc(values, func(own map[string]string) bool { return own[path] != values[0][path] })
+	}), values
+}
+
+// pageLink returns the URL of a run's page relative to the directory from, or "" if there is none.
+func pageLink(from, reportDir string) string {
+	if from == "" || reportDir == "" {
+		return ""
+	}
+	from, errFrom := filepath.Abs(from)
+	page, errPage := filepath.Abs(filepath.Join(reportDir, reports.FilePage))
+	relative, err := filepath.Rel(from, page)
+	if errors.Join(errFrom, errPage, err) != nil {
+		return ""
+	}
+	return (&url.URL{Path: filepath.ToSlash(relative)}).String()
+}
+
+// showComparison prints a comparison, and with --out writes it as NAME.html and NAME.jsonl.
+func (a *App) showComparison(c *reports.Comparison, name string, f *outputFlags) error {
+	lines, err := c.JSONLines()
+	if err != nil {
+		return err
+	}
+	printText := func(format string, args ...any) {
+		if f.format != "json" {
+			a.print(format, args...)
+		}
+	}
+	printText("%s", c.Text(a.color))
+	if f.format == "json" {
+		a.print("%s", lines)
+	}
+	if f.out == "" {
+		printText("\nAdd --out DIR for a page with plots.\n")
+		return nil
+	}
+	page, err := c.HTML()
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(f.out, name)
+	if err := errors.Join(writeOutputFile(path+".html", page), writeOutputFile(path+".jsonl", lines)); err != nil {
+		return err
+	}
+	printText("\nPage           %s.html\n", path)
+	return nil
+}
+
+// newCounter returns a function that prints a line of progress now and then.
+func (a *App) newCounter(what string) func(done, total int) {
+	last := time.Now()
+	return func(done, total int) {
+		if now := time.Now(); now.Sub(last) >= progressLines {
+			last = now
+			a.warn("simrun: %s %d of %d\n", what, done+1, total)
+		}
+	}
+}

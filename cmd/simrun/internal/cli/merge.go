@@ -1,0 +1,170 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/spf13/cobra"
+)
+
+const mergeHelp = `merge joins the shards that --shard I/N wrote, and prints what one machine would
+have printed, with the same exit status. Each PATH is the JSON Lines file of a
+shard, or a directory with such files in it or below it.
+
+If a shard is missing, doubled or unfinished, or comes from another build,
+scenario or options, merge names it, writes nothing and exits with 2.
+
+With --out, merge also writes the report that one machine would have written.
+The directory may be the one that holds the shards.`
+
+func (a *App) mergeCommand() *cobra.Command {
+	var f outputFlags
+	cmd := &cobra.Command{
+		Use:     "merge PATH...",
+		Short:   "Join the shards of runs, a sweep or a hunt into one report",
+		Long:    mergeHelp,
+		Example: "  simrun my.yaml --runs 100 --shard 1/2 --out results\n  simrun my.yaml --runs 100 --shard 2/2 --out results\n  simrun merge results --out results",
+		RunE: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("no shards given; name the directory that simrun wrote with --shard I/N --out DIR")
+			}
+			return a.merge(args, &f)
+		},
+	}
+	f.addReportFlags(cmd.Flags(), "write the report into this `directory`")
+	f.addQuietFlag(cmd.Flags())
+	return cmd
+}
+
+func (a *App) merge(paths []string, f *outputFlags) error {
+	set, err := shard.Read(paths, a.mergeProgress("reading shard", f))
+	if err != nil {
+		return err
+	}
+	if err := probeDirectory(f.out); err != nil {
+		return err
+	}
+	switch set.Header.Kind {
+	case kindRuns:
+		jobs := make([]job, set.Header.Units)
+		return a.mergeJobs(set, jobs, f, a.newPrinter(f, jobs))
+	case kindSweep:
+		return a.mergeSweep(set, f)
+	}
+	return fmt.Errorf("this simrun cannot merge shards of kind %q; use the one that ran them", set.Header.Kind)
+}
+
+func (a *App) mergeProgress(what string, f *outputFlags) func(done, total int) {
+	if f.quiet || f.format == "json" {
+		return func(int, int) {}
+	}
+	return a.newCounter(what)
+}
+
+func (a *App) mergeSweep(set *shard.Set, f *outputFlags) error {
+	var plan sweepPlan
+	err := json.Unmarshal(set.Header.Plan, &plan)
+	if err != nil || len(plan.Variants) != len(set.Header.Scenarios) ||
+		slices.ContainsFunc(plan.Variants, func(values []string) bool { return len(values) != len(plan.Paths) }) {
+		return errors.New("the first line of the shards does not list the variants of the sweep; run the shards again")
+	}
+	jobs := make([]job, set.Header.Units)
+	return a.mergeJobs(set, jobs, f, a.newSweepTable(&plan, f, jobs))
+}
+
+// mergeJobs fills in each job from its record and passes its outcome to the sink, as runJobs does.
+func (a *App) mergeJobs(set *shard.Set, jobs []job, f *outputFlags, results sink) error {
+	progress := a.mergeProgress("merging run", f)
+	rebuilt := 0
+	for unit := range jobs {
+		progress(unit, len(jobs))
+		record, _, err := shard.Last[runRecord](set, unit) // Read has found every unit
+		if err != nil {
+			return err
+		}
+		run, j := &record.Data, &jobs[unit]
+		if !run.isValid(len(set.Header.Scenarios)) {
+			return fmt.Errorf("the record of unit %d in %s is damaged; delete the file of its shard and run that again", unit, record.Dir)
+		}
+		done := run.finished()
+		j.scenario = run.Scenario
+		from := filepath.Join(record.Dir, filepath.FromSlash(run.Report))
+		_, absent := os.Stat(filepath.Join(from, reports.FileResult))
+		if f.out != "" {
+			j.out = filepath.Join(f.out, filepath.FromSlash(run.Report))
+		} else if absent == nil {
+			j.out = from
+		}
+		switch {
+		case f.out == "" || run.Result == nil || absent != nil && run.Retry:
+		case absent == nil:
+			err = copyReport(from, j.out)
+		default:
+			rebuilt++
+			err = writeReport(j.out, &job{Source: []byte(set.Header.Scenarios[run.Scenario].Text)}, &Outcome{Result: run.Result})
+		}
+		done.err = errors.Join(done.err, err)
+		results.add(unit, done)
+	}
+	if rebuilt > 0 {
+		a.warn("simrun: %d of %d runs have no directory beside their shard's file, so their reports lack the latency histograms\n", rebuilt, len(jobs))
+	}
+	a.status = results.close(0)
+	return nil
+}
+
+func (r *runRecord) isValid(scenarios int) bool {
+	if r.Scenario < 0 || r.Scenario >= scenarios || !filepath.IsLocal(filepath.FromSlash(r.Report)) {
+		return false
+	}
+	if r.Result == nil {
+		return r.Error != ""
+	}
+	return slices.Contains([]reports.Verdict{reports.Pass, reports.Fail, reports.Inconclusive}, r.Result.Verdict)
+}
+
+// copyReport copies result.json last, because it marks a report as complete.
+func copyReport(from, to string) error {
+	if sameDirectory(from, to) {
+		return nil
+	}
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(to, 0o755); err != nil {
+		return explain("create the directory", to, "--out", err)
+	}
+	if err := reports.Clear(to); err != nil {
+		return err
+	}
+	var names []string
+	for _, e := range entries {
+		// The report of a single run lies among the journals.
+		if isJournal, _ := filepath.Match(shard.FilePattern, e.Name()); e.Type().IsRegular() && !isJournal && e.Name() != reports.FileResult {
+			names = append(names, e.Name())
+		}
+	}
+	for _, name := range append(names, reports.FileResult) {
+		data, err := os.ReadFile(filepath.Join(from, name))
+		if err != nil {
+			return err
+		}
+		if err := writeOutputFile(filepath.Join(to, name), data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func sameDirectory(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
