@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/units"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 // Bounds on the size of a simulated cluster.
@@ -28,20 +28,24 @@ const (
 	crossZoneLatency = time.Millisecond
 )
 
-// check holds the file to everything that no single key can know, and fills in
-// what follows from other keys.
-func (l *loader) check(s *Scenario) *Error {
-	if !legalName(s.Name) {
-		return l.refuse("name", "name is made of a-z, 0-9, - and _, at most 64 characters")
+// check validates what no single key can know, and fills in what follows from other keys. It goes
+// on after an error with everything that does not depend on the failed part.
+func (l *loader) check(s *Scenario) {
+	if l.failed("duration") {
+		s.Duration = forEver
 	}
-	for _, part := range []func(*Scenario) *Error{
-		l.checkCluster, l.checkBugs, l.checkTopics, l.checkProducers, l.checkConsumers, l.checkGroups, l.checkQuotas, l.checkTimeline,
-		l.checkMachines, l.checkTopicStarts, l.checkExpect,
-	} {
-		if err := part(s); err != nil {
-			return err
-		}
-	}
+	l.step("name", func() *Error { return l.checkName("name", "a scenario", s.Name) })
+	l.checkCluster(s)
+	l.step("known_bugs", func() *Error { return l.checkBugs(s) })
+	l.checkTopics(s)
+	l.checkProducers(s)
+	l.checkConsumers(s)
+	l.step("groups", func() *Error { return l.checkGroups(s) }, "cluster", "topics", "workload")
+	l.step("quotas", func() *Error { return l.checkQuotas(s) }, "workload")
+	l.report("timeline", l.checkTimeline(s))
+	l.step("cluster/disks", func() *Error { return l.checkMachines(s) }, append([]string{"cluster/brokers/config", "timeline"}, nodePaths...)...)
+	l.step("topics", func() *Error { return l.checkTopicStarts(s) }, "cluster", "workload")
+	l.step("expect", func() *Error { return l.checkExpect(s) }, "cluster", "topics", "workload", "timeline", "duration")
 	if s.Settle == 0 {
 		longest := s.Cluster.Brokers.Settings.ReplicaLagTimeMaxMillis
 		for i := range s.Workload.Consumers {
@@ -49,7 +53,34 @@ func (l *loader) check(s *Scenario) *Error {
 		}
 		s.Settle = 2 * time.Duration(longest) * time.Millisecond
 	}
-	return l.checkClaims(s)
+	l.step("", func() *Error { return l.checkClaims(s) })
+}
+
+// nodePaths decide which nodes the cluster has.
+var nodePaths = []string{
+	"cluster/zones", "cluster/brokers/count", "cluster/brokers/per_zone", "cluster/brokers/nodes",
+	"cluster/controllers/count", "cluster/controllers/per_zone", "cluster/controllers/nodes",
+}
+
+// step checks the value at a path, unless that or something it depends on has an error.
+func (l *loader) step(path string, check func() *Error, dependsOn ...string) {
+	if l.tooManyErrors() {
+		l.report(path, errSkipped)
+	} else if !l.failed(path) && !l.failed(dependsOn...) {
+		l.report(path, check())
+	}
+}
+
+// checkName refuses a name that would not be safe in a path, a host name or a command.
+func (l *loader) checkName(path, what, name string) *Error {
+	if legalName(name) {
+		return nil
+	}
+	meant := strings.Join(strings.Fields(name), "-")
+	if !legalName(meant) {
+		meant = ""
+	}
+	return l.refuse(path, "the name of "+what+" has 1 to 64 letters (A-Z, a-z), digits, dots, dashes or underscores, and starts with no dot or dash", meant)
 }
 
 // checkBugs turns on the switches of the museum.
@@ -64,41 +95,45 @@ func (l *loader) checkBugs(s *Scenario) *Error {
 	return nil
 }
 
-func (l *loader) checkCluster(s *Scenario) *Error {
+func (l *loader) checkCluster(s *Scenario) {
 	c := &s.Cluster
+	c.Brokers.Settings = config.DefaultBroker()
+	l.step("cluster/zones", func() *Error { return l.checkZones(c) })
+	l.step("cluster/controllers/nodes", func() *Error { return l.checkNodes(s, "controllers", c.Controllers.Nodes, 9) }, "cluster/controllers/?", nodePaths[4], nodePaths[5])
+	l.step("cluster/brokers/nodes", func() *Error { return l.checkNodes(s, "brokers", c.Brokers.Nodes, brokersMax) }, "cluster/brokers/?", nodePaths[1], nodePaths[2])
+	if c.brokerCount() == 0 || len(c.Zones) == 0 {
+		l.report("cluster/brokers/nodes", errSkipped)
+	}
+	l.step("cluster/network", func() *Error { return l.checkNetwork(s) }, nodePaths...)
+	if c.Disks.Bandwidth > 0 && c.Disks.Bandwidth < diskBandwidthMin {
+		l.report("cluster/disks", l.refuse("cluster/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB/s"))
+	}
+	l.report("cluster/brokers/config", l.checkBrokerConfig(c))
+}
+
+func (l *loader) checkZones(c *Cluster) *Error {
 	if len(c.Zones) == 0 {
 		return l.refuse("cluster/zones", "zones must name at least one zone")
 	}
 	if n := l.at("cluster/zones"); strings.Trim(n.text, "0123456789") == "" && n.kind == nodeScalar {
-		return l.failAt(n, "zones are named, not counted: write them like [a, b, c]")
+		return l.failAt(n, "zones is a list of names, such as [a, b, c], or a number from 1 to 26")
 	}
 	for i, zone := range c.Zones {
-		if !legalName(zone) {
-			return l.refuse(fmt.Sprintf("cluster/zones[%d]", i), "a zone's name is made of a-z, 0-9, - and _")
+		if err := l.checkName(fmt.Sprintf("cluster/zones[%d]", i), "a zone", zone); err != nil {
+			return err
 		}
 	}
-	if err := l.checkNodes(s, "controllers", c.Controllers.Nodes, 9); err != nil {
-		return err
-	}
-	if err := l.checkNodes(s, "brokers", c.Brokers.Nodes, brokersMax); err != nil {
-		return err
-	}
-	if err := l.checkNetwork(s); err != nil {
-		return err
-	}
-	if c.Disks.Bandwidth > 0 && c.Disks.Bandwidth < diskBandwidthMin {
-		return l.refuse("cluster/disks/bandwidth", "a disk moves at least 1MB a second", "1MB")
-	}
+	return nil
+}
+
+func (l *loader) checkBrokerConfig(c *Cluster) *Error {
 	overrides, err := l.readAdvertisedListeners(&c.Brokers)
 	if err != nil {
 		return err
 	}
-	settings, err := properties(l, "cluster/brokers/config", overrides, config.ParseBroker)
+	settings, err := parseProperties(l, "cluster/brokers/config", overrides, config.ParseBroker)
 	if err != nil {
 		return err
-	}
-	if at := slices.IndexFunc(c.Brokers.Config, func(kv KV) bool { return kv.Name == "broker.rack" }); at >= 0 {
-		return l.refuse("cluster/brokers/config//broker.rack", "a broker's rack is its zone")
 	}
 	c.Brokers.Settings = settings
 	if err := l.applyBehavior(c); err != nil {
@@ -110,8 +145,11 @@ func (l *loader) checkCluster(s *Scenario) *Error {
 // checkNodes holds controllers or brokers to one way of saying how many there are, and where.
 func (l *loader) checkNodes(s *Scenario, what string, zones []string, most int) *Error {
 	path, ways := "cluster/"+what, []string{"per_zone", "count", "nodes"}
+	if !l.has(path) || l.at(path).kind != nodeMapping {
+		return errSkipped
+	}
 	if len(l.given(path, ways...)) == 0 {
-		return l.refuse(path, "needs one of: "+strings.Join(ways, ", "))
+		return l.refuse(path, what+" needs one of: "+strings.Join(ways, ", "))
 	}
 	if err := l.exclusive(path, ways...); err != nil {
 		return err
@@ -178,14 +216,14 @@ func (l *loader) checkDelays(link *Link, path string, usual time.Duration) *Erro
 		return l.refuse(path+"/measured", fmt.Sprintf("measured holds 1 to %d delays", delaysMax))
 	}
 	for i, text := range link.Measured {
-		delay, problem, suggestion := units.Parse(text, units.Durations, "duration")
-		if problem == "" && (delay < 0 || delay > int64(time.Minute)) {
-			problem = "a delay lies between 0s and 1m"
+		delay, problem := quantity.Duration(text)
+		if problem == nil && (delay < 0 || delay > time.Minute) {
+			problem = &quantity.Problem{Message: "a delay must be from 0s to 1m"}
 		}
-		if problem != "" {
-			return l.refuse(fmt.Sprintf("%s/measured[%d]", path, i), problem, suggestion)
+		if problem != nil {
+			return l.refuse(fmt.Sprintf("%s/measured[%d]", path, i), problem.Message, problem.Suggestion)
 		}
-		link.Delays = append(link.Delays, time.Duration(delay))
+		link.Delays = append(link.Delays, delay)
 	}
 	return nil
 }
@@ -204,29 +242,38 @@ func (l *loader) applyFlush(c *Cluster) *Error {
 	return nil
 }
 
-// mistakesMax is how many are told at once.
-const mistakesMax = 50
-
-// properties reads those at a path, which may be a whole file that somebody has copied: the error
-// tells of every name that cannot be used, and finds them by leaving out, one by one, those that are refused.
-func properties[T any](l *loader, path string, given []KV, parse func([]KV) (T, error)) (T, *Error) {
+// parseProperties parses the properties at a path. It finds all errors by leaving out each
+// refused property in turn.
+func parseProperties[T any](l *loader, path string, given []KV, parse func([]KV) (T, error)) (T, *Error) {
 	settings, err := parse(given)
-	var wrong *Error
-	next := &wrong
-	for range mistakesMax {
-		if err == nil {
+	var first *Error
+	incomplete := l.failed(path)
+	for next := &first; err != nil; {
+		e, _ := errors.AsType[*config.Error](err)
+		at := slices.IndexFunc(given, func(kv KV) bool { return e != nil && kv.Name == e.Name })
+		// A rule between two properties may be broken only because one of them has been left out.
+		if !incomplete || at >= 0 && (e.NameWrong || failsAlone(given[at], parse, e)) {
+			*next = l.property(path, err)
+			next = &(*next).Next
+		}
+		if at < 0 || len(given) > keysMax/10 {
 			break
 		}
-		*next = l.property(path, err)
-		next = &(*next).Next
-		var e *config.Error
-		if !errors.As(err, &e) || !e.NameWrong {
-			break // without a value others may be wrong that are not
-		}
-		given = slices.DeleteFunc(slices.Clone(given), func(kv KV) bool { return kv.Name == e.Name })
+		incomplete = incomplete || !e.NameWrong
+		given = slices.Delete(slices.Clone(given), at, at+1)
 		_, err = parse(given)
 	}
-	return settings, wrong
+	if first == nil && incomplete {
+		first = errSkipped
+	}
+	return settings, first
+}
+
+// failsAlone reports whether a property has the same error without the others.
+func failsAlone[T any](kv KV, parse func([]KV) (T, error), with *config.Error) bool {
+	_, err := parse([]KV{kv})
+	alone, ok := errors.AsType[*config.Error](err)
+	return ok && *alone == *with
 }
 
 // property lays out an error of package config or clientconfig.
@@ -274,47 +321,68 @@ func (l *loader) knownZone(s *Scenario, zone, path string) *Error {
 	if slices.Contains(s.Cluster.Zones, zone) {
 		return nil
 	}
+	if l.failed("cluster/zones") || len(s.Cluster.Zones) == 0 {
+		return errSkipped
+	}
 	return l.unknown(l.at(path), "zone", zone, s.Cluster.Zones)
 }
 
-func (l *loader) checkTopics(s *Scenario) *Error {
-	brokers := s.Cluster.brokerCount()
-	replicas := int64(0)
+func (l *loader) checkTopics(s *Scenario) {
 	if len(s.Topics) == 0 {
-		return l.refuse("topics", "topics must name at least one topic")
+		l.step("topics", func() *Error { return l.refuse("topics", "topics must name at least one topic") })
 	}
+	replicas := int64(0)
 	for i := range s.Topics {
 		t, path := &s.Topics[i], fmt.Sprintf("topics[%d]", i)
 		if !legalTopic(t.Name) || strings.HasPrefix(t.Name, "__") {
-			return l.refuse(path+"/name", "not a legal topic name")
+			l.report(path, l.refuse(path+"/name", "a topic's name has 1 to 249 letters (A-Z, a-z), digits, dots, dashes or underscores, and does not start with __"))
 		}
-		if t.ReplicationFactor > brokers {
-			return l.refuse(path+"/replication.factor", fmt.Sprintf("replication.factor is larger than the number of brokers, which is %d", brokers))
+		if brokers := s.Cluster.brokerCount(); t.ReplicationFactor > brokers && !l.failed(nodePaths...) {
+			l.report(path+"/replication.factor", l.refuse(path+"/replication.factor", fmt.Sprintf("replication.factor is larger than the number of brokers, which is %d", brokers)))
 		}
-		settings, err := config.ParseTopic(t.Config, s.Cluster.Brokers.Settings.TopicDefaults)
-		if err != nil {
-			return l.property(path+"/config", err)
+		if !l.tooManyErrors() {
+			l.report(path+"/config", l.checkTopicConfig(s, t, path))
 		}
-		if settings.MinInsyncReplicas > t.ReplicationFactor {
-			place := path + "/config//min.insync.replicas="
-			if !l.has(place) {
-				place = path + "/replication.factor"
-			}
-			return l.refuse(place, fmt.Sprintf("min.insync.replicas %d can never be reached with replication.factor %d", settings.MinInsyncReplicas, t.ReplicationFactor))
-		}
-		t.Settings = settings
-		if replicas += t.Partitions * t.ReplicationFactor; replicas > replicasMax {
-			return l.refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax))
+		before := replicas
+		if replicas += t.Partitions * t.ReplicationFactor; replicas > replicasMax && before <= replicasMax {
+			l.report(path, l.refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax)))
 		}
 	}
-	return nil
 }
 
-func (l *loader) topic(s *Scenario, name, path string) (*Topic, *Error) {
-	if t := s.Topic(name); t != nil {
-		return t, nil
+func (l *loader) checkTopicConfig(s *Scenario, t *Topic, path string) (err *Error) {
+	parse := func(given []KV) (config.Topic, error) {
+		return config.ParseTopic(given, s.Cluster.Brokers.Settings.TopicDefaults)
 	}
-	return nil, l.unknown(l.at(path), "topic", name, s.topics(func(string) bool { return true }))
+	if t.Settings, err = parseProperties(l, path+"/config", t.Config, parse); err != nil {
+		return err
+	}
+	if t.Settings.MinInsyncReplicas <= t.ReplicationFactor || t.ReplicationFactor == 0 {
+		return nil
+	}
+	place := path + "/config//min.insync.replicas="
+	if !l.has(place) {
+		place = path + "/replication.factor"
+	}
+	return l.refuse(place, fmt.Sprintf("min.insync.replicas %d can never be reached with replication.factor %d", t.Settings.MinInsyncReplicas, t.ReplicationFactor))
+}
+
+// topic returns the topic that the value at a path names. One with an error of its own is errSkipped.
+func (l *loader) topic(s *Scenario, name, path string) (*Topic, *Error) {
+	if l.topics == nil {
+		l.topics = make(map[string]int, len(s.Topics))
+		for i := range s.Topics {
+			l.topics[s.Topics[i].Name] = i
+		}
+	}
+	i, known := l.topics[name]
+	switch {
+	case len(s.Topics) == 0, known && l.failed("topics") && l.failed(fmt.Sprintf("topics[%d]", i)):
+		return nil, errSkipped
+	case !known:
+		return nil, l.unknown(l.at(path), "topic", name, s.topics(func(string) bool { return true }))
+	}
+	return &s.Topics[i], nil
 }
 
 // placed checks spread and zone, which exclude each other.
@@ -337,7 +405,7 @@ func (l *loader) within(path string, at, limit time.Duration, what string) *Erro
 
 // legalName reports whether s can name a zone, a client or a scenario.
 func legalName(s string) bool {
-	return s != "" && len(s) <= 64 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" && s[0] != '-'
+	return legalTopic(s) && len(s) <= 64 && s[0] != '-' && s[0] != '.'
 }
 
 // legalTopic is Kafka's rule for topic names.

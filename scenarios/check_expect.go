@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 func (l *loader) checkExpect(s *Scenario) *Error {
@@ -167,12 +167,12 @@ func (l *loader) checkRecovery(s *Scenario, r *Recovery, path string) *Error {
 	case r.Baseline:
 		return nil
 	}
-	value, problem, suggestion := units.Parse(r.ReachText, percentUnits, "percentage")
-	if problem == "" && (value <= 0 || value > 1_000_000) {
-		problem = "reach must be above 0%, which cannot fail, and at most 100%"
+	value, problem := quantity.Percent(r.ReachText)
+	if problem != nil {
+		return l.failAt(n, problem.Message, problem.Suggestion)
 	}
-	if problem != "" {
-		return l.failAt(n, problem, suggestion)
+	if value <= 0 || value > 1_000_000 {
+		return l.failAt(n, "reach must be above 0%, which cannot fail, and at most 100%")
 	}
 	r.Reach = PPM(value)
 	return nil

@@ -26,22 +26,13 @@ func (l *loader) checkTimeline(s *Scenario) *Error {
 	if len(s.Timeline) > eventsMax {
 		return l.refuse("timeline", fmt.Sprintf("more than %d events in the timeline", eventsMax))
 	}
-	if err := l.addBrokers(s); err != nil {
-		return err
-	}
+	l.step("timeline", func() *Error { return l.addBrokers(s) }, nodePaths...)
 	for i := range s.Timeline {
-		e, path := &s.Timeline[i], fmt.Sprintf("timeline[%d]", i)
-		n := l.at(path)
-		e.Line = n.line
-		if (e.Fault == "") == (e.Operator == "") {
-			return l.failAt(n, "an event has either a fault or an operator's action")
-		}
-		v, _ := findVerb(e.Verb())
-		for _, part := range []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkTargets, l.checkVerb} {
-			if err := part(s, e, v, path); err != nil {
-				return err
-			}
-		}
+		path := fmt.Sprintf("timeline[%d]", i)
+		l.step(path, func() *Error { return l.checkEvent(s, &s.Timeline[i], path) })
+	}
+	if l.failed("cluster", "topics", "workload", "timeline") {
+		return nil
 	}
 	if err := l.checkUpgrades(s); err != nil {
 		return err
@@ -53,6 +44,29 @@ func (l *loader) checkTimeline(s *Scenario) *Error {
 		return err
 	}
 	return l.checkHits(s)
+}
+
+func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
+	n := l.at(path)
+	e.Line = n.line
+	if (e.Fault == "") == (e.Operator == "") {
+		return l.failAt(n, `an event needs either the key "fault" or the key "operator"`)
+	}
+	v, _ := findVerb(e.Verb())
+	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan}
+	adds := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator == "add_brokers" })
+	if !l.failed(nodePaths...) && !(adds && l.failed("timeline")) {
+		parts = append(parts, l.checkTargets)
+		if !l.failed("cluster", "topics", "workload") {
+			parts = append(parts, l.checkVerb)
+		}
+	}
+	for _, part := range parts {
+		if err := part(s, e, v, path); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // addBrokers lists the brokers that the timeline adds, whose names other events may
@@ -191,6 +205,9 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 		place += "/value"
 	}
 	n := l.at(place)
+	if l.failed("workload") && (t.Kind == TargetClients || t.Kind == TargetCoordinatorOf) {
+		return errSkipped
+	}
 	switch t.Kind {
 	case TargetZone:
 		return l.knownZone(s, t.Zone, place)

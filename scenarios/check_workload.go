@@ -1,13 +1,16 @@
 package scenarios
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -51,49 +54,77 @@ func (l *loader) checkChoice(choices []choice, key, word, path string) *Error {
 	return nil
 }
 
-func (l *loader) checkProducers(s *Scenario) *Error {
-	if len(s.Workload.Producers) == 0 {
-		return l.refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing")
+func (l *loader) checkProducers(s *Scenario) {
+	if len(s.Workload.Producers) == 0 && !l.failed("workload") {
+		l.report("workload/producers", l.refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing"))
 	}
 	clients := int64(0)
-	for i := range s.Workload.Producers {
+	for i := 0; i < len(s.Workload.Producers) && !l.tooManyErrors(); i++ {
 		p, path := &s.Workload.Producers[i], fmt.Sprintf("workload/producers[%d]", i)
-		if err := l.uniqueClient(s, p.Name, path, i, -1); err != nil {
-			return err
+		if !l.checkClients(s, clientEntry{p.Name, p.Zone, p.Count}, path, &clients) {
+			continue
 		}
-		if clients += p.Count; clients > clientsMax {
-			return l.refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax))
-		}
-		if err := l.placed(s, path, p.Zone); err != nil {
-			return err
-		}
-		topic, err := l.topic(s, p.Topic, path+"/topic")
-		if err != nil {
-			return err
-		}
-		if err := l.checkLoad(s, p, path); err != nil {
-			return err
-		}
-		settings, err := properties(l, path+"/config", p.Config, clientconfig.ParseProducer)
-		if err != nil {
-			return err
-		}
-		p.Settings = settings
-		if err := l.checkRecordKeys(p, topic, path); err != nil {
-			return err
-		}
-		if err := l.checkTransaction(s, p, topic, path); err != nil {
-			return err
-		}
-		if largest := min(topic.Settings.MaxMessageBytes, settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
-			return l.refuse(path+"/message_size", fmt.Sprintf("no record of %d bytes fits: max.message.bytes and max.request.size allow %d, of which its batch needs %d and more",
-				p.MessageSize, largest, framingBytesMin))
-		}
-		if err := l.checkProducerLimits(p, path); err != nil {
-			return err
-		}
+		var topic *Topic
+		var err *Error
+		l.step(path+"/topic", func() *Error { topic, err = l.topic(s, p.Topic, path+"/topic"); return err })
+		l.step(path+"/executor", func() *Error { return l.checkLoad(s, p, path) }, below(path, loadKeys)...)
+		l.step(path+"/keys", func() *Error { return l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys") })
+		p.Settings, err = parseProperties(l, path+"/config", p.Config, clientconfig.ParseProducer)
+		l.report(path+"/config", err)
+		l.step(path, func() *Error { return l.checkRecords(s, p, topic, path) }, "cluster")
 	}
-	return nil
+}
+
+// loadKeys are the keys of a producer that checkLoad reads.
+var loadKeys = []string{"?", "rate", "stages", "vus", "records", "message_size", "start_at", "for"}
+
+func below(path string, keys []string) (paths []string) {
+	for _, key := range keys {
+		paths = append(paths, path+"/"+key)
+	}
+	return paths
+}
+
+// clientEntry is what entries of producers and of consumers have in common.
+type clientEntry struct {
+	name, zone string
+	count      int64
+}
+
+// checkClients checks an entry's name and placement, and adds its clients to total. It reports
+// whether the entry is a mapping, which can be checked further.
+func (l *loader) checkClients(s *Scenario, entry clientEntry, path string, total *int64) bool {
+	if l.at(path).kind != nodeMapping {
+		return false
+	}
+	l.step(path+"/name", func() *Error {
+		if l.clients[entry.name] {
+			return l.refuse(path+"/name", "another entry of producers or consumers has this name")
+		}
+		l.clients[entry.name] = true
+		return l.checkName(path+"/name", "a client", entry.name)
+	})
+	l.step(path+"/zone", func() *Error { return l.placed(s, path, entry.zone) })
+	before := *total
+	if *total += entry.count; *total > clientsMax && before <= clientsMax {
+		l.report(path, l.refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax)))
+	}
+	return true
+}
+
+// checkRecords checks that the topic takes what the producer sends.
+func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path string) *Error {
+	if err := l.checkRecordKeys(p, topic, path); err != nil {
+		return err
+	}
+	if err := l.checkTransaction(s, p, topic, path); err != nil {
+		return err
+	}
+	if largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
+		return l.refuse(path+"/message_size", fmt.Sprintf("a record of %d bytes is too large: max.message.bytes and max.request.size allow %d, and a batch adds at least %d",
+			p.MessageSize, largest, framingBytesMin))
+	}
+	return l.checkProducerLimits(p, path)
 }
 
 // checkProducerLimits refuses settings with which Java's producer fails every send.
@@ -193,12 +224,40 @@ func (s *Scenario) Transactional(topic string) bool {
 	return slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return p.Topic == topic && p.Transaction.Every > 0 }) || s.copied(topic)
 }
 
+// impliedExecutors give the executor of a producer that names none: that of the first key it has.
+var impliedExecutors = [][2]string{
+	{"stages", "ramping-arrival-rate"}, {"rate", "constant-arrival-rate"}, {"records", "shared-iterations"}, {"vus", "constant-vus"},
+}
+
+// convertByteRate turns a rate that was written in bytes into records of the producer's size.
+func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
+	bytes, inBytes := l.byteRates[path]
+	if !inBytes {
+		return nil
+	}
+	records, problem := quantity.RateOf(big.NewRat(bytes, int64(p.MessageSize)), time.Second)
+	if problem != nil {
+		return l.refuse(path, problem.Message)
+	}
+	*rate = Rate(records)
+	return nil
+}
+
 func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
+	for _, implied := range impliedExecutors {
+		if p.Executor == "" && l.has(path+"/"+implied[0]) {
+			p.Executor = implied[1]
+		}
+	}
+	if p.Executor == "" {
+		return l.refuse(path, "a producer needs a load: give it a rate, such as rate: 1000/s, or an executor")
+	}
 	if err := l.checkChoice(executors, "executor", p.Executor, path); err != nil {
 		return err
 	}
-	if err := l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys"); err != nil {
-		return err
+	l.report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
+	for i := range p.Stages {
+		l.report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
 	}
 	if l.has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
 		return l.refuse(path+"/rate", "a rate of nothing is no load")
@@ -220,60 +279,28 @@ func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
 	return l.within(path+"/for", p.StartAt+p.For, s.Duration, "the end of the load")
 }
 
-// uniqueClient holds names apart, since clients are named after their groups.
-func (l *loader) uniqueClient(s *Scenario, name, path string, producers, consumers int) *Error {
-	if !legalName(name) {
-		return l.refuse(path+"/name", "a client's name is made of a-z, 0-9, - and _")
-	}
-	var earlier []string
-	for i := range s.Workload.Producers {
-		if i < producers || consumers >= 0 {
-			earlier = append(earlier, s.Workload.Producers[i].Name)
+func (l *loader) checkConsumers(s *Scenario) {
+	clients := int64(0)
+	for i := 0; i < len(s.Workload.Consumers) && !l.tooManyErrors(); i++ {
+		c, path := &s.Workload.Consumers[i], fmt.Sprintf("workload/consumers[%d]", i)
+		if !l.checkClients(s, clientEntry{c.Name, c.Zone, c.Count}, path, &clients) {
+			continue
 		}
+		l.step(path+"/topic", func() *Error { return l.knownTopics(s, c.Topics, path+"/topic") })
+		l.step(path+"/start_at", func() *Error { return l.checkTimes(s, c, path) }, below(path, []string{"stop_at", "pauses", "stalls"})...)
+		l.report(path+"/config", l.checkConsumerConfig(s, c, path))
+		l.step(path, func() *Error { return l.checkShare(s, c, path) }, "cluster", "groups")
+		l.step(path, func() *Error { return l.checkCopy(s, c, path) }, "cluster")
 	}
-	for i := range max(0, consumers) {
-		earlier = append(earlier, s.Workload.Consumers[i].Name)
-	}
-	if slices.Contains(earlier, name) {
-		return l.refuse(path+"/name", "another group of clients has this name")
-	}
-	return nil
 }
 
-func (l *loader) checkConsumers(s *Scenario) *Error {
-	clients := int64(0)
-	for i := range s.Workload.Consumers {
-		c, path := &s.Workload.Consumers[i], fmt.Sprintf("workload/consumers[%d]", i)
-		if err := l.uniqueClient(s, c.Name, path, 0, i); err != nil {
-			return err
-		}
-		if clients += c.Count; clients > clientsMax {
-			return l.refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax))
-		}
-		if err := l.placed(s, path, c.Zone); err != nil {
-			return err
-		}
-		for j, name := range c.Topics {
-			place := fmt.Sprintf("%s/topic[%d]", path, j)
-			if _, err := l.topic(s, name, place); err != nil {
-				return err
-			}
-		}
-		if len(c.Topics) == 0 {
-			return l.refuse(path+"/topic", "topic must name at least one topic")
-		}
-		if err := l.checkTimes(s, c, path); err != nil {
-			return err
-		}
-		if err := l.checkConsumerConfig(s, c, path); err != nil {
-			return err
-		}
-		if err := l.checkShare(s, c, path); err != nil {
-			return err
-		}
-		if err := l.checkCopy(s, c, path); err != nil {
-			return err
-		}
+func (l *loader) knownTopics(s *Scenario, names []string, path string) *Error {
+	if len(names) == 0 {
+		return l.refuse(path, "topic must name at least one topic")
+	}
+	for i := 0; i < len(names) && !l.tooManyErrors(); i++ {
+		_, err := l.topic(s, names[i], fmt.Sprintf("%s[%d]", path, i))
+		l.report(path, err)
 	}
 	return nil
 }
@@ -283,9 +310,15 @@ func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Err
 	if c.Share {
 		parse = clientconfig.ParseShareConsumer
 	}
-	settings, err := properties(l, path+"/config", c.Config, parse)
+	settings, err := parseProperties(l, path+"/config", c.Config, parse)
 	if err != nil {
 		return err
+	}
+	if c.Group = cmp.Or(c.Group, settings.GroupID); c.Group == "" && !l.failed(path+"/group", path+"/?") {
+		return l.refuse(path, `a consumer needs the key "group", or group.id in its config`)
+	}
+	if c.Group == "" || l.failed("cluster") {
+		return errSkipped
 	}
 	if settings.GroupID != "" && settings.GroupID != c.Group {
 		return l.refuse(path+"/config//group.id=", "group.id contradicts the key group", c.Group)

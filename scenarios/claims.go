@@ -12,8 +12,9 @@ import (
 // the weakest topic that it is about decides. slower is how much longer than in the simulation one pass of
 // a cleaner may take.
 func (s *Scenario) Claims(slower time.Duration) (claims lin.Claims) {
+	faults := faultsByFactor{}
 	compute := func(topics []string) lin.Claims {
-		c := s.configuration(topics)
+		c := s.configuration(topics, faults)
 		c.Compaction.PassMillis += slower.Milliseconds()
 		return lin.ComputeClaims(c)
 	}
@@ -46,7 +47,7 @@ func (s *Scenario) Claims(slower time.Duration) (claims lin.Claims) {
 
 // NoPhantomReads is the claim of that name, which is made only where a scenario asks for it.
 func (s *Scenario) NoPhantomReads() lin.Claim {
-	return lin.NoPhantomReads(s.configuration(s.topics(s.written)))
+	return lin.NoPhantomReads(s.configuration(s.topics(s.written), faultsByFactor{}))
 }
 
 // about lists the written topics that a claim is about, and tells whether it is one about

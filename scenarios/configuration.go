@@ -24,7 +24,7 @@ const (
 
 // configuration is what the claims are a function of: of some topics and of those who write
 // them the weakest decide.
-func (s *Scenario) configuration(topics []string) *lin.Configuration {
+func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Configuration {
 	c := &lin.Configuration{
 		EligibleLeaders: s.LeastLevel(config.EligibleLeaderReplicasVersion) > 0, EpochValidation: true,
 		ReplicationFactor: math.MaxInt, MinInsyncReplicas: math.MaxInt,
@@ -77,9 +77,9 @@ func (s *Scenario) configuration(topics []string) *lin.Configuration {
 		ReplicationFactor: int(b.ShareCoordinator.TopicReplicationFactor), MinInsyncReplicas: int(b.ShareCoordinator.TopicMinISR),
 		UncleanElection: b.TopicDefaults.UncleanLeaderElection,
 	}
-	c.Faults = faultTraits(s, c.ReplicationFactor)
+	c.Faults = faults.of(s, c.ReplicationFactor)
 	for _, g := range []*lin.GroupTraits{&c.Groups, &c.Transactions, &c.ShareState} {
-		g.Faults = faultTraits(s, g.ReplicationFactor)
+		g.Faults = faults.of(s, g.ReplicationFactor)
 	}
 	c.Compaction = compactionTraits(s)
 	c.DeadLetters = slices.ContainsFunc(s.Groups, func(g Group) bool { return s.DeadLetterQueue(g.Name) != "" })
@@ -87,6 +87,16 @@ func (s *Scenario) configuration(topics []string) *lin.Configuration {
 	c.Faults.PartitionsAdded = s.Grows()
 	c.Faults.ProducerStateExpires = s.ProducersExpire()
 	return c
+}
+
+// faultsByFactor caches faultTraits, which would otherwise be computed four times for every topic.
+type faultsByFactor map[int]lin.FaultTraits
+
+func (f faultsByFactor) of(s *Scenario, replicationFactor int) lin.FaultTraits {
+	if _, known := f[replicationFactor]; !known {
+		f[replicationFactor] = faultTraits(s, replicationFactor)
+	}
+	return f[replicationFactor]
 }
 
 // runLimit bounds how long a run takes, whatever happens in it.

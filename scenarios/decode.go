@@ -5,12 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
-
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // field is one key of a struct, read from its tags.
@@ -18,9 +14,11 @@ type field struct {
 	key              string
 	index            int
 	required         bool
-	named            bool // a mapping from names to structs
-	repeats          bool // a list that may hold a word twice
-	bytes            bool // a bandwidth that may be written as the bytes of a second
+	named            bool   // a mapping from names to structs
+	repeats          bool   // a list that may hold a word twice
+	perSecond        bool   // a size that is the bytes of a second, and may be written as a bandwidth
+	bare             bool   // a size whose unit may be left out, as in Kafka
+	short            string // the key of a mapping that a single value stands for
 	byDefault        string
 	hasDefault       bool
 	minimum, maximum string
@@ -46,7 +44,7 @@ func fieldsOf(t reflect.Type) []field {
 		}
 		f := field{key: key, index: i, required: tag.Get("need") == "yes", named: tag.Get("named") == "yes", repeats: tag.Get("repeats") == "yes",
 			minimum: tag.Get("min"), maximum: tag.Get("max"), doc: tag.Get("doc")}
-		f.bytes = tag.Get("bytes") == "yes"
+		f.perSecond, f.bare, f.short = tag.Get("per") == "second", tag.Get("bare") == "yes", tag.Get("short")
 		f.byDefault, f.hasDefault = tag.Lookup("default")
 		if words := tag.Get("enum"); words != "" {
 			f.words = vocabulary(words)
@@ -84,12 +82,27 @@ func (l *loader) refuse(path, message string, meant ...string) *Error {
 
 // unknown refuses a word that is none of those that are known.
 func (l *loader) unknown(n *node, what, got string, known []string) *Error {
-	return l.fail(n, fmt.Sprintf("unknown %s; known are: %s", what, strings.Join(known, ", ")), got, nearest(got, known))
+	return l.fail(n, fmt.Sprintf("unknown %s; choose from: %s", what, listNames(known)), got, nearest(got, known))
 }
+
+// knownDefaults holds a struct of each type with its defaults, which are slow to parse for every entry.
+var knownDefaults sync.Map
 
 // setDefaults fills in the defaults of a struct and the structs in it.
 func (l *loader) setDefaults(v reflect.Value) {
+	known, ok := knownDefaults.Load(v.Type())
+	if !ok {
+		known = l.parseDefaults(v.Type())
+		knownDefaults.Store(v.Type(), known)
+	}
 	for _, f := range fieldsOf(v.Type()) {
+		v.Field(f.index).Set(known.(reflect.Value).Field(f.index))
+	}
+}
+
+func (l *loader) parseDefaults(of reflect.Type) reflect.Value {
+	v := reflect.New(of).Elem()
+	for _, f := range fieldsOf(of) {
 		target := v.Field(f.index)
 		if f.hasDefault {
 			if err := l.decode(&node{text: f.byDefault}, "", f, target); err != nil {
@@ -99,9 +112,12 @@ func (l *loader) setDefaults(v reflect.Value) {
 			l.setDefaults(target)
 		}
 	}
+	return v
 }
 
+// decodeStruct reports the errors of single keys itself, and goes on with the others.
 func (l *loader) decodeStruct(n *node, path, what string, v reflect.Value) *Error {
+	l.setDefaults(v)
 	if n.kind != nodeMapping {
 		return l.failAt(n, fmt.Sprintf("%s must be a mapping, not %s", what, nodeKindNames[n.kind]))
 	}
@@ -110,25 +126,45 @@ func (l *loader) decodeStruct(n *node, path, what string, v reflect.Value) *Erro
 	for i, f := range fields {
 		keys[i] = f.key
 	}
-	l.setDefaults(v)
+	var meant []string
 	for i, key := range n.keys {
-		at := slices.Index(keys, key.text)
-		if at < 0 {
-			return l.failAt(key, "unknown key in "+what, nearest(key.text, keys))
-		}
-		if n.values[i].kind == nodeNull {
-			return l.fail(key, fmt.Sprintf("%s has no value", key.text), "")
-		}
-		if err := l.decode(n.values[i], join(path, key.text), fields[at], v.Field(fields[at].index)); err != nil {
-			return err
+		at, value := slices.Index(keys, key.text), n.values[i]
+		switch {
+		case l.tooManyErrors():
+			l.report(path, errSkipped)
+		case at < 0:
+			meant = append(meant, nearest(key.text, keys))
+			l.report(join(path, cmp.Or(meant[len(meant)-1], "?")), l.failAt(key, "unknown key in "+what, meant[len(meant)-1]))
+		case value.kind == nodeNull && !fields[at].required && slices.Contains(mayBeEmpty, key.text):
+		case value.kind == nodeNull:
+			meant = append(meant, key.text)
+			l.report(join(path, key.text), l.fail(key, key.text+" has no value", ""))
+		default:
+			l.report(join(path, key.text), l.decodeField(value, join(path, key.text), fields[at], v))
 		}
 	}
 	for _, f := range fields {
-		if f.required && !l.has(join(path, f.key)) {
-			return l.failAt(n, fmt.Sprintf("%s needs the key %q", what, f.key))
+		switch place := join(path, f.key); {
+		case !f.required || l.has(place):
+		case slices.Contains(meant, f.key) || l.failed(join(path, "?")):
+			l.report(place, errSkipped)
+		default:
+			l.report(place, l.failAt(n, fmt.Sprintf("%s needs the key %q", what, f.key)))
 		}
 	}
 	return nil
+}
+
+// mayBeEmpty are the keys that are left without a value when all of their entries are commented out.
+var mayBeEmpty = []string{"config", "consumers", "groups", "overrides", "quotas", "timeline", "description"}
+
+// decodeField sets one field of a struct. Which Kafka properties are known depends on the struct.
+func (l *loader) decodeField(n *node, path string, f field, owner reflect.Value) *Error {
+	if out, ok := owner.Field(f.index).Addr().Interface().(*[]KV); ok {
+		l.places[path] = n
+		return l.decodeConfig(n, path, configKinds()[owner.Type()], out)
+	}
+	return l.decode(n, path, f, owner.Field(f.index))
 }
 
 func join(path, key string) string {
@@ -148,8 +184,6 @@ func (l *loader) decode(n *node, path string, f field, v reflect.Value) *Error {
 		v = v.Elem()
 	}
 	switch out := v.Addr().Interface().(type) {
-	case *[]KV:
-		return l.decodeProperties(n, path, f.key, out)
 	case *Levels:
 		return l.decodeProperties(n, path, f.key, (*[]KV)(out))
 	case *Target:
@@ -172,132 +206,7 @@ func (l *loader) decode(n *node, path string, f field, v reflect.Value) *Error {
 	if n.kind != nodeScalar {
 		return l.failAt(n, fmt.Sprintf("%s must be a single value, not %s", f.key, nodeKindNames[n.kind]))
 	}
-	return l.decodeScalar(n, f, v)
-}
-
-func (l *loader) decodeScalar(n *node, f field, v reflect.Value) *Error {
-	var problem, suggestion string
-	var number int64
-	bounded := true
-	switch out := v.Addr().Interface().(type) {
-	case *time.Duration:
-		number, problem, suggestion = units.Parse(n.text, units.Durations, "duration")
-		*out = time.Duration(number)
-	case *Size:
-		number, problem, suggestion = units.Parse(n.text, units.Sizes, "size")
-		*out = Size(number)
-	case *Bandwidth:
-		number, problem, suggestion = units.Parse(n.text, bandwidthUnits, "bandwidth")
-		if size, bad, _ := units.Parse(n.text, units.Sizes, "size"); f.bytes && bad == "" && max(size, -size) < 1<<60 {
-			number, problem = 8*size, ""
-		}
-		*out = Bandwidth(number)
-	case *PPM:
-		number, problem, suggestion = units.Parse(n.text, percentUnits, "percentage")
-		f.minimum, f.maximum = cmp.Or(f.minimum, "0%"), cmp.Or(f.maximum, "100%")
-		*out = PPM(number)
-	case *Hundredths:
-		var ok bool
-		number, ok = units.Scale(n.text, 100)
-		if !ok || number < 1 || number > 500 {
-			problem = "must be a number from 0.01 to 5.00 with two decimals"
-		}
-		*out, bounded = Hundredths(number), false
-	case *Rate:
-		*out, problem, suggestion = parseRate(n.text)
-		bounded = false
-	case *Range:
-		*out, problem, suggestion = parseRange(n.text)
-		bounded = false
-	case *Flush:
-		*out, problem, suggestion = parseFlush(n.text)
-		bounded = false
-	case *Seed:
-		seed, err := ParseSeed(n.text)
-		if err != nil {
-			problem = err.Error()
-		}
-		*out, bounded = seed, false
-	case *int64:
-		var err error
-		if number, err = strconv.ParseInt(n.text, 10, 64); err != nil {
-			problem = f.key + " must be a whole number"
-		}
-		*out = number
-	case *bool:
-		*out, bounded = n.text == "true", false
-		if n.text != "true" && n.text != "false" {
-			problem, suggestion = f.key+" must be true or false", nearestBool(n.text)
-		}
-	case *string:
-		*out, bounded = n.text, false
-		problem, suggestion = checkWord(n.text, f)
-	default:
-		panic(fmt.Sprintf("scenarios: no decoder for %T of key %s", out, f.key))
-	}
-	if problem == "" && bounded {
-		problem = checkBounds(number, f, v)
-	}
-	if problem != "" {
-		return l.failAt(n, problem, suggestion)
-	}
-	return nil
-}
-
-// nearestBool knows the other words of YAML 1.1 for true and false.
-func nearestBool(text string) string {
-	switch strings.ToLower(text) {
-	case "yes", "on", "y", "1":
-		return "true"
-	case "no", "off", "n", "0":
-		return "false"
-	}
-	return nearest(text, []string{"true", "false"})
-}
-
-// checkWord holds a string to its list of words, if it has one.
-func checkWord(text string, f field) (problem, suggestion string) {
-	if text == "" {
-		return f.key + " must not be empty", ""
-	}
-	if len(f.words) == 0 || slices.Contains(f.words, text) {
-		return "", ""
-	}
-	return fmt.Sprintf("unknown %s; known are: %s", f.key, strings.Join(f.words, ", ")), nearest(text, f.words)
-}
-
-// checkBounds holds a number to the min and max of its tag, which are written
-// in the unit of the type.
-func checkBounds(number int64, f field, v reflect.Value) string {
-	limit := func(text string) int64 {
-		table := map[reflect.Type][]units.Unit{
-			reflect.TypeFor[time.Duration](): units.Durations, reflect.TypeFor[Size](): units.Sizes,
-			reflect.TypeFor[Bandwidth](): bandwidthUnits, reflect.TypeFor[PPM](): percentUnits,
-		}[v.Type()]
-		if table == nil {
-			n, err := strconv.ParseInt(text, 10, 64)
-			if err != nil {
-				panic("scenarios: bound of " + f.key + ": " + err.Error())
-			}
-			return n
-		}
-		n, problem, _ := units.Parse(text, table, "bound")
-		if problem != "" {
-			panic("scenarios: bound of " + f.key + ": " + problem)
-		}
-		return n
-	}
-	low := f.minimum
-	if low == "" && v.Type() != reflect.TypeFor[int64]() {
-		low = "0"
-	}
-	if low != "" && number < limit(low) {
-		return fmt.Sprintf("%s must be at least %s", f.key, low)
-	}
-	if f.maximum != "" && number > limit(f.maximum) {
-		return fmt.Sprintf("%s must be at most %s", f.key, f.maximum)
-	}
-	return ""
+	return l.decodeScalar(n, path, f, v)
 }
 
 // decodeSlice reads a list of structs, or a mapping from names to structs.
@@ -316,11 +225,8 @@ func (l *loader) decodeSlice(n *node, path string, f field, v reflect.Value) *Er
 		if f.named {
 			l.places[itemPath+"/name"] = n.keys[i]
 			out.Index(i).FieldByName("Name").SetString(n.keys[i].text)
-			what = f.key + " " + n.keys[i].text
 		}
-		if err := l.decodeStruct(value, itemPath, what, out.Index(i)); err != nil {
-			return err
-		}
+		l.report(itemPath, l.decodeStruct(value, itemPath, what, out.Index(i)))
 	}
 	if out.Len() > 0 { // an empty list is as none
 		v.Set(out)
@@ -328,29 +234,49 @@ func (l *loader) decodeSlice(n *node, path string, f field, v reflect.Value) *Er
 	return nil
 }
 
-// decodeWords reads a list of words; a single word is a list of one.
+// decodeWords reads a list of words, in which each range stands for its names.
 func (l *loader) decodeWords(n *node, path string, f field, out *[]string) *Error {
-	items := n.values
-	if n.kind == nodeScalar {
-		items = []*node{n}
-	} else if n.kind != nodeSequence {
+	if n.kind != nodeScalar && n.kind != nodeSequence {
 		return l.failAt(n, fmt.Sprintf("%s must be a list, not %s", f.key, nodeKindNames[n.kind]))
 	}
 	*out = nil // and stays so without items: an empty list is as none
-	for i, item := range items {
-		l.places[fmt.Sprintf("%s[%d]", path, i)] = item
+	seen := map[string]bool{}
+	for _, item := range itemsOf(n) {
 		if item.kind != nodeScalar {
-			return l.failAt(item, fmt.Sprintf("%s holds single words, not %s", f.key, nodeKindNames[item.kind]))
+			return l.failAt(item, fmt.Sprintf("each entry of %s must be a single word, not %s", f.key, nodeKindNames[item.kind]))
 		}
-		if problem, suggestion := checkWord(item.text, f); problem != "" {
-			return l.failAt(item, problem, suggestion)
+		names, err := l.namesOf(item)
+		if err != nil {
+			return err
 		}
-		if !f.repeats && slices.Contains(*out, item.text) {
-			return l.failAt(item, f.key+" names it twice")
+		for _, name := range names {
+			word, problem := parseWord(name, f)
+			if problem != nil {
+				return l.failAt(item, problem.Message, problem.Suggestion)
+			}
+			if !f.repeats && seen[word] {
+				return l.fail(item, f.key+" lists this twice", word)
+			}
+			l.places[fmt.Sprintf("%s[%d]", path, len(*out))] = item
+			*out, seen[word] = append(*out, word), true
 		}
-		*out = append(*out, item.text)
 	}
 	return nil
+}
+
+// itemsOf returns the entries of a list. A single value is a list of its words between commas.
+func itemsOf(n *node) []*node {
+	if n.kind != nodeScalar {
+		return n.values
+	}
+	if !strings.Contains(n.text, ",") || strings.Contains(n.text, "{") {
+		return []*node{n}
+	}
+	var items []*node
+	for word := range strings.SplitSeq(n.text, ",") {
+		items = append(items, n.withText(strings.TrimSpace(word)))
+	}
+	return items
 }
 
 func (l *loader) decodeSets(n *node, path string, f field, out *[][]string) *Error {

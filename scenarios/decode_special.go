@@ -8,41 +8,6 @@ import (
 	"strings"
 )
 
-// decodeProperties reads a mapping of Kafka properties. A list becomes Kafka's
-// comma-separated text.
-func (l *loader) decodeProperties(n *node, path, what string, out *[]KV) *Error {
-	if n.kind != nodeMapping {
-		meant := ""
-		if lines := strings.Fields(n.text); len(lines) > 0 && strings.Contains(lines[0], "=") { // of a .properties file
-			meant = strings.Replace(lines[0], "=", ": ", 1)
-		}
-		return l.failAt(n, fmt.Sprintf("%s must be a mapping of Kafka properties, not %s", what, nodeKindNames[n.kind]), meant)
-	}
-	for i, value := range n.values {
-		key := n.keys[i]
-		text := value.text
-		switch value.kind {
-		case nodeMapping:
-			return l.failAt(key, "a Kafka property is one word with dots, its value is not a mapping")
-		case nodeSequence:
-			words := make([]string, len(value.values))
-			for j, item := range value.values {
-				if item.kind != nodeScalar {
-					return l.failAt(item, "a Kafka list holds single words, not "+nodeKindNames[item.kind])
-				}
-				words[j] = item.text
-			}
-			text = strings.Join(words, ",")
-		case nodeNull:
-			return l.fail(key, fmt.Sprintf("%s has no value", key.text), "")
-		}
-		l.places[path+"//"+key.text] = key
-		l.places[path+"//"+key.text+"="] = value
-		*out = append(*out, KV{Name: key.text, Value: text})
-	}
-	return nil
-}
-
 // decodeTarget reads a bare word or a mapping with one key.
 func (l *loader) decodeTarget(n *node, path string, out *Target) *Error {
 	keys, words := targetWords()
@@ -52,7 +17,7 @@ func (l *loader) decodeTarget(n *node, path string, out *Target) *Error {
 	case n.kind != nodeMapping || len(n.keys) != 1:
 		return l.failAt(n, "a target is one word or a mapping with one key, such as { zone: b } or { nodes: [broker-1, broker-2] }")
 	}
-	key, value := n.keys[0], n.values[0]
+	key, value := n.keys[0].withText(spelled(n.keys[0].text, keys)), n.values[0]
 	if !slices.Contains(keys, key.text) {
 		return l.unknown(key, "target", key.text, keys)
 	}
@@ -88,6 +53,7 @@ func (l *loader) decodeTarget(n *node, path string, out *Target) *Error {
 }
 
 func (l *loader) decodeTargetWord(n *node, text string, words []string, out *Target) *Error {
+	text = spelled(text, words)
 	for _, form := range targetForms {
 		if form.key == "" && form.word == text {
 			out.Kind, out.Text = form.kind, text
@@ -156,34 +122,34 @@ func (l *loader) decodeAssertions(n *node, path, what string, out *[]Assertion) 
 		return l.failAt(n, what+" asserts nothing: name a metric, or leave it out")
 	}
 	for i, key := range n.keys {
-		m, ok := findMetric(key.text)
+		m, ok := findMetric(spelled(key.text, names))
 		if !ok {
-			return l.unknown(key, "metric", key.text, names)
-		}
-		l.places[path+"/"+key.text] = key
-		value := n.values[i]
-		if value.kind != nodeMapping {
-			if err := l.decodeAssertionTexts(value, m, "", out); err != nil {
-				return err
-			}
+			l.report(path, l.unknown(key, "metric", key.text, names))
 			continue
 		}
-		if len(value.keys) == 0 {
-			return l.failAt(value, m.name+" has no assertion, such as "+exampleOf(m))
+		l.places[path+"/"+m.name] = key
+		l.report(path, l.decodeMetric(n.values[i], path+"/"+m.name, m, out))
+	}
+	return nil
+}
+
+func (l *loader) decodeMetric(n *node, path string, m metric, out *[]Assertion) *Error {
+	if n.kind != nodeMapping {
+		return l.decodeAssertionTexts(n, m, "", out)
+	}
+	if len(n.keys) == 0 {
+		return l.failAt(n, m.name+" needs an assertion, such as "+exampleOf(m))
+	}
+	for i, series := range n.keys {
+		l.places[path+"/"+series.text] = series
+		if !slices.Contains(m.series, series.text) && m.clients == "" {
+			return l.failAt(series, fmt.Sprintf("%s has no such series; it has: %s", m.name, strings.Join(m.series, ", ")), nearest(series.text, m.series))
 		}
-		for j, series := range value.keys {
-			l.places[path+"/"+key.text+"/"+series.text] = series
-			if !slices.Contains(m.series, series.text) && m.clients == "" {
-				return l.failAt(series, fmt.Sprintf("%s has no such series; it has: %s", m.name, strings.Join(m.series, ", ")), nearest(series.text, m.series))
-			}
-			name := series.text
-			if name == "count" || name == "total" {
-				name = ""
-			}
-			if err := l.decodeAssertionTexts(value.values[j], m, name, out); err != nil {
-				return err
-			}
+		name := series.text
+		if name == "count" || name == "total" {
+			name = ""
 		}
+		l.report(path, l.decodeAssertionTexts(n.values[i], m, name, out))
 	}
 	return nil
 }
@@ -202,7 +168,8 @@ func (l *loader) decodeAssertionTexts(n *node, m metric, series string, out *[]A
 		}
 		a, problem, suggestion := parseAssertion(m, series, item.text)
 		if problem != "" {
-			return l.failAt(item, problem, suggestion)
+			l.report("expect", l.failAt(item, problem, suggestion))
+			continue
 		}
 		*out = append(*out, a)
 	}

@@ -35,7 +35,7 @@ type Event struct {
 	Duplicate PPM           `key:"duplicate" default:"0%" doc:"link: share of packets sent twice."`
 	Reorder   PPM           `key:"reorder" default:"0%" doc:"link: share of packets overtaken by packets of other connections."`
 	Corrupt   PPM           `key:"corrupt" default:"0%" doc:"link: share of packets damaged on the way; TCP's checksum finds them, so that they count as lost."`
-	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" bytes:"yes" doc:"link: capacity while the fault lasts, for each direction, shared by all that it covers. disk: what the device moves in a second while the fault lasts, such as 10MB. 0bit leaves it as it is."`
+	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" doc:"link: capacity while the fault lasts, for each direction, shared by all that it covers. disk: what the device moves in a second while the fault lasts, such as 10MB. 0bit leaves it as it is."`
 
 	API  string `key:"api" doc:"hold_rpc: the Kafka request that is held back, for example Fetch."`
 	From Target `key:"from" doc:"hold_rpc: the node that sends it."`
@@ -64,7 +64,7 @@ type Event struct {
 	Gap       time.Duration `key:"gap" default:"0s" min:"0s" max:"1h" doc:"rolling_restart, and upgrade or downgrade of software: an extra wait before the next node. recreate_topic: for how long there is no topic of that name."`
 	Partition string        `key:"partition" doc:"move_leader, reassign, poison_pill, delete_records: topic/partition. reset_offsets: the only one that is meant."`
 
-	Throttle Size `key:"throttle" default:"0B" max:"1TiB" doc:"reassign: bytes a second that each broker may send and get for it, as kafka-reassign-partitions --throttle has it; 0B is no limit. What the partition's replicas in sync are sent counts, too; where that leaves less than producers write, the move never ends."`
+	Throttle Size `key:"throttle" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"reassign: bytes a second that each broker may send and get for it, as kafka-reassign-partitions --throttle has it; 0B is no limit. What the partition's replicas in sync are sent counts, too; where that leaves less than producers write, the move never ends."`
 
 	Offset int64 `key:"offset" default:"-1" min:"-1" doc:"delete_records: the first that stays; -1 stands for the high watermark, up to which everything goes."`
 

@@ -13,11 +13,12 @@ const forEver = 720 * time.Hour
 // timeline but without a time. What does not say for how long it lasts does so until it is ended. The
 // error is an *Error.
 func (s *Scenario) EventNow(text []byte) (*Event, error) {
-	l := &loader{source: source{file: "event"}, places: map[string]*node{}}
+	l := newLoader("event")
 	n, err := l.parse(text)
 	if err != nil {
 		return nil, err
 	}
+	n = l.canonical(n, reflect.TypeFor[Event]())
 	given := func(key string) int {
 		return slices.IndexFunc(n.keys, func(k *node) bool { return k.text == key })
 	}
@@ -36,11 +37,10 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 			}
 		}
 	}
-	if err := l.decodeStruct(n, "timeline[0]", "the event", reflect.ValueOf(&now.Timeline[0]).Elem()); err != nil {
-		return nil, err
-	}
+	l.report("timeline[0]", l.decodeStruct(n, "timeline[0]", "the event", reflect.ValueOf(&now.Timeline[0]).Elem()))
 	l.places["timeline[0]"] = n
-	if err := l.checkTimeline(&now); err != nil {
+	l.report("timeline", l.checkTimeline(&now))
+	if err := l.allErrors(); err != nil {
 		return nil, err
 	}
 	return &now.Timeline[0], nil

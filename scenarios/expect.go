@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/units"
 )
 
@@ -171,7 +172,7 @@ var safetyClaims = []struct{ name, doc string }{
 
 // parseAssertion reads "p99<20ms", "max <= 15s" and "==0".
 func parseAssertion(m metric, series, text string) (Assertion, string, string) {
-	a := Assertion{Metric: m.name, Series: series, Unit: m.unit, Text: strings.ReplaceAll(text, " ", "")}
+	a := Assertion{Metric: m.name, Series: series, Unit: m.unit, Text: comparisonSigns.Replace(strings.Join(strings.Fields(text), ""))}
 	at := strings.IndexAny(a.Text, "<>=!")
 	if at < 0 {
 		return a, "an assertion needs a comparison, for example " + exampleOf(m), ""
@@ -191,43 +192,56 @@ func parseAssertion(m metric, series, text string) (Assertion, string, string) {
 		}
 		return a, "unknown comparison; known are: <, <=, ==, !=, >=, >", a.Text[:at] + meant + limit
 	}
-	a.Stat = a.Text[:at]
-	if a.Stat == "count" {
-		a.Stat = ""
-	}
+	a.Stat = statisticOf(a.Text[:at])
 	switch {
 	case a.Stat == "" && m.stats != nil:
 		return a, fmt.Sprintf("%s is a distribution; say which statistic, one of: %s", m.name, strings.Join(m.stats, ", ")), ""
 	case a.Stat != "" && m.stats == nil:
 		return a, fmt.Sprintf("%s is one number, without statistics; write it like %s", m.name, exampleOf(m)), a.Text[at:]
 	case a.Stat != "" && !slices.Contains(m.stats, a.Stat):
-		meant := strings.NewReplacer("(", "", ")", "", ".", "").Replace(a.Stat) // as k6 writes p(99.9)
-		if !slices.Contains(m.stats, meant) {
-			meant = nearest(a.Stat, m.stats)
-		}
-		return a, fmt.Sprintf("unknown statistic; %s has: %s", m.name, strings.Join(m.stats, ", ")), meant
+		return a, fmt.Sprintf("unknown statistic; %s has: %s", m.name, strings.Join(m.stats, ", ")), nearest(a.Stat, m.stats)
 	}
 	if strings.ContainsAny(rest, "<>=!&|") {
 		return a, `an assertion is one comparison; write several as a list, like ["p99<20ms", "max<1s"]`, ""
 	}
-	var problem, suggestion string
+	var problem *quantity.Problem
 	switch m.unit {
 	case UnitDuration:
-		a.Limit, problem, suggestion = units.Parse(rest, units.Durations, "duration")
+		a.Limit, problem = parseNanos(rest)
 	case UnitShare:
-		a.Limit, problem, suggestion = units.Parse(rest, percentUnits, "percentage")
+		a.Limit, problem = quantity.Percent(rest)
 	case UnitBytes:
-		a.Limit, problem, suggestion = units.Parse(rest, units.Sizes, "size")
+		a.Limit, problem = parseBytes(rest, field{perSecond: strings.HasSuffix(m.name, "_throughput")})
 	case UnitCount:
-		var ok bool
-		if a.Limit, ok = units.Scale(rest, 1); !ok {
-			problem = fmt.Sprintf("%s is compared with a whole number", m.name)
-		}
+		a.Limit, problem = parseCount(rest, "the limit of "+m.name)
 	}
-	if problem == "" {
-		problem = a.pointless()
+	if problem != nil {
+		return a, problem.Message, problem.Suggestion
 	}
-	return a, problem, suggestion
+	return a, a.pointless(), ""
+}
+
+var comparisonSigns = strings.NewReplacer("≤", "<=", "≥", ">=", "≠", "!=")
+
+// statisticSpellings are the names that k6, Prometheus and others have for the statistics.
+var statisticSpellings = map[string]string{
+	"count": "", "avg": "mean", "average": "mean", "med": "p50", "median": "p50", "minimum": "min", "maximum": "max",
+	"p99.9": "p999", "p99.99": "p9999", "p100": "max", "p0": "min",
+}
+
+// statisticOf reads p99, P99, p(99), p99.9, p(99.9) and avg.
+func statisticOf(text string) string {
+	text = strings.ToLower(text)
+	if inner, ok := strings.CutPrefix(text, "p("); ok && strings.HasSuffix(inner, ")") {
+		text = "p" + strings.TrimSuffix(inner, ")")
+	}
+	if strings.Contains(text, ".") {
+		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	}
+	if name, ok := statisticSpellings[text]; ok {
+		return name
+	}
+	return text
 }
 
 // Latencies are kept between these bounds; what is out of range counts as the bound.

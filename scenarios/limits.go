@@ -17,6 +17,9 @@ const (
 	depthMax       = 24
 	keysMax        = 10_000
 	emptyValuesMax = 5_000
+	anchorsMax     = 10_000
+	// expandedMax bounds the values that aliases, defaults and ranges add to those of the file.
+	expandedMax = 1_000_000
 	// pathBytesMax bounds the paths, such as $.topics.orders.config, that the library builds for every value.
 	pathBytesMax = 128 << 20
 )
@@ -98,15 +101,20 @@ func (n *nesting) open(opener token.Type, column, keyBytes int) {
 // checkTokens refuses a file that would be costly to parse.
 func (s *source) checkTokens(tokens token.Tokens) *Error {
 	open := nesting{{}}
-	pathBytes, emptyValues := 0, 0
+	pathBytes, emptyValues, anchors := 0, 0, 0
 	previous := &token.Token{Position: &token.Position{}}
 	for _, t := range tokens {
 		at, before := t.Position, len(open)
 		switch t.Type {
 		case token.CommentType:
 			continue
-		case token.AnchorType, token.TagType:
-			return s.fail(place(at.Line, at.Column), noAnchors, t.Value)
+		case token.TagType:
+			return s.fail(place(at.Line, at.Column), noTags, t.Value)
+		case token.AnchorType:
+			if before := beforeComments(previous.Prev); before != nil && before.Type == token.AnchorType || previous.Type == token.AnchorType {
+				return s.fail(place(at.Line, at.Column), "a value can have only one anchor", "")
+			}
+			anchors++
 		case token.SequenceStartType, token.MappingStartType, token.SequenceEntryType, token.MappingKeyType:
 			open.open(t.Type, at.Column, 0)
 		case token.MappingValueType:
@@ -131,6 +139,8 @@ func (s *source) checkTokens(tokens token.Tokens) *Error {
 			problem = fmt.Sprintf("more than %d keys in one mapping", keysMax)
 		case emptyValues > emptyValuesMax:
 			problem = fmt.Sprintf("more than %d entries without a value", emptyValuesMax)
+		case anchors > anchorsMax:
+			problem = fmt.Sprintf("more than %d anchors", anchorsMax)
 		case pathBytes > pathBytesMax:
 			problem = "too many values below such long keys; shorten the keys"
 		}

@@ -264,8 +264,6 @@ func TestUnitsAreExact(t *testing.T) {
 		{"1KiB", units.Sizes, 1024, true},
 		{"1.5KiB", units.Sizes, 1536, true},
 		{"5Gbit", bandwidthUnits, 5e9, true},
-		{"0.0001%", percentUnits, 1, true},
-		{"0.00001%", percentUnits, 0, false},
 		{"0", units.Durations, 0, true},
 		{".5s", units.Durations, 0, false},
 		{"s", units.Durations, 0, false},

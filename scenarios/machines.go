@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/units"
 )
 
@@ -26,31 +27,24 @@ func (r Range) String() string {
 // rangeMax bounds both ends of a Range.
 const rangeMax = time.Hour
 
-// parseRange reads "4s" and "3s..5s".
-func parseRange(text string) (r Range, problem, suggestion string) {
+// parseRange reads 4s, 3s..5s, 3..5s and 3s-5s.
+func parseRange(text string) (r Range, problem *quantity.Problem) {
 	low, high, two := strings.Cut(text, "..")
-	if !two {
-		if from, to, dash := strings.Cut(text, "-"); dash && from != "" {
-			return r, "a range is written like 3s..5s", strings.TrimSpace(from) + ".." + strings.TrimSpace(to)
-		}
+	if from, to, dash := strings.Cut(text, "-"); !two && dash && from != "" {
+		low, high = from, to
+	} else if !two {
 		high = low
 	}
-	for _, end := range []struct {
-		text string
-		to   *time.Duration
-	}{{low, &r.Min}, {high, &r.Max}} {
-		n, problem, suggestion := units.Parse(strings.TrimSpace(end.text), units.Durations, "duration")
-		if problem != "" && two {
-			return r, "each end of a range is a duration with its unit, like 3s..5s", ""
-		} else if problem != "" {
-			return r, problem, suggestion
-		}
-		*end.to = time.Duration(n)
+	if r.Max, problem = quantity.Duration(high); problem != nil {
+		return r, problem
 	}
-	if r.Min < 0 || r.Max < r.Min || r.Max > rangeMax {
-		return r, "must be from 0s to 1h, with the lower end of a range first", ""
+	if unit := strings.TrimLeft(high, "0123456789. "); strings.Trim(low, "0123456789. ") == "" && !strings.ContainsAny(unit, "0123456789") {
+		low += unit
 	}
-	return r, "", ""
+	if r.Min, problem = quantity.Duration(low); problem == nil && (r.Min < 0 || r.Max < r.Min || r.Max > rangeMax) {
+		problem = &quantity.Problem{Message: "must be from 0s to 1h, with the lower end of a range first"}
+	}
+	return r, problem
 }
 
 // Override is what some brokers have instead of the cluster's settings and machines.
@@ -69,7 +63,7 @@ type DiskOverride struct {
 	WriteLatency *time.Duration `key:"write_latency" min:"0s" max:"10s" doc:"As in cluster.disks."`
 	SyncLatency  *time.Duration `key:"sync_latency" min:"0s" max:"10s" doc:"As in cluster.disks."`
 	ReadLatency  *time.Duration `key:"read_latency" min:"0s" max:"10s" doc:"As in cluster.disks."`
-	Bandwidth    *Size          `key:"bandwidth" max:"1TiB" doc:"As in cluster.disks."`
+	Bandwidth    *Size          `key:"bandwidth" per:"second" max:"1TiB" doc:"As in cluster.disks."`
 	IOPS         *int64         `key:"iops" min:"0" max:"10000000" doc:"As in cluster.disks."`
 	Capacity     *Size          `key:"capacity" max:"1PiB" doc:"As in cluster.disks."`
 	PageCache    *Size          `key:"page_cache" min:"16MB" max:"1TiB" doc:"As in cluster.disks."`
@@ -175,8 +169,8 @@ func (l *loader) checkMachines(s *Scenario) *Error {
 		return l.refuse("cluster/disks/dirty_limit", dirtyAboveCache(&d))
 	}
 	for i := range c.Brokers.Overrides {
-		if err := l.checkOverride(s, i); err != nil {
-			return err
+		if path := fmt.Sprintf("cluster/brokers/overrides[%d]", i); !l.failed(path) {
+			l.report(path, l.checkOverride(s, i))
 		}
 	}
 	return nil
@@ -206,7 +200,7 @@ func (l *loader) checkOverride(s *Scenario, index int) *Error {
 	for _, n := range covered {
 		base := earlier.Machine(n).Settings
 		update := func(kvs []KV) (config.Broker, error) { return config.UpdateBroker(base, kvs) }
-		if _, err := properties(l, path+"/config", o.Config, update); err != nil {
+		if _, err := parseProperties(l, path+"/config", o.Config, update); err != nil {
 			return err
 		}
 		if d := c.Machine(n).Disks; d.DirtyLimit > d.PageCache && (o.Disks.DirtyLimit != nil || o.Disks.PageCache != nil) {

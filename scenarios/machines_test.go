@@ -104,8 +104,7 @@ func TestMachineMistakes(t *testing.T) {
 		return machineFile{brokers: "per_zone: 1, overrides: [{ " + text + " }]"}
 	}
 	for want, f := range map[string]machineFile{
-		`did you mean "3s..5s"`:                       {brokers: "per_zone: 1, start_time: 3s-5s"},
-		"each end of a range is a duration":           {brokers: "per_zone: 1, start_time: 3..5s"},
+		"a duration needs a unit":                     {brokers: "per_zone: 1, start_time: 3..5"},
 		"the lower end of a range first":              {brokers: "per_zone: 1, start_time: 5s..3s"},
 		"(2GB) is larger than page_cache (1GB)":       {cluster: "disks: { page_cache: 1GB, dirty_limit: 2GB }"},
 		"needs nodes or zone":                         override("cpu_speed: 2"),

@@ -11,8 +11,8 @@ import (
 // said there is no limit.
 type Quota struct {
 	Client                 string `key:"client" need:"yes" doc:"Whose it is, by client.id: the name of producers or consumers unless their config has another, or admin, who carries out what operators do. <default> stands for every client.id without quotas of its own."`
-	ProducerByteRate       Size   `key:"producer_byte_rate" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may write to each broker."`
-	ConsumerByteRate       Size   `key:"consumer_byte_rate" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may read from each broker."`
+	ProducerByteRate       Size   `key:"producer_byte_rate" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may write to each broker."`
+	ConsumerByteRate       Size   `key:"consumer_byte_rate" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may read from each broker."`
 	ControllerMutationRate int64  `key:"controller_mutation_rate" default:"0" min:"0" max:"1000000" doc:"Partitions a second that all of them together may create and delete."`
 }
 

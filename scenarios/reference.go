@@ -14,17 +14,20 @@ import (
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
+// quantityPattern admits every spelling of a number with a unit. The loader checks the unit.
+const quantityPattern = `^[-+P]?T?\.?[0-9]`
+
 // typeNames are the words for scalar types, with an example.
 var typeNames = []struct {
 	of            reflect.Type
 	name, pattern string
 }{
-	{reflect.TypeFor[time.Duration](), "duration (`1m30s`, `1500us`)", `^-?([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h|d))+$|^0$`},
-	{reflect.TypeFor[Size](), "size (`1KiB`, `100B`)", `^[0-9]+(\.[0-9]+)?(B|KiB|MiB|GiB|TiB|PiB|kB|MB|GB|TB)$|^0$`},
-	{reflect.TypeFor[Bandwidth](), "bandwidth (`5Gbit`)", `^[0-9]+(\.[0-9]+)?(bit|kbit|Mbit|Gbit|Tbit)$|^0$`},
-	{reflect.TypeFor[PPM](), "percentage (`0.5%`)", `^[0-9]+(\.[0-9]+)?%$|^0$`},
-	{reflect.TypeFor[Rate](), "rate (`5000/s`)", `^[0-9]+/(s|m|h)$`},
-	{reflect.TypeFor[Range](), "duration or range (`4s`, `3s..5s`)", `^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+( ?\.\. ?([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)?$|^0$`},
+	{reflect.TypeFor[time.Duration](), "duration", quantityPattern},
+	{reflect.TypeFor[Size](), "size", quantityPattern},
+	{reflect.TypeFor[Bandwidth](), "bandwidth", quantityPattern},
+	{reflect.TypeFor[PPM](), "percentage", quantityPattern},
+	{reflect.TypeFor[Rate](), "rate", quantityPattern},
+	{reflect.TypeFor[Range](), "duration or range (`4s`, `3s..5s`)", quantityPattern},
 	{reflect.TypeFor[Assignment](), "lists of brokers (`[[1, 2], [2, 3]]`)", ""},
 	{reflect.TypeFor[Hundredths](), "number", ""},
 	{reflect.TypeFor[Seed](), "whole number", ""},
@@ -299,6 +302,13 @@ func writeInert(b *bytes.Buffer, rows []*config.Property) {
 func Schema() []byte {
 	root := schemaOf(reflect.TypeFor[Scenario]())
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
+	root["patternProperties"] = object{"^x-": object{"description": "Ignored; a place for anchors."}}
+	defaults := object{}
+	for _, kind := range defaultsTypes {
+		defaults[kind.key] = object{"$ref": "#/properties/workload/properties/" + kind.key + "/items"}
+	}
+	defaults["topics"] = object{"$ref": "#/properties/topics/additionalProperties"}
+	root["properties"].(object)["defaults"] = object{"type": "object", "additionalProperties": false, "properties": defaults, "description": defaultsDoc}
 	root["title"] = "Windtunnel scenario"
 	out, err := json.MarshalIndent(root, "", "  ") // maps are written in the order of their keys
 	if err != nil {
@@ -308,6 +318,18 @@ func Schema() []byte {
 }
 
 type object = map[string]any
+
+const defaultsDoc = "Keys that all topics, producers or consumers have unless they set their own."
+
+// hasDefaultsKey reports whether the top-level key defaults may supply a struct's required keys.
+func hasDefaultsKey(t reflect.Type) bool {
+	for _, kind := range defaultsTypes {
+		if kind.of == t {
+			return true
+		}
+	}
+	return false
+}
 
 func schemaOf(t reflect.Type) object {
 	properties, needs := object{}, []string{}
@@ -319,9 +341,12 @@ func schemaOf(t reflect.Type) object {
 		if t.Field(f.index).Type == reflect.TypeFor[[]KV]() {
 			property["properties"] = schemaOfProperties(t)
 		}
+		if f.short != "" {
+			property["type"] = []string{"object", "string", "integer"}
+		}
 		property["description"] = f.doc
 		properties[f.key] = property
-		if f.required {
+		if f.required && !hasDefaultsKey(t) {
 			needs = append(needs, f.key)
 		}
 	}
@@ -353,7 +378,7 @@ func schemaOfField(t reflect.Type, f field) object {
 	case reflect.TypeFor[Hundredths]():
 		return object{"type": "number"}
 	case reflect.TypeFor[[]KV]():
-		return object{"type": "object"}
+		return object{"type": []string{"object", "string", "array", "null"}}
 	case reflect.TypeFor[Levels]():
 		return object{"type": "object", "additionalProperties": object{"type": "integer"}}
 	case reflect.TypeFor[[]Assertion]():
@@ -364,9 +389,8 @@ func schemaOfField(t reflect.Type, f field) object {
 		return schemaOfTarget()
 	}
 	if _, pattern := typeName(t); pattern != "" {
-		if f.bytes {
-			_, size := typeName(reflect.TypeFor[Size]())
-			pattern += "|" + size
+		if f.bare {
+			return object{"type": []string{"string", "integer"}, "pattern": pattern}
 		}
 		return object{"anyOf": []object{{"type": "string", "pattern": pattern}, {"const": 0}}}
 	}

@@ -18,6 +18,8 @@ import (
 // defaults have been filled in and Kafka properties parsed.
 type Scenario struct {
 	File string // the name under which it was loaded
+	// PropertyWarnings name the Kafka properties of the file that were ignored or translated.
+	PropertyWarnings []string
 
 	Name        string        `key:"name" need:"yes" doc:"The scenario's name: lower-case letters, digits and dashes."`
 	Description string        `key:"description" doc:"One sentence that says what happens."`
@@ -40,8 +42,8 @@ type Scenario struct {
 type Cluster struct {
 	Behavior    string      `key:"behavior" default:"apache-kafka" enum:"apache-kafka|windtunnel" doc:"Whose rules the nodes follow where Apache Kafka and Windtunnel's own broker differ; see fidelity.md."`
 	Zones       []string    `key:"zones" need:"yes" doc:"Failure domains; each is also the rack of its brokers."`
-	Controllers Controllers `key:"controllers" need:"yes" doc:"The metadata quorum. Controllers are nodes of their own, named controller-1 and so on."`
-	Brokers     Brokers     `key:"brokers" need:"yes" doc:"The brokers, named broker-1 and so on."`
+	Controllers Controllers `key:"controllers" short:"count" need:"yes" doc:"The metadata quorum. Controllers are nodes of their own, named controller-1 and so on."`
+	Brokers     Brokers     `key:"brokers" short:"count" need:"yes" doc:"The brokers, named broker-1 and so on."`
 	Network     Network     `key:"network" doc:"Latency and capacity between nodes."`
 	Disks       Disks       `key:"disks" doc:"The disk of each node."`
 }
@@ -83,8 +85,8 @@ type AddedBroker struct {
 
 // Network describes the links of a healthy cluster.
 type Network struct {
-	SameZone  Link       `key:"same_zone" doc:"Between two machines of one zone: nodes, or a client and a node."`
-	CrossZone Link       `key:"cross_zone" doc:"Between different zones."`
+	SameZone  Link       `key:"same_zone" short:"latency" doc:"Between two machines of one zone: nodes, or a client and a node."`
+	CrossZone Link       `key:"cross_zone" short:"latency" doc:"Between different zones."`
 	Links     []ZoneLink `key:"links" doc:"Between particular zones, instead of cross_zone or same_zone: a region that is far away."`
 	Interface Bandwidth  `key:"interface" default:"0bit" doc:"Capacity of each machine's network interface, in and out, for all of its connections together; 0bit is no limit."`
 
@@ -115,7 +117,7 @@ type Disks struct {
 	WriteLatency time.Duration `key:"write_latency" default:"100us" min:"0s" max:"10s" doc:"Time for a write to reach the page cache."`
 	SyncLatency  time.Duration `key:"sync_latency" default:"500us" min:"0s" max:"10s" doc:"Time for fsync."`
 	ReadLatency  time.Duration `key:"read_latency" default:"100us" min:"0s" max:"10s" doc:"Time for a read that the page cache does not answer."`
-	Bandwidth    Size          `key:"bandwidth" default:"500MB" max:"1TiB" doc:"Bytes a second; 0B is no limit."`
+	Bandwidth    Size          `key:"bandwidth" per:"second" default:"500MB" max:"1TiB" doc:"Bytes a second; 0B is no limit."`
 	IOPS         int64         `key:"iops" default:"0" min:"0" max:"10000000" doc:"Operations a second, each of at most 256 KiB; 0 is no limit."`
 	PageCache    Size          `key:"page_cache" min:"16MB" max:"1TiB" doc:"Memory in which the operating system keeps files; older records are read from the disk. Without this key it is 8GiB."`
 	DirtyLimit   Size          `key:"dirty_limit" min:"1MB" max:"1TiB" doc:"Bytes that may wait in the page cache to be written (vm.dirty_bytes). Write-back starts at half of it; above it, writers go at the pace of the disk. Without this key it is an eighth of page_cache."`
@@ -132,7 +134,7 @@ type Topic struct {
 	Settings          config.Topic // Config on top of the brokers' defaults
 
 	Replicas Assignment `key:"replicas" doc:"The brokers of each partition, the preferred leader first. Without this key the controller places them."`
-	History  History    `key:"history" doc:"Records that the topic holds when the scenario begins; see [machines.md](machines.md#topics-with-history)."`
+	History  History    `key:"history" short:"size" doc:"Records that the topic holds when the scenario begins; see [machines.md](machines.md#topics-with-history)."`
 }
 
 // Group is what a group of consumers has for itself from the start.
@@ -146,7 +148,12 @@ func (t *Topic) Compacted() bool { return t.Settings.CleanupPolicy.Has(config.Cl
 
 // TopicIndex is where a topic stands among all; -1 if there is none of that name.
 func (s *Scenario) TopicIndex(name string) int {
-	return slices.IndexFunc(s.Topics, func(t Topic) bool { return t.Name == name })
+	for i := range s.Topics {
+		if s.Topics[i].Name == name {
+			return i
+		}
+	}
+	return -1
 }
 
 // Topic is the topic with a name, or nil.
@@ -192,17 +199,17 @@ type Producer struct {
 	Spread       string        `key:"spread" enum:"zones" doc:"zones deals the clients to the zones in turn, which is the default."`
 	Zone         string        `key:"zone" doc:"Puts all of them in one zone instead."`
 	Topic        string        `key:"topic" need:"yes" doc:"The topic that they write."`
-	Executor     string        `key:"executor" need:"yes" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations" doc:"How load is made. The arrival rates are open models: a stall does not lower the offered load."`
+	Executor     string        `key:"executor" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations" doc:"How load is made. The arrival rates are open models: a stall does not lower the offered load."`
 	Rate         Rate          `key:"rate" doc:"Records a second by all of them together (constant-arrival-rate; first rate of ramping-arrival-rate)."`
 	Stages       []Stage       `key:"stages" doc:"Rates to move to in straight lines (ramping-arrival-rate)."`
 	VUs          int64         `key:"vus" min:"1" max:"10000" doc:"Records in flight at a time in each producer (constant-vus)."`
 	ThinkTime    time.Duration `key:"think_time" default:"0s" min:"0s" max:"1h" doc:"Pause after an acknowledgement before the next record (constant-vus)."`
 	Records      int64         `key:"records" min:"1" max:"1000000000000" doc:"Records in all, sent as fast as the cluster takes them (shared-iterations)."`
-	MessageSize  Size          `key:"message_size" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
-	Keys         Keys          `key:"keys" doc:"How keys are chosen."`
+	MessageSize  Size          `key:"message_size" bare:"yes" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
+	Keys         Keys          `key:"keys" short:"distribution" doc:"How keys are chosen."`
 	Tombstones   PPM           `key:"tombstones" default:"0%" doc:"Share of records that have a key and no value: a compacted topic forgets the key. What identifies such a record stands in a header. Needs keys."`
 	BatchRecords int64         `key:"batch_records" default:"0" min:"0" max:"100000" doc:"Close every batch at this many records; 0 leaves it to batch.size and linger.ms."`
-	Transaction  Transaction   `key:"transaction" doc:"Has each send its records in transactions, under its name as transactional.id."`
+	Transaction  Transaction   `key:"transaction" short:"every" doc:"Has each send its records in transactions, under its name as transactional.id."`
 	StartAt      time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
 	For          time.Duration `key:"for" default:"0s" min:"0s" max:"720h" doc:"How long they send; 0s is until the duration ends."`
 	Config       []KV          `key:"config" doc:"Kafka producer properties, by their Kafka names; see config.md."`
@@ -240,7 +247,7 @@ type Keys struct {
 // Consumer is a group of identical consumers.
 type Consumer struct {
 	Name           string        `key:"name" need:"yes" doc:"Name of the clients, which are called name-1 and so on, and the client.id of all of them unless config has another."`
-	Group          string        `key:"group" need:"yes" doc:"The consumer group that they join."`
+	Group          string        `key:"group" doc:"The consumer group that they join. It is required unless config has group.id."`
 	Share          bool          `key:"share" default:"false" doc:"Whether it is a share group (KIP-932), a queue: each record goes to one of its members, whoever has time, and again to any of them until one accepts it. Members are Java's KafkaShareConsumer."`
 	Release        PPM           `key:"release" default:"0%" doc:"With share, the records that the application gives back, as when it has failed and another attempt may succeed. Each of release and reject sets share.acknowledgement.mode: explicit."`
 	Reject         PPM           `key:"reject" default:"0%" doc:"With share, the records that the application rejects, as those that nobody can work on: they are delivered no more."`

@@ -98,7 +98,10 @@ func newEditor(data []byte, name string) (*editor, error) {
 	if root.kind != nodeMapping {
 		return nil, e.failAt(root, "the scenario must be a mapping, not "+nodeKindNames[root.kind])
 	}
-	e.root = root
+	e.root = e.canonical(root, reflect.TypeFor[Scenario]())
+	if problem := e.allErrors(); problem != nil {
+		return nil, problem
+	}
 	return e, nil
 }
 

@@ -75,8 +75,11 @@ func (l *loader) checkGroups(s *Scenario) *Error {
 		if name := s.Groups[i].Name; !slices.Contains(known, name) {
 			return l.refuse(path+"/name", "no consumer joins this group", nearest(name, known))
 		}
-		if _, err := config.ParseGroup(s.Groups[i].Config, s.Cluster.Brokers.Settings.Groups); err != nil {
-			return l.property(path+"/config", err)
+		parse := func(given []KV) (config.Groups, error) {
+			return config.ParseGroup(given, s.Cluster.Brokers.Settings.Groups)
+		}
+		if _, err := parseProperties(l, path+"/config", s.Groups[i].Config, parse); err != nil {
+			return err
 		}
 		if err := l.checkQueue(s, s.Groups[i].Name, path+"/config//"+queueProperty+"="); err != nil {
 			return err
@@ -118,7 +121,7 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 // what follows.
 func (l *loader) checkShare(s *Scenario, c *Consumer, path string) *Error {
 	for i := range s.Workload.Consumers {
-		if o := &s.Workload.Consumers[i]; o.Group == c.Group && o.Share != c.Share {
+		if o := &s.Workload.Consumers[i]; o.Group == c.Group && o.Share != c.Share && !l.failed(fmt.Sprintf("workload/consumers[%d]", i)) {
 			return l.refuse(path+"/group", "other consumers join it as a group of the other kind: all or none of its members say share: true")
 		}
 	}

@@ -15,7 +15,7 @@ type Assignment [][]int32
 // History is the records that a topic holds when the scenario begins.
 type History struct {
 	Size        Size          `key:"size" need:"yes" min:"1kB" max:"100TiB" doc:"Bytes of the whole topic, one copy, spread evenly over its partitions."`
-	MessageSize Size          `key:"message_size" min:"32B" max:"16MiB" doc:"Bytes of a record's value; 1KiB without this key."`
+	MessageSize Size          `key:"message_size" bare:"yes" min:"32B" max:"16MiB" doc:"Bytes of a record's value; 1KiB without this key."`
 	Age         time.Duration `key:"age" min:"1s" max:"8760h" doc:"Age of the oldest record; the others follow evenly up to the start. Without this key it is an hour, or retention.ms if that is less."`
 }
 

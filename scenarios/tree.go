@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
@@ -13,7 +15,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 )
 
-const noAnchors = "anchors, aliases, tags and directives are not used in scenario files"
+const noTags = "YAML tags and directives are not supported; the key decides a value's type"
 
 // nodeKind is what a node of the tree is.
 type nodeKind uint8
@@ -28,7 +30,7 @@ const (
 var nodeKindNames = [...]string{"a single value", "a mapping", "a list", "nothing"}
 
 // node is one YAML node with its place. Scalars stay text: what a value means
-// depends on the key, never on how it looks.
+// depends on the key, never on how it looks. Aliases share nodes, so a built tree is never changed.
 type node struct {
 	kind   nodeKind
 	line   int
@@ -42,6 +44,12 @@ type node struct {
 type source struct {
 	file  string
 	lines []string
+	// problems are the errors so far, and repeats counts those that were there already.
+	problems []*Error
+	repeats  int
+	anchors  map[string]*node
+	// expanded counts the values that aliases, defaults and ranges have added.
+	expanded int
 }
 
 // fail says what is wrong at a node, with the offending text and, where there is one,
@@ -62,18 +70,10 @@ func (s *source) failAt(n *node, message string, meant ...string) *Error {
 // place is a node that is nothing but a place.
 func place(line, column int) *node { return &node{line: line, column: column} }
 
-// lineEnds makes the line ends of every system the same.
-var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
-
 // parse reads bytes into a tree. The YAML library is kept from anything that
 // could make it slow or make its recursion deep.
 func (s *source) parse(data []byte) (root *node, problem *Error) {
-	if len(data) > fileBytesMax {
-		return nil, s.failAt(place(1, 1), fmt.Sprintf("the file has more than %d bytes", fileBytesMax))
-	}
-	text := strings.TrimPrefix(lineEnds.Replace(string(data)), "\uFEFF")
-	s.lines = strings.Split(text, "\n")
-	if problem := s.scan(text); problem != nil {
+	if problem := s.readLines(data); problem != nil {
 		return nil, problem
 	}
 	defer func() {
@@ -83,7 +83,7 @@ func (s *source) parse(data []byte) (root *node, problem *Error) {
 			root, problem = nil, s.failAt(place(1, 1), "the file cannot be read as YAML")
 		}
 	}()
-	tokens := lexer.Tokenize(text)
+	tokens := lexer.Tokenize(s.yamlText())
 	if problem := s.checkTokens(tokens); problem != nil {
 		return nil, problem
 	}
@@ -93,41 +93,20 @@ func (s *source) parse(data []byte) (root *node, problem *Error) {
 		if errors.As(err, &at) && at.GetToken() != nil && at.GetToken().Position != nil {
 			position := at.GetToken().Position
 			// The library shows the character itself, which nobody can see.
-			message := strings.ReplaceAll(at.GetMessage(), "found character '\t' that cannot start any token", "a tab where spaces belong")
-			return nil, s.failAt(place(position.Line, position.Column), "not valid YAML: "+message)
+			message := strings.ReplaceAll(at.GetMessage(), "found character '\t' that cannot start any token", "indent with spaces, not tabs")
+			return nil, s.explainSyntax(s.failAt(place(position.Line, position.Column), "not valid YAML: "+message))
 		}
 		return nil, s.failAt(place(1, 1), "the file cannot be read as YAML")
 	}
-	if len(file.Docs) > 1 && file.Docs[1].Body != nil {
-		return nil, s.failAt(place(file.Docs[1].Body.GetToken().Position.Line, 1), "a scenario file holds one document")
-	}
-	if len(file.Docs) == 0 || file.Docs[0].Body == nil {
+	documents := slices.DeleteFunc(file.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
+	switch {
+	case len(documents) > 1:
+		return nil, s.failAt(place(documents[1].Body.GetToken().Position.Line, 1), "a scenario file holds one YAML document; put this one into a file of its own")
+	case len(documents) == 0:
 		return nil, s.failAt(place(1, 1), "the file is empty")
 	}
-	return s.build(file.Docs[0].Body, 0)
-}
-
-// scan refuses what is cheap to see in the text and costly to parse.
-func (s *source) scan(text string) *Error {
-	for at, r := range text {
-		if r != utf8.RuneError {
-			continue
-		}
-		if _, size := utf8.DecodeRuneInString(text[at:]); size == 1 {
-			return s.failIn(text, at, "not UTF-8 text; save the file as UTF-8")
-		}
-	}
-	if at := strings.IndexByte(text, 0); at >= 0 {
-		return s.failIn(text, at, "a NUL byte in the file; save it as plain text in UTF-8")
-	}
-	return s.checkLines()
-}
-
-// failIn is an error at a place of the whole text.
-func (s *source) failIn(text string, at int, message string) *Error {
-	line := 1 + strings.Count(text[:at], "\n")
-	column := 1 + utf8.RuneCountInString(text[1+strings.LastIndexByte(text[:at], '\n'):at])
-	return s.failAt(place(line, column), message)
+	s.anchors = map[string]*node{}
+	return s.build(documents[0].Body, 0)
 }
 
 func (s *source) build(from ast.Node, depth int) (*node, *Error) {
@@ -137,18 +116,9 @@ func (s *source) build(from ast.Node, depth int) (*node, *Error) {
 	}
 	switch from := from.(type) {
 	case *ast.MappingNode:
-		n.kind = nodeMapping
-		lines := make(map[string]int, len(from.Values))
-		for _, pair := range from.Values {
-			if err := s.buildPair(n, pair, depth, lines); err != nil {
-				return nil, err
-			}
-		}
+		return s.buildMapping(n, from.Values, depth)
 	case *ast.MappingValueNode:
-		n.kind = nodeMapping
-		if err := s.buildPair(n, from, depth, map[string]int{}); err != nil {
-			return nil, err
-		}
+		return s.buildMapping(n, []*ast.MappingValueNode{from}, depth)
 	case *ast.SequenceNode:
 		n.kind = nodeSequence
 		for _, value := range from.Values {
@@ -162,38 +132,121 @@ func (s *source) build(from ast.Node, depth int) (*node, *Error) {
 		n.kind = nodeNull
 	case *ast.LiteralNode:
 		n.text = from.Value.Value
-	case *ast.AnchorNode, *ast.AliasNode, *ast.TagNode, *ast.MergeKeyNode, *ast.DirectiveNode:
-		return nil, s.fail(n, noAnchors, from.GetToken().Value)
+	case *ast.AnchorNode:
+		value, err := s.build(from.Value, depth)
+		s.anchors[from.Name.GetToken().Value] = value
+		return value, err
+	case *ast.AliasNode:
+		return s.resolveAlias(n, from.Value.GetToken().Value, depth)
+	case *ast.TagNode, *ast.DirectiveNode:
+		return nil, s.fail(n, noTags, from.GetToken().Value)
 	default:
 		if from == nil || from.GetToken() == nil {
 			return nil, s.failAt(n, "the file cannot be read as YAML")
 		}
-		n.text = from.GetToken().Value
+		n.text = strings.TrimFunc(from.GetToken().Value, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsSpace(r) })
 	}
 	return n, nil
 }
 
-// buildPair adds a key and its value to a mapping. lines has the line of each earlier key.
-func (s *source) buildPair(n *node, pair *ast.MappingValueNode, depth int, lines map[string]int) *Error {
-	key, err := s.build(pair.Key, depth+1)
-	if err != nil {
-		return err
+// buildMapping fills n with the pairs, followed by what their merge keys (<<) add.
+func (s *source) buildMapping(n *node, pairs []*ast.MappingValueNode, depth int) (*node, *Error) {
+	n.kind = nodeMapping
+	lines := make(map[string]int, len(pairs))
+	var merged []*node
+	for i, pair := range pairs {
+		key, err := s.build(pair.Key, depth+1)
+		if err != nil {
+			return nil, err
+		}
+		if _, complex := pair.Key.(*ast.MappingKeyNode); complex || key.kind != nodeScalar {
+			return nil, s.fail(key, "a key must be a single word", "")
+		}
+		value, err := s.build(pair.Value, depth+1)
+		if err != nil {
+			return nil, err
+		}
+		if i == 0 {
+			n.line, n.column = key.line, key.column
+		}
+		line, repeated := lines[key.text]
+		switch {
+		case pair.Key.IsMergeKey() && value.kind == nodeSequence:
+			merged = append(merged, value.values...)
+		case pair.Key.IsMergeKey():
+			merged = append(merged, value)
+		case n.rejoinComma(key, value):
+		case repeated:
+			s.record(s.failAt(key, fmt.Sprintf("duplicate key; it is already on line %d", line)))
+		default:
+			lines[key.text] = key.line
+			n.keys, n.values = append(n.keys, key), append(n.values, value)
+		}
 	}
-	if _, complex := pair.Key.(*ast.MappingKeyNode); complex || key.kind != nodeScalar {
-		return s.fail(key, "a key is a single word", "")
+	return n, s.merge(n, merged, lines)
+}
+
+// rejoinComma undoes YAML's split of a value such as 5,000/s, compact,delete or a:9092,b:9092
+// between braces. It reports whether the pair was the rest of the mapping's last value.
+func (n *node) rejoinComma(key, value *node) bool {
+	if len(n.values) == 0 {
+		return false
 	}
-	value, err := s.build(pair.Value, depth+1)
-	if err != nil {
-		return err
+	touch := func(a, b *node) bool {
+		return a.kind == nodeScalar && b.kind == nodeScalar && a.line == b.line && a.column+utf8.RuneCountInString(a.text)+1 == b.column
 	}
-	if len(n.keys) == 0 {
-		n.line, n.column = key.line, key.column
+	last := *n.values[len(n.values)-1]
+	switch {
+	case touch(&last, key) && value.kind == nodeNull:
+		last.text += "," + key.text
+	case touch(&last, key) && touch(key, value) && strings.Contains(last.text, ":"):
+		last.text += "," + key.text + ":" + value.text
+	default:
+		return false
 	}
-	if line, repeated := lines[key.text]; repeated {
-		return s.failAt(key, fmt.Sprintf("the key is already on line %d", line))
+	n.values[len(n.values)-1] = &last
+	return true
+}
+
+// merge adds the keys of other mappings that n lacks; the first to have a key wins. lines has n's keys.
+func (s *source) merge(n *node, others []*node, lines map[string]int) *Error {
+	for _, other := range others {
+		if other.kind != nodeMapping {
+			return s.failAt(other, "<< merges a mapping or a list of mappings, such as <<: *common")
+		}
+		for i, key := range other.keys {
+			if _, has := lines[key.text]; !has {
+				lines[key.text] = key.line
+				n.keys, n.values = append(n.keys, key), append(n.values, other.values[i])
+			}
+		}
 	}
-	lines[key.text] = key.line
-	n.keys, n.values = append(n.keys, key), append(n.values, value)
+	return nil
+}
+
+func (s *source) resolveAlias(at *node, name string, depth int) (*node, *Error) {
+	value := s.anchors[name]
+	if value == nil {
+		return nil, s.fail(at, `unknown anchor; define it with &NAME before this line, or put a text that starts with * in quotes`, "*"+name)
+	}
+	return value, s.charge(at, value, depth)
+}
+
+// charge counts one more use of a tree against the limits of expansion. It stops at the limit, so
+// aliases that double each other cost no more than that.
+func (s *source) charge(at, tree *node, depth int) *Error {
+	s.expanded += 1 + len(tree.text)/64
+	switch {
+	case depth > depthMax:
+		return s.fail(at, fmt.Sprintf("nested more than %d deep", depthMax), "")
+	case s.expanded > expandedMax:
+		return s.fail(at, fmt.Sprintf("aliases, defaults and ranges expand to more than %d values", expandedMax), "")
+	}
+	for _, value := range tree.values {
+		if err := s.charge(at, value, depth+1); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

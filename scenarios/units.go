@@ -74,42 +74,13 @@ type Flush struct {
 var (
 	bandwidthUnits = []units.Unit{{Suffix: "bit", Factor: 1},
 		{Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}, {Suffix: "Tbit", Factor: 1e12}}
-	rateUnits    = []units.Unit{{Suffix: "s", Factor: 1e9}, {Suffix: "m", Factor: 60e9}, {Suffix: "h", Factor: 3600e9}}
-	percentUnits = []units.Unit{{Suffix: "%", Factor: 10_000}}
+	rateUnits = []units.Unit{{Suffix: "s", Factor: 1e9}, {Suffix: "m", Factor: 60e9}, {Suffix: "h", Factor: 3600e9}}
 )
-
-// parseRate reads "5000/s".
-func parseRate(text string) (rate Rate, problem, suggestion string) {
-	const like = "write it like 5000/s, 90/m or 10/h"
-	number, per, ok := strings.Cut(text, "/")
-	count, err := strconv.ParseInt(strings.TrimSpace(number), 10, 64)
-	if err != nil {
-		return Rate{}, "not a rate; " + like, ""
-	}
-	if !ok {
-		return Rate{}, "a rate needs a unit of time; " + like, text + "/s"
-	}
-	for _, u := range rateUnits {
-		if u.Suffix == strings.TrimSpace(per) {
-			if count < 0 || count > 1e9 {
-				return Rate{}, "a rate is between 0 and 1000000000", ""
-			}
-			return Rate{Count: count, Per: time.Duration(u.Factor)}, "", ""
-		}
-	}
-	meant := "/s"
-	for _, word := range []string{"minutes", "hours"} {
-		if strings.HasPrefix(word, strings.TrimSpace(per)) {
-			meant = "/" + word[:1]
-		}
-	}
-	return Rate{}, "unknown unit of time in a rate; " + like, strings.TrimSpace(number) + meant
-}
 
 // parseFlush reads "os", "every 100" and "before_ack".
 func parseFlush(text string) (Flush, string, string) {
 	const like = "must be os, 'every N' (records) or before_ack"
-	switch {
+	switch text = spelled(text, []string{"os", "before_ack"}); {
 	case text == "os":
 		return Flush{Mode: FlushOS}, "", ""
 	case text == "before_ack":

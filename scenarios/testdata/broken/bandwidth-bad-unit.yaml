@@ -9,7 +9,7 @@ cluster:
     per_zone: 1
     config: { broker.session.timeout.ms: 9000 }
   network:
-    cross_zone: { latency: 1ms, bandwidth: 1Gbps }
+    cross_zone: { latency: 1ms, bandwidth: 1Gbaud }
   disks: { flush: os }
 
 topics:

@@ -1,6 +1,6 @@
 name: broken
 seed: 1
-duration: 2min
+duration: 2moons
 
 cluster:
   zones: [a, b, c]

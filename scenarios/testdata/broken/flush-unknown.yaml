@@ -10,7 +10,7 @@ cluster:
     config: { broker.session.timeout.ms: 9000 }
   network:
     cross_zone: { latency: 1ms, bandwidth: 1Gbit }
-  disks: { flush: before-ack }
+  disks: { flush: befor_ack }
 
 topics:
   orders:

@@ -9,7 +9,7 @@ cluster:
     per_zone: 1
     config: { broker.session.timeout.ms: 9000 }
   network:
-    cross_zone: { measured: [1ms, 2 sec] }
+    cross_zone: { measured: [1ms, 2 ticks] }
   disks: { flush: os }
 
 topics:

@@ -23,7 +23,7 @@ workload:
     - name: writer
       topic: orders
       executor: constant-arrival-rate
-      rate: 100/sec
+      rate: 100/tick
       message_size: 100B
       keys: { distribution: uniform, cardinality: 10 }
       config: { acks: all, enable.idempotence: true }

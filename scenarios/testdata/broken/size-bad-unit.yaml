@@ -24,7 +24,7 @@ workload:
       topic: orders
       executor: constant-arrival-rate
       rate: 100/s
-      message_size: 100kb
+      message_size: 100kbit
       keys: { distribution: uniform, cardinality: 10 }
       config: { acks: all, enable.idempotence: true }
   consumers:

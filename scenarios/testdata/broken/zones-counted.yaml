@@ -3,7 +3,7 @@ seed: 1
 duration: 2m
 
 cluster:
-  zones: 3
+  zones: 27
   controllers: { per_zone: 1 }
   brokers:
     per_zone: 1

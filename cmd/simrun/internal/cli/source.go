@@ -111,7 +111,7 @@ func (a *App) warnOfOverloads(one loaded) {
 }
 
 // warningsOf lists what a user should know about a valid scenario before it runs.
-func warningsOf(s *scenarios.Scenario) []string { return s.Overloads() }
+func warningsOf(s *scenarios.Scenario) []string { return s.Warnings() }
 
 // load reads a scenario and applies the scenario flags to it.
 func (a *App) load(name string) (loaded, error) {

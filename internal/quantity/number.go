@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -119,8 +120,14 @@ func rounded(value *big.Rat) (int64, bool) {
 // multipliers may follow a count. A small m is left out because it is also minutes and milli.
 var multipliers = map[string]int64{"": 1, "k": 1e3, "K": 1e3, "M": 1e6, "G": 1e9, "thousand": 1e3, "million": 1e6, "billion": 1e9}
 
+// NotWhole is the Problem of a text that is not a whole number in any reading.
+var NotWhole = &Problem{Message: "not a whole number"}
+
 // Count reads a whole number: 5000, 5_000, 5k, 1.5M, 1e6 or 1,000,000.
 func Count(text string) (int64, *Problem) {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return n, nil
+	}
 	value, rest, problem := cutNumber(clean(text), pointIsAmbiguous)
 	if problem != nil {
 		return 0, problem
@@ -130,7 +137,7 @@ func Count(text string) (int64, *Problem) {
 			return n, nil
 		}
 	}
-	return 0, problemf("not a whole number")
+	return 0, NotWhole
 }
 
 // Decimal reads a number such as 1.5 and multiplies it by factor, which must give a whole number.
