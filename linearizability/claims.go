@@ -168,7 +168,12 @@ func ComputeClaims(c *Configuration) Claims {
 		claims = append(claims, claimDeadLetters(c))
 	}
 	if c.Compaction.Topics > 0 {
-		claims = append(claims, claimNewestKept(c), claimCompactionLags(c), claimNoResurrection(c))
+		for _, claim := range []Claim{claimNewestKept(c), claimCompactionLags(c), claimNoResurrection(c)} {
+			if why := outcomesUnsafe(c); claim.Made && why != "" && slices.ContainsFunc(c.Producers, func(p ProducerTraits) bool { return p.Transactional }) {
+				claim = newClaim(claim.Name, false, "Compaction keeps only committed records. "+why)
+			}
+			claims = append(claims, claim)
+		}
 	}
 	return claims
 }
@@ -317,16 +322,24 @@ func claimReadCommitted(c *Configuration) Claim {
 	if !transactional || !reading {
 		return newClaim(ClaimReadCommitted, false, "No transactional producer is read by a read_committed consumer, so there is nothing to assert.")
 	}
-	if stays, why := committedStays(c); !stays {
-		return newClaim(ClaimReadCommitted, false, "Committed records or their markers may be lost. "+why)
-	}
-	if c.Unverified {
-		return newClaim(ClaimReadCommitted, false, "Leaders do not ask whether a transaction is still open, so a batch that comes too late may never be ended, or with another one.")
-	}
-	if why := forgets(c, &c.Transactions, "__transaction_state"); why != "" {
-		return newClaim(ClaimReadCommitted, false, why+", so the outcome of a transaction may be lost.")
+	if why := outcomesUnsafe(c); why != "" {
+		return newClaim(ClaimReadCommitted, false, why)
 	}
 	return newClaim(ClaimReadCommitted, true, "Every read_committed group is given the records of committed transactions, in their order, and none of others; a transaction whose producer does not know its outcome has the same one everywhere.")
+}
+
+// outcomesUnsafe says why the log may contradict the outcome of a transaction; "" if it may not.
+func outcomesUnsafe(c *Configuration) string {
+	if stays, why := committedStays(c); !stays {
+		return "Committed records or their markers may be lost. " + why
+	}
+	if c.Unverified {
+		return "Leaders do not verify that a transaction is still open, so a late batch may hang, or end with another transaction."
+	}
+	if why := forgets(c, &c.Transactions, "__transaction_state"); why != "" {
+		return why + ", so the outcome of a transaction may be lost."
+	}
+	return ""
 }
 
 func claimExactlyOnce(c *Configuration) Claim {

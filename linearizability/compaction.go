@@ -13,6 +13,8 @@ type Compaction struct {
 	// PassMillis bounds one pass of a cleaner over a log: a tombstone's time counts
 	// from the pass's beginning, and older values of its key go while it lasts.
 	PassMillis int64
+	// Transactions is set if transactional producers write the topic. See FollowTransactions.
+	Transactions bool
 }
 
 // roundingMillis is by how much a record's timestamp and the instant at which it
@@ -63,6 +65,7 @@ func (c *Checker) SentKeys(id BatchID, records []Keyed) {
 func (c *Checker) ReadCompacted(reader int32, name Partition, baseOffset int64, id BatchID, firstIndex int32, keys []Keyed, seen Seen, event uint64) {
 	p := c.partition(name)
 	c.seen = seen
+	c.placeCommitted(p)
 	c.ReadBatch(reader, name, baseOffset, int32(len(keys)), id, firstIndex, event)
 	r := c.reader(p, reader)
 	for i := range keys {
@@ -80,6 +83,7 @@ func (c *Checker) PassedOver(reader int32, name Partition, to int64, seen Seen, 
 	}
 	r := c.reader(p, reader)
 	c.seen = seen
+	c.placeCommitted(p)
 	if r.from >= 0 && to > r.position {
 		c.passOver(p, r, to, event)
 	}
@@ -90,7 +94,7 @@ func (c *Checker) PassedOver(reader int32, name Partition, to int64, seen Seen, 
 func (c *Checker) passOver(p *partitionState, r *readerState, to int64, event uint64) {
 	from := max(r.position, min(p.logStart, to))
 	c.report.Expired += from - r.position
-	r.passed += to - from
+	r.passed += to - from - c.markersIn(p, from, to)
 	r.position, r.event = to, event
 	k := p.keys
 	if young := k.young.from(c.seen.FetchedMillis - k.rules.MinLagMillis + roundingMillis); k.rules.MinLagMillis > 0 && to > young {
@@ -160,9 +164,11 @@ func (c *Checker) suspect(p *partitionState, s suspicion) {
 
 // clear drops the suspicions that a record explains.
 func (k *keyState) clear(at *placed) {
-	k.suspicions = slices.DeleteFunc(k.suspicions, func(s suspicion) bool {
-		return s.key == at.Key && at.offset > s.finding.Offset && at.tick < s.tick && at.DueMillis <= s.dueMillis
-	})
+	k.suspicions = slices.DeleteFunc(k.suspicions, func(s suspicion) bool { return s.explainedBy(at) })
+}
+
+func (s *suspicion) explainedBy(at *placed) bool {
+	return s.key == at.Key && at.offset > s.finding.Offset && at.tick < s.tick && at.DueMillis <= s.dueMillis
 }
 
 // convict turns a suspicion into a finding.
@@ -170,7 +176,7 @@ func (c *Checker) convict(p *partitionState, s *suspicion) {
 	if s.finding.Offset < p.logStart {
 		return // retention has taken it
 	}
-	if c.mayBeLater(p, s) {
+	if c.mayBeLater(p, s) || c.mayHaveCommitted(p, s) {
 		return
 	}
 	if s.finding.Kind == NewestRemoved && p.asserted.NewestKept {
@@ -225,8 +231,20 @@ func (c *Checker) placeKeys(p *partitionState, r *run) {
 		return
 	}
 	delete(c.keyed, r.id)
+	c.placeCommitted(p)
+	decided := c.transactions.outcomeOf(r.id) == isCommitted
+	var waiting []placed
 	for i := range sent.records {
-		c.placeKey(p, placed{offset: r.base + int64(i), id: r.id, index: int32(i), Keyed: sent.records[i], event: r.event, tick: sent.tick})
+		at := placed{offset: r.base + int64(i), id: r.id, index: int32(i), Keyed: sent.records[i], event: r.event, tick: sent.tick}
+		if decided {
+			c.placeKey(p, at)
+			continue
+		}
+		p.keys.young.add(at.DueMillis, at.offset)
+		waiting = append(waiting, at)
+	}
+	if !decided {
+		p.keys.undecided = append(p.keys.undecided, waiting)
 	}
 }
 
@@ -271,6 +289,10 @@ func (c *Checker) readKey(p *partitionState, r *readerState, at placed) {
 		}
 	}
 	switch {
+	case c.transactions.outcomeOf(at.id) != isCommitted:
+		if !at.Tombstone {
+			return // it replaces no record, and needs no tombstone
+		}
 	case known && n.offset != at.offset && n.id == at.id && n.index == at.index && p.asserted.NoDuplicates:
 		c.foundOther(p, &n, at)
 	case !known || n.offset < at.offset:
@@ -313,6 +335,9 @@ func (c *Checker) superseded(p *partitionState, b *pendingBatch, later func(n *n
 	if !known || p.keys == nil {
 		return false
 	}
+	if c.transactions.outcomeOf(b.id) != isCommitted {
+		return true
+	}
 	records := sent.records
 	for i := range records {
 		n, written := p.keys.newest[records[i].Key]
@@ -327,8 +352,8 @@ func (c *Checker) superseded(p *partitionState, b *pendingBatch, later func(n *n
 // notCompacted returns the holes, which rise, that no compaction explains. It may have taken
 // whole batches whose place nobody knows. What may fill one hole may fill every earlier one.
 func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []interval) {
-	if !p.asserted.NoDuplicates {
-		return nil // second copies, whose keys those that are known have written again
+	if !p.asserted.NoDuplicates || p.keys.rules.Transactions {
+		return nil // second copies, whose keys those that are known have written again, or markers
 	}
 	var filled int64
 	for _, h := range slices.Backward(holes) {
@@ -360,6 +385,7 @@ func (c *Checker) compactedUnseen(p *partitionState, before int64) (records int6
 
 // finishKeys judges what was missed and never explained.
 func (c *Checker) finishKeys(p *partitionState) {
+	c.placeCommitted(p)
 	for i := range p.keys.order {
 		at := p.keys.order[i]
 		if n, known := p.keys.newest[at.key]; known && n.offset == at.offset {

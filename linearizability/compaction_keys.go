@@ -64,6 +64,8 @@ type keyState struct {
 	young  youngRecords
 	// suspicions wait for an explanation.
 	suspicions []suspicion
+	// undecided are the batches that wait for the outcome of their transactions.
+	undecided [][]placed
 }
 
 func newKeyState(rules Compaction) *keyState {
@@ -107,6 +109,7 @@ func (k *keyState) cut(from int64) {
 		}
 	}
 	k.suspicions = slices.DeleteFunc(k.suspicions, func(s suspicion) bool { return s.finding.Offset >= from })
+	k.undecided = slices.DeleteFunc(k.undecided, func(batch []placed) bool { return batch[0].offset >= from })
 	k.young.cut(from)
 }
 

@@ -394,6 +394,11 @@ func (c *ShareChecker) Handed(key OffsetKey, from, to int64) (fresh int64) {
 	return fresh
 }
 
+// HandedIn counts the records of [from, to) that an application of the group has received.
+func (c *ShareChecker) HandedIn(key OffsetKey, from, to int64) int64 {
+	return c.of(key).handed.covered(from, to)
+}
+
 // Progress rises with every record that is handed out for the first time or done with.
 func (c *ShareChecker) Progress() int64 { return c.progress }
 

@@ -48,6 +48,7 @@ type Checker struct {
 	vanished       map[BatchID]vanishedBatch
 	keyed          map[BatchID]keyedBatch // of pending batches in compacted partitions
 	seen           Seen                   // of the present read of a compacted partition
+	transactions   *TransactionChecker    // nil unless FollowTransactions was called
 	finished       bool
 }
 

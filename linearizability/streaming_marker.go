@@ -24,10 +24,17 @@ func (m Marker) id() BatchID {
 // ReadMarker says that a reader's position has moved over a marker. Nobody has invoked it,
 // and it is nobody's record; but whoever reads the slot must find it there.
 func (c *Checker) ReadMarker(reader int32, name Partition, offset int64, m Marker, event uint64) {
+	if c.partition(name).keys != nil {
+		panic("a marker in a compacted partition needs ReadCompactedMarker")
+	}
+	c.readMarker(reader, name, offset, m, event)
+}
+
+func (c *Checker) readMarker(reader int32, name Partition, offset int64, m Marker, event uint64) {
 	c.tick++
 	p := c.partition(name)
-	if p.sample != nil || p.keys != nil {
-		panic("a marker in a partition that is sampled or compacted")
+	if p.sample != nil {
+		panic("a marker in a partition that is sampled")
 	}
 	// It takes no part in the order of its producer's batches.
 	seen := run{base: offset, id: m.id(), event: event, count: 1, read: true, dup: true}

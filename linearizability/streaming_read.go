@@ -227,6 +227,9 @@ func (c *Checker) compareCold(p *partitionState, r *readerState, seen *run) {
 // checkThinned is the order of one reader in a compacted partition, of whose
 // batches any part may be gone: what is left of one batch belongs together.
 func (c *Checker) checkThinned(p *partitionState, seen *run, o *orderState, generation uint32) {
+	if seen.id.Producer() == markerProducer {
+		return
+	}
 	whole := run{base: seen.base - int64(seen.first), id: seen.id, event: seen.event, count: seen.count}
 	if o.generation == generation && o.id == whole.id && o.base != whole.base {
 		c.duplicated(p, seen.id, seen.base, seen.count, seen.event, fmt.Sprintf("was seen at %d as record %d", seen.base, seen.first),

@@ -137,12 +137,12 @@ func (c *TransactionChecker) Ended(first BatchID, commit bool, event uint64) {
 		return
 	}
 	t.told, t.commit = event, commit
-	if other := &t.seen[outcomeOf(!commit)]; other.event != 0 {
+	if other := &t.seen[sightingOf(!commit)]; other.event != 0 {
 		c.contradicted(t, other)
 	}
 }
 
-func outcomeOf(commit bool) int {
+func sightingOf(commit bool) int {
 	if commit {
 		return sawCommit
 	}
@@ -188,7 +188,7 @@ func (c *TransactionChecker) saw(s sighting, commit bool) {
 	if t == nil || c.blind {
 		return
 	}
-	own, other := &t.seen[outcomeOf(commit)], &t.seen[outcomeOf(!commit)]
+	own, other := &t.seen[sightingOf(commit)], &t.seen[sightingOf(!commit)]
 	if own.event != 0 {
 		return // whatever there is to say of it has been said
 	}

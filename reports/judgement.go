@@ -136,6 +136,9 @@ func (r *Result) fates() (list []tile) {
 	}
 	for i := range r.Groups {
 		g := &r.Groups[i]
+		if g.Account != nil && !g.Account.allDelivered() {
+			say("account", "group %s: %s", g.Group, g.Account.equation())
+		}
 		if g.GivenUp > 0 {
 			say("archived", "%s by group %s: they reached share.delivery.count.limit, and no member accepted or rejected them in time", count(g.GivenUp), g.Group)
 		}

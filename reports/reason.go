@@ -44,6 +44,7 @@ const (
 	PartitionUnavailable ReasonKind = "partition_unavailable" // to the final read
 	FinalReadStalled     ReasonKind = "final_read_stalled"    // although the partition was available
 	NotFullyRead         ReasonKind = "not_fully_read"        // a checker's consequence of either
+	RecordsUnaccounted   ReasonKind = "records_unaccounted"   // a group's Account does not add up
 	CheckerUndecided     ReasonKind = "checker_undecided"
 	NotSettled           ReasonKind = "not_settled" // a real cluster or its clients did not come to rest in time
 )

@@ -169,6 +169,8 @@ type Group struct {
 	// Unread counts the acknowledged records that a group had still to be given, or a share group to
 	// be done with, when the run ended.
 	Unread int64 `json:"unread,omitempty"`
+	// Account says what became of each record in the group's topics.
+	Account *Account `json:"account,omitempty"`
 }
 
 // PassedOver is how many records a consumer group was never given, and why.

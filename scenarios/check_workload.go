@@ -117,7 +117,7 @@ func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path strin
 	if err := l.checkRecordKeys(p, topic, path); err != nil {
 		return err
 	}
-	if err := l.checkTransaction(s, p, topic, path); err != nil {
+	if err := l.checkTransaction(s, p, path); err != nil {
 		return err
 	}
 	if largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
@@ -197,7 +197,7 @@ func (l *loader) checkTransactionState(s *Scenario, place string) *Error {
 }
 
 // checkTransaction holds the key transaction to the properties that go with it.
-func (l *loader) checkTransaction(s *Scenario, p *Producer, topic *Topic, path string) *Error {
+func (l *loader) checkTransaction(s *Scenario, p *Producer, path string) *Error {
 	place, name := path+"/transaction", path+"/config//transactional.id"
 	switch on := p.Transaction.Every > 0; {
 	case !on && p.Settings.TransactionalID != "":
@@ -208,8 +208,6 @@ func (l *loader) checkTransaction(s *Scenario, p *Producer, topic *Topic, path s
 		return l.refuse(name, "producers that share a transactional.id fence each other; without it each has its own name")
 	case !p.Settings.EnableIdempotence:
 		return l.refuse(place, "transactions need enable.idempotence, which needs acks=all, at most 5 requests in flight and retries")
-	case topic.Compacted():
-		return l.refuse(place, fmt.Sprintf("the topic %s is compacted, and the checkers do not follow transactions there", topic.Name))
 	}
 	return l.checkTransactionState(s, place)
 }
@@ -369,14 +367,8 @@ func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
 		return nil
 	}
 	place := path + "/copy_to"
-	topic, err := l.topic(s, c.CopyTo, place)
-	if err != nil {
+	if _, err := l.topic(s, c.CopyTo, place); err != nil {
 		return err
-	}
-	for i := range s.Topics {
-		if t := &s.Topics[i]; t.Compacted() && slices.Contains(c.Topics, t.Name) {
-			return l.refuse(place, fmt.Sprintf("the topic %s is compacted: not every record stays to be copied", t.Name))
-		}
 	}
 	if err := l.checkTransactionState(s, place); err != nil {
 		return err
@@ -384,8 +376,6 @@ func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
 	switch {
 	case s.comesBack(c, c.CopyTo, len(s.Workload.Consumers)):
 		return l.refuse(place, "copies that come back to what the group reads never end")
-	case topic.Compacted():
-		return l.refuse(place, fmt.Sprintf("the topic %s is compacted, and the checkers do not follow transactions there", topic.Name))
 	case c.Settings.EnableAutoCommit:
 		return l.refuse(place, "the transactions commit the offsets: copy_to needs enable.auto.commit: false")
 	case c.Settings.AutoOffsetReset != clientconfig.ResetEarliest:

@@ -68,8 +68,20 @@ func awayOf(s *Scenario) (longest time.Duration) {
 func (s *Scenario) CompactionOf(t *Topic) lin.Compaction {
 	return lin.Compaction{
 		MinLagMillis: t.Settings.MinCompactionLagMillis, DeleteRetentionMillis: t.Settings.DeleteRetentionMillis,
-		PassMillis: passOf(s).Milliseconds(),
+		PassMillis: passOf(s).Milliseconds(), Transactions: s.Transactional(t.Name),
 	}
+}
+
+// changelogKeys is how many different keys a group writes to a compacted topic.
+const changelogKeys = 1000
+
+// CopyKeys are the keys of the copies that a group writes. In a compacted topic they stand for the changelog of a state
+// store; other copies have no key.
+func (s *Scenario) CopyKeys(c *Consumer) Keys {
+	if s.Topic(c.CopyTo).Compacted() {
+		return Keys{Distribution: "uniform", Cardinality: changelogKeys}
+	}
+	return Keys{Distribution: "none"}
 }
 
 // compactionTraits is what the claims about compaction are a function of.

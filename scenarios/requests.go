@@ -37,26 +37,19 @@ func (p party) named() party {
 	return p
 }
 
-// requests is who sends what to whom. Whoever is in no row together never talks. The
-// runner's tests listen to a cluster and find nothing that is not here.
-var requests = []struct {
+// route is the requests that one party sends to another.
+type route struct {
 	from, to party
 	names    []string
-}{
-	{controllers, controllers, nil}, // raft, under a key of our own
-	{brokers, controllers, []string{"AllocateProducerIDs", "AlterPartition", "BrokerHeartbeat", "BrokerRegistration", "CreateTopics", "Envelope"}},
-	{brokers, brokers, []string{"AddPartitionsToTxn", "WriteTxnMarkers", "Produce", "DeleteShareGroupState", "Fetch", "FindCoordinator", "InitializeShareGroupState", "ListOffsets", "ReadShareGroupState",
-		"ReadShareGroupStateSummary", "WriteShareGroupState"}},
-	{producers | consumers | operators, brokers, []string{"ApiVersions", "Metadata"}},
-	{producers, brokers, []string{"InitProducerID", "Produce", "FindCoordinator", "AddPartitionsToTxn", "EndTxn"}},
-	{consumers, brokers, []string{"AddOffsetsToTxn", "TxnOffsetCommit"}},
-	{consumers | operators, brokers, []string{"Fetch", "ListOffsets", "OffsetForLeaderEpoch"}},
-	{consumers, brokers, []string{"FindCoordinator", "Heartbeat", "JoinGroup", "LeaveGroup", "OffsetCommit", "OffsetFetch", "SyncGroup",
-		"ConsumerGroupHeartbeat", "ShareAcknowledge", "ShareFetch", "ShareGroupHeartbeat"}},
-	{operators, brokers, []string{"AlterPartitionAssignments", "CreatePartitions", "CreateTopics", "DeleteTopics", "ElectLeaders",
-		"IncrementalAlterConfigs", "UnregisterBroker", "AlterClientQuotas", "DeleteRecords", "UpdateFeatures",
-		"FindCoordinator", "OffsetCommit", "OffsetFetch"}},
 }
+
+// requests is everything that is sent in a simulation. Parties that share no route never talk.
+var requests = append([]route{
+	{controllers, controllers, nil}, // raft, under a key of our own
+	// Produce and Fetch have encoders of their own.
+	{producers, brokers, []string{"Produce"}},
+	{brokers | consumers | operators, brokers, []string{"Fetch"}},
+}, kmsgRequests...)
 
 // Sends tells whether a request of this name may go from one role to another, as
 // reports name them.

@@ -28,7 +28,7 @@ func (w *workload) newCopier(group *scenarios.Consumer, name string, r *reader) 
 	for i := range w.scenario.Workload.Producers {
 		number += int(w.scenario.Workload.Producers[i].Count)
 	}
-	as := &scenarios.Producer{Name: group.Name, Topic: group.CopyTo, MessageSize: scenarios.CopyBytes, Keys: scenarios.Keys{Distribution: "none"}, Settings: group.CopyProducer()}
+	as := &scenarios.Producer{Name: group.Name, Topic: group.CopyTo, MessageSize: scenarios.CopyBytes, Keys: w.scenario.CopyKeys(group), Settings: group.CopyProducer()}
 	as.Settings.TransactionalID = name
 	return &copier{producer: w.newProducer(as, name, number, 0), reader: r, patience: time.Duration(group.Settings.MaxPollIntervalMillis) * time.Millisecond}
 }

@@ -33,7 +33,8 @@ func (l *ledger) arrives(r *reader, p lin.Partition, from, offset int64) {
 	if assigned {
 		l.Positioned(r.number, p, offset, history.FromReset)
 	}
-	if r.committed && from >= 0 && from < offset && (l.guest || l.Scenario.Transactional(l.Topics[p.Topic].Name)) {
+	// In a compacted topic a gap does not show that records were aborted.
+	if r.committed && from >= 0 && from < offset && !l.Topics[p.Topic].Compacted && (l.guest || l.Scenario.Transactional(l.Topics[p.Topic].Name)) {
 		l.withheld[p] = append(l.withheld[p], passage{r.number, from, offset})
 		l.Passed(r.number, p, history.Offsets{From: from, To: offset})
 		l.Positioned(r.number, p, offset, history.FromOther)
@@ -50,10 +51,10 @@ func (l *ledger) checkWithheld(d *delivery) {
 }
 
 // marked records that a reader has reached the end of a transaction.
-func (l *ledger) marked(r *reader, p lin.Partition, offset, from int64, m lin.Marker) {
+func (l *ledger) marked(r *reader, p lin.Partition, from int64, record *kgo.Record) {
 	defer l.observe()()
-	l.arrives(r, p, from, offset)
-	l.MarkerRead(history.Marker{Marker: m, Reader: r.number, Partition: p, Offset: offset, Fetched: l.Now(), FinalRead: r.auditor})
+	l.arrives(r, p, from, record.Offset)
+	l.MarkerRead(history.Marker{Marker: markerOf(record), Reader: r.number, Partition: p, Offset: record.Offset, Fetched: l.Now(), Seen: seenOf(record), FinalRead: r.auditor})
 }
 
 func transactionOf(first lin.BatchID) history.Transaction {

@@ -312,7 +312,7 @@ func (w *workload) hand(to *reader, fetches kgo.Fetches) (n int) {
 		w.ledger.logStart(p, f.LogStartOffset)
 		for _, r := range f.Records {
 			if r.Attrs.IsControl() {
-				w.ledger.marked(to, p, r.Offset, to.moves(p, r.Offset), markerOf(r))
+				w.ledger.marked(to, p, to.moves(p, r.Offset), r)
 				continue
 			}
 			i, err := readRecord(r, p)

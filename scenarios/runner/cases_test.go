@@ -15,12 +15,14 @@ func TestVerdictCases(t *testing.T) {
 		says, not []string
 	}{
 		"aftermath-outside-the-fault": {reports.Pass, []string{"of under-replication that fell after the fault's window", "expect.recovery"}, nil},
+		"changelog":                   {reports.Pass, []string{"group along: 2,000 acked = ", " aborted + ", " compacted"}, []string{"of a fetch stall"}},
+		"transactions-compacted":      {reports.Pass, []string{"newest_kept"}, nil},
 		"commit-fails":                {reports.Pass, []string{"commitSync: default.api.timeout.ms"}, []string{" 0 application errors"}},
 		"hold-endtxn":                 {reports.Pass, []string{"hold_rpc EndTxn"}, nil},
 		"one-flipped-bit":             {reports.Fail, []string{"the timeline damaged stored data (at 15s, broker-1: t-0/"}, []string{"under every configuration did not"}},
 		"open-transaction":            {reports.Fail, []string{"1 of them after more than transaction.timeout.ms"}, nil},
 		"power-loss-says-permitted":   {reports.Fail, []string{"fsync", "disks.flush", "expect.loss: predicted"}, []string{"permitted"}},
-		"retention-while-away":        {reports.Pass, []string{"skipped 9,600 never delivered to group bridge"}, nil},
+		"retention-while-away":        {reports.Pass, []string{"10,800 acked = 1,200 delivered + 9,600 skipped", "skipped 9,600 never delivered to group bridge"}, nil},
 		"slow-healthy-consumer":       {reports.Pass, nil, nil},
 		"stall-after-heal":            {reports.Fail, []string{"recovery_time max<=10s (whole) was"}, nil},
 	} {

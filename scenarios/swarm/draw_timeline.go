@@ -168,6 +168,8 @@ func (d *drawer) verb(e *scenarios.Event, verb string) {
 			}
 		} else if e.For, e.Bump = 0, d.millis("bump", -30_000, 30_000); e.Bump == 0 {
 			e.Bump = time.Millisecond
+		} else if !d.often("small bump", 2) {
+			e.Bump *= 86_400 // up to 30 days: beyond retention, and beyond the timestamps that brokers accept
 		}
 	case "dns":
 		e.Target = d.target()

@@ -113,14 +113,14 @@ func (d *drawer) producer(i int) {
 	}
 	p.Config = nil
 	d.producerConfig(&p.Config)
-	d.transaction(&p, len(keys) < 5)
+	d.transaction(&p)
 	d.s.Workload.Producers = append(d.s.Workload.Producers, p)
 }
 
 // copies has a group copy what it reads to the last topic, which no other group copies from.
 func (d *drawer) copies(c *scenarios.Consumer) {
 	last := &d.s.Topics[len(d.s.Topics)-1]
-	if len(c.Topics) > 1 || c.Topics[0] == last.Name || slices.ContainsFunc(d.s.Topics, func(t scenarios.Topic) bool { return compacted(&t) }) || d.often("no copies", 3) {
+	if len(c.Topics) > 1 || c.Topics[0] == last.Name || d.often("no copies", 3) {
 		return
 	}
 	// A fetch ends with its segment, as Kafka's does: of four batches a transaction would copy too few to catch up.
@@ -139,9 +139,9 @@ func (d *drawer) copies(c *scenarios.Consumer) {
 }
 
 // transaction has one idempotent producer in three use transactions.
-func (d *drawer) transaction(p *scenarios.Producer, compacted bool) {
+func (d *drawer) transaction(p *scenarios.Producer) {
 	idempotent := slices.Contains(p.Config, scenarios.KV{Name: "enable.idempotence", Value: "true"})
-	if !idempotent || compacted || d.often("no transactions", 3) {
+	if !idempotent || d.often("no transactions", 3) {
 		return
 	}
 	p.Transaction = scenarios.Transaction{Every: d.millis("transaction", 1, 2000), Abort: pick[scenarios.PPM](d, "abort", 0, 300_000)}

@@ -14,7 +14,7 @@ type Origin struct {
 	Count  int32
 }
 
-// CopierConfig describes a copier. The load says how large the copies are, and no more.
+// CopierConfig describes a copier. The load says how large the copies are and which keys they have.
 type CopierConfig struct {
 	Consumer ConsumerConfig
 	Producer ProducerConfig
@@ -48,7 +48,7 @@ const copierDials edge.DialID = 1 << 31
 
 // NewCopier returns a copier.
 func NewCopier(cfg CopierConfig) *Copier {
-	cfg.Producer.Load = Load{Kind: Handed, End: clock.Never, Instances: 1, MessageSizeBytes: cfg.Producer.Load.MessageSizeBytes}
+	cfg.Producer.Load = Load{Kind: Handed, End: clock.Never, Instances: 1, MessageSizeBytes: cfg.Producer.Load.MessageSizeBytes, Keys: cfg.Producer.Load.Keys}
 	c := &Copier{producer: NewProducer(cfg.Producer)}
 	c.producer.net.dials = copierDials
 	cfg.Consumer.Observer = copying{cfg.Consumer.Observer, c.producer}

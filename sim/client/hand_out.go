@@ -65,6 +65,8 @@ func (c *Consumer) handOut(p *readPartition, f *completedFetch, limit int) (reco
 		var n int
 		done := true
 		switch {
+		case b.Attributes().Control() && b.Count() == 0: // compaction has removed the marker
+			c.advanced = true
 		case b.Attributes().Control():
 			c.passMarker(p, f, b)
 		case c.committedOnly() && f.aborted.holds(b, nil):
@@ -226,7 +228,7 @@ func keyOf(key, value []byte) Key {
 
 // passOver says that a batch's end has no records, if so.
 func (c *Consumer) passOver(p *readPartition, f *completedFetch, b record.Batch) {
-	if b.NextOffset() > p.position && !b.Attributes().Control() {
+	if b.NextOffset() > p.position && (!b.Attributes().Control() || b.Count() == 0) {
 		c.observer.PassedOver(&PassedOver{Reader: c.cfg.Index, Topic: c.cfg.Topics[p.topic].Index, Partition: p.number,
 			To: b.NextOffset(), FetchAnswer: f.FetchAnswer})
 	}

@@ -57,7 +57,7 @@ func (h *History) Delivered(d *Delivery) {
 	case g.Share:
 		h.deliveredToShareGroup(g, d)
 	default:
-		again := h.advance(d.Reader, d.Partition, Offsets{d.Offset, d.end()})
+		again := h.advance(d.Reader, d.Partition, Offsets{d.Offset, d.end()}, delivered)
 		if g.Redelivered += again; again == int64(d.Count) {
 			g.Repeats += again
 			return
@@ -72,7 +72,7 @@ func (h *History) Unreadable(d *Delivery) {
 		return
 	}
 	h.checkTransaction(d)
-	if h.Passed(d.Reader, d.Partition, Offsets{d.Offset, d.end()}) == 0 {
+	if h.pass(d.Reader, d.Partition, Offsets{d.Offset, d.end()}, unreadable) == 0 {
 		h.GroupOf(d.Reader).Unreadable += int64(d.Count)
 	}
 }
@@ -95,6 +95,9 @@ func (h *History) check(d *Delivery) bool {
 		log.AnotherAttempt(d.Partition, d.Batch)
 	}
 	if h.Topics[d.Partition.Topic].Compacted {
+		if d.FinalRead {
+			h.finalReadAt(d.Partition, Offsets{d.Offset, d.end()})
+		}
 		log.ReadCompacted(d.Reader, d.Partition, d.Offset, d.Batch, d.FirstIndex, d.Keys, d.Seen, h.Event())
 	} else {
 		log.ReadBatch(d.Reader, d.Partition, d.Offset, d.Count, d.Batch, d.FirstIndex, h.Event())
@@ -125,9 +128,29 @@ func (h *History) recordEndToEnd(d *Delivery, again int64) {
 // CompactedAway records that a reader's position has moved over offsets without records. Only compaction leaves such
 // offsets; in other topics the checker notices what is missing at the next record, or at the end.
 func (h *History) CompactedAway(reader int32, p lin.Partition, to int64, seen lin.Seen) {
-	if h.Topics[p.Topic].Compacted {
-		h.Checkers.Log.PassedOver(reader, p, to, seen, h.Event())
+	if !h.Topics[p.Topic].Compacted {
+		return
 	}
+	h.Checkers.Log.PassedOver(reader, p, to, seen, h.Event())
+	part := h.Partition(p)
+	if part.truncatedSince(clock.Instant(time.Duration(seen.FetchedMillis)*time.Millisecond), to) {
+		return
+	}
+	part.SeenEnd = max(part.SeenEnd, to)
+	if g := h.GroupOf(reader); g != nil {
+		h.advance(reader, p, Offsets{to, to}, compacted)
+	} else {
+		h.finalReadAt(p, Offsets{to, to})
+	}
+}
+
+// finalReadAt records how far the final read of a compacted partition has come, and tells the transaction checker of gaps.
+func (h *History) finalReadAt(at lin.Partition, read Offsets) {
+	p := h.Partition(at)
+	if read.From > p.finalReadEnd {
+		h.Checkers.Transactions.Compacted(at)
+	}
+	p.finalReadEnd = max(p.finalReadEnd, read.To)
 }
 
 // PositionReason is why a reader's position was set.
@@ -155,10 +178,12 @@ func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why Po
 }
 
 // advance records that a member of a group has read on. It returns how many of the offsets the group had read before.
-func (h *History) advance(reader int32, p lin.Partition, read Offsets) (again int64) {
+func (h *History) advance(reader int32, p lin.Partition, read Offsets, what fate) (again int64) {
 	g := h.GroupOf(reader)
-	x := g.Partition(p)
-	x.skips.read(read, x.Frontier)
+	x, first := g.Partition(p), h.Partition(p).Preloaded.End
+	if caughtUp := x.skips.read(read, x.Frontier); read.From >= first {
+		x.fates.count[what] += caughtUp
+	}
 	if x.rewound.read(reader, read.To, x.Frontier) {
 		h.progressed(g, p)
 	}
@@ -166,15 +191,35 @@ func (h *History) advance(reader int32, p lin.Partition, read Offsets) (again in
 		return read.To - read.From
 	}
 	h.CheckNoGap(reader, p, read.From)
+	if gap := (Offsets{max(x.Frontier, min(read.From, x.skips.to)), read.From}); gap.From < gap.To {
+		h.countGap(x, p, gap)
+	}
+	x.fates.add(what, Offsets{max(read.From, x.Frontier, first), read.To})
 	again = max(x.Frontier-read.From, 0)
 	x.Frontier, g.Repeats = read.To, 0
 	h.progressed(g, p)
 	return again
 }
 
-// Passed records that a reader has moved over offsets that no application receives. It returns how many of them its
+// countGap accounts for offsets that a group has left behind without a reset.
+func (h *History) countGap(x *GroupPartition, p lin.Partition, gap Offsets) {
+	if !h.Topics[p.Topic].Compacted {
+		x.skips.spans = append(x.skips.spans, gap)
+		return
+	}
+	markers := h.Checkers.Transactions.Markers(p, gap.From, gap.To)
+	x.fates.add(marker, Offsets{gap.From, gap.From + markers}) // their places do not matter
+	x.fates.add(compacted, Offsets{gap.From + markers, gap.To})
+}
+
+// Passed records that a read_committed reader has moved over aborted records.
+func (h *History) Passed(reader int32, p lin.Partition, over Offsets) {
+	h.pass(reader, p, over, aborted)
+}
+
+// pass records that a reader has moved over offsets that no application receives. It returns how many of them its
 // group had read before.
-func (h *History) Passed(reader int32, p lin.Partition, over Offsets) (again int64) {
+func (h *History) pass(reader int32, p lin.Partition, over Offsets, what fate) (again int64) {
 	g := h.GroupOf(reader)
 	if g == nil {
 		return 0
@@ -182,7 +227,7 @@ func (h *History) Passed(reader int32, p lin.Partition, over Offsets) (again int
 	if g.Copies {
 		h.Checkers.Copies.Passed(g.Number, p, over.From, over.To)
 	}
-	return h.advance(reader, p, over)
+	return h.advance(reader, p, over, what)
 }
 
 // startWait starts a group's fetch stall: there are records for it.

@@ -59,6 +59,7 @@ type GroupPartition struct {
 	Frontier int64 // the end of what the group has read at least once
 	Fetch    Stall
 	skips    skips
+	fates    fates
 	rewound  rewound
 	owner    owner
 	assigned []int32 // in a share group: the living members that are assigned the partition
@@ -281,5 +282,5 @@ func (g *Group) excludeAbsence(s *Stall, now clock.Instant, f *Faults) {
 			s.record(since, ran.To, f)
 		}
 	}
-	s.since = max(s.since, from)
+	s.since, s.startedAt = max(s.since, from), from
 }

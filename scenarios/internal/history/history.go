@@ -132,6 +132,7 @@ func New(c Config) *History {
 	h.Checkers.Log = lin.NewChecker(lin.Config{
 		AssertedOf: func(p lin.Partition) lin.Asserted { return h.Guarantees.Asserted(h.Topics[p.Topic].Name) }, Name: h.Name,
 	})
+	h.Checkers.Log.FollowTransactions(h.Checkers.Transactions)
 	for i := range s.Timeline {
 		if !c.Real { // whose events begin a little late
 			h.Faults.Planned = min(h.Faults.Planned, Origin.Add(s.Timeline[i].At))

@@ -23,6 +23,9 @@ type Partition struct {
 	Truncation  Truncation
 	Preloaded   Preloaded
 	availability
+	sent         sentRecords
+	markers      bool  // a reader has seen one
+	finalReadEnd int64 // in a compacted topic: the end of what the final read has received
 	// The latencies of this partition; nil unless a threshold needs them.
 	ProduceLatency, EndToEndLatency *phase.Latency
 }
@@ -122,6 +125,8 @@ func (h *History) Diverged(at lin.Partition, offset int64) {
 	h.Checkers.Shares.Truncated(at, offset)
 	for _, g := range h.Groups {
 		x := g.Partition(at)
+		lost := Offsets{max(offset, p.Preloaded.End), x.Frontier}
+		x.fates.truncate(lost, x.skips.within(lost))
 		x.Frontier, x.rewound.at = min(x.Frontier, offset), min(x.rewound.at, offset)
 		x.skips.truncate(offset)
 		h.endWaitIfCaughtUp(g, at)

@@ -46,6 +46,7 @@ func (h *History) Sent(b *Batch) {
 		h.Checkers.Log.SentKeys(b.ID, b.Keys)
 	}
 	h.Counts.Offered += int64(b.Count)
+	h.Partition(b.Partition).sent.possible += int64(b.Count)
 	if b.ProducerID < 0 {
 		return
 	}
@@ -76,6 +77,10 @@ func (h *History) Acked(b *Batch, ack Ack) {
 	} else {
 		h.Checkers.Log.Acked(b.Partition, b.ID, ack.Reported, h.Event())
 	}
+	if h.Topics[b.Partition.Topic].Compacted {
+		h.Checkers.Copies.Stored(b.ID) // compaction may remove it before the final read
+	}
+	p.sent.acked += int64(b.Count)
 	h.Counts.Acked += int64(b.Count)
 	h.Counts.AckedBytes += int64(b.Bytes)
 	h.Counts.Second.Acked += int64(b.Count)
@@ -150,6 +155,7 @@ func (h *History) Split(b *Batch, f Failure) {
 
 func (h *History) giveUp(b *Batch, f Failure) {
 	if f.Definite {
+		h.Partition(b.Partition).sent.possible -= int64(b.Count)
 		h.Checkers.Log.Failed(b.Partition, b.ID, h.Event())
 		return
 	}

@@ -17,17 +17,21 @@ type skips struct {
 	carryOver
 }
 
-// read records that a member has read offsets, while the group had read everything below frontier.
-func (s *skips) read(read Offsets, frontier int64) {
+// read records that a member has read offsets, while the group had read everything below frontier. It returns
+// how many of them had been skipped.
+func (s *skips) read(read Offsets, frontier int64) (caughtUp int64) {
 	if end := min(read.From, s.to); end > frontier {
 		if s.isCarried(end) {
 			s.vouched = append(s.vouched, end)
 		}
 		s.spans = append(s.spans, Offsets{frontier, end})
-		return
+		return 0
 	}
 	if read.From >= frontier || len(s.spans) == 0 {
-		return
+		return 0
+	}
+	if caughtUp = s.within(read); caughtUp == 0 {
+		return 0
 	}
 	// A member that has lost the partition may still deliver what it had fetched.
 	var left []Offsets
@@ -39,6 +43,15 @@ func (s *skips) read(read Offsets, frontier int64) {
 		}
 	}
 	s.spans = left
+	return caughtUp
+}
+
+// within counts the skipped offsets of a range.
+func (s *skips) within(o Offsets) (n int64) {
+	for _, x := range s.spans {
+		n += x.overlap(o)
+	}
+	return n
 }
 
 // truncate drops what lies at or above an offset: those records are lost, not skipped.
@@ -60,7 +73,7 @@ func (h *History) CheckNoGap(reader int32, at lin.Partition, offset int64) {
 	if !g.Earliest || h.Topics[at.Topic].Compacted || p.Truncation.At > 0 || offset <= from || x.skips.isCarried(offset) {
 		return
 	}
-	h.Found(SkippedByGroup, at, from, fmt.Sprintf("group %s was given offset %d by %s, and nobody in it what lies from %d on", g.Name, offset, h.ReaderName(reader), from))
+	h.Found(SkippedByGroup, at, from, fmt.Sprintf("%s received offset %d, but no member of group %s received the records from offset %d on", h.ReaderName(reader), offset, g.Name, from))
 }
 
 // Skipped is how many records a group will never receive, and why.
@@ -87,6 +100,8 @@ func (h *History) Skipped(g *Group) (p reports.PassedOver) {
 					p.Why = "its consumers went on where they had been in the deleted topic of that name"
 				case x.To == s.byOperator:
 					p.Why = "reset_offsets took it to a later offset"
+				case x.To > s.to && x.To <= g.Partitions[t][i].Frontier && h.Topics[t].Partitions[i].Truncation.At > 0:
+					p.Why = "the partition lost records, and new ones took offsets that the group had already passed"
 				case g.Earliest && x.To <= h.Topics[t].Partitions[i].Deleted:
 					p.Why = "delete_records had taken them away"
 				case !g.Earliest && x.From < h.Topics[t].Partitions[i].LogStart && x.From > 0:

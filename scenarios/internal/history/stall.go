@@ -20,6 +20,8 @@ type Stall struct {
 	// own is how long the clients themselves cause the wait: producers linger, and consumers process what
 	// they have received. That is no outage.
 	own time.Duration
+	// startedAt is when the scenario last started the clients that wait. An earlier fault has not caused their first wait.
+	startedAt clock.Instant
 
 	Longest  time.Duration
 	From     clock.Instant // when the longest began
@@ -67,11 +69,18 @@ func (s *Stall) Set(bad bool, now clock.Instant, f *Faults) {
 func (s *Stall) Close(now, back clock.Instant, f *Faults) {
 	if from := max(s.last, s.since); s.waiting && now.Sub(from) >= StallMin+s.own {
 		s.Unending = back == clock.Never
-		if began, found := f.cause(from, now); found && !s.Unending {
+		if began, found := s.cause(from, now, f); found && !s.Unending {
 			s.Recovery = max(s.Recovery, back.Sub(began))
 		}
 	}
 	s.Done(now, f)
+}
+
+func (s *Stall) cause(from, to clock.Instant, f *Faults) (began clock.Instant, found bool) {
+	if from == s.startedAt && f.Overlap(from, to) == 0 {
+		return 0, false
+	}
+	return f.cause(from, to)
 }
 
 func (s *Stall) record(from, now clock.Instant, f *Faults) {
@@ -87,7 +96,7 @@ func (s *Stall) record(from, now clock.Instant, f *Faults) {
 		s.InFault = max(s.InFault, d)
 	}
 	recovery := s.Recovery
-	if began, found := f.cause(from, now); found && d >= StallMin+s.own {
+	if began, found := s.cause(from, now, f); found && d >= StallMin+s.own {
 		s.Recovery, s.Aftermath = max(s.Recovery, now.Sub(began)), max(s.Aftermath, d-in-s.own)
 	}
 	s.Outside = max(s.Outside, d-in)

@@ -179,7 +179,8 @@ type Marker struct {
 	Partition lin.Partition
 	Offset    int64
 	Fetched   clock.Instant
-	FinalRead bool // as in Delivery
+	Seen      lin.Seen // as in Delivery
+	FinalRead bool
 }
 
 // MarkerRead records a transaction marker.
@@ -188,18 +189,25 @@ func (h *History) MarkerRead(m Marker) {
 	if p.truncatedSince(m.Fetched, m.Offset+1) {
 		return
 	}
-	if !h.Topics[m.Partition.Topic].Compacted {
+	switch t := &h.Topics[m.Partition.Topic]; {
+	case !t.Compacted:
 		h.Checkers.Log.ReadMarker(m.Reader, m.Partition, m.Offset, m.Marker, h.Event())
+	case m.Seen != lin.Seen{} && h.Scenario.Transactional(t.Name): // not a record of the user's program
+		if m.FinalRead {
+			h.finalReadAt(m.Partition, Offsets{m.Offset, m.Offset + 1})
+		}
+		h.Checkers.Log.ReadCompactedMarker(m.Reader, m.Partition, m.Offset, m.Marker, m.Seen, h.Event())
 	}
-	p.SeenEnd = max(p.SeenEnd, m.Offset+1)
+	p.SeenEnd, p.markers = max(p.SeenEnd, m.Offset+1), true
 	if m.FinalRead {
 		h.Checkers.Transactions.Marked(m.Partition, m.Marker, m.Offset, h.Event())
 	}
-	h.Passed(m.Reader, m.Partition, Offsets{m.Offset, m.Offset + 1})
+	h.pass(m.Reader, m.Partition, Offsets{m.Offset, m.Offset + 1}, marker)
 }
 
 // CheckCopies checks that each group that copies has one committed copy of every record below its committed offsets.
-// It returns false if it cannot tell, because records were deleted that the final read may not have seen.
+// It returns false if it cannot tell, because records were deleted that the final read may not have seen, or compacted
+// away before the group came to them.
 func (h *History) CheckCopies() (checked bool) {
 	h.Checkers.Copies.Settle(h.Event())
 	if slices.ContainsFunc(h.Topics, func(t Topic) bool {
@@ -207,15 +215,18 @@ func (h *History) CheckCopies() (checked bool) {
 	}) {
 		return false
 	}
+	checked = true
 	for _, g := range h.Groups {
 		if !g.Copies {
 			continue
 		}
 		for p := range h.PartitionsOf(g) {
-			if end := h.Committed(g.Key(p)); end > 0 {
+			if h.Topics[p.Topic].Compacted {
+				checked = false
+			} else if end := h.Committed(g.Key(p)); end > 0 {
 				h.Checkers.Copies.Stands(g.Number, p, 0, end, h.Event())
 			}
 		}
 	}
-	return true
+	return checked
 }

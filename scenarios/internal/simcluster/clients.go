@@ -152,11 +152,12 @@ func (c *Cluster) copierConfig(h *Host, identity client.Identity) client.CopierC
 	entry := &c.Scenario.Workload.Consumers[h.Entry]
 	settings := entry.CopyProducer()
 	settings.TransactionalID = h.Name
+	load := client.Load{MessageSizeBytes: scenarios.CopyBytes, Keys: keysOf(new(c.Scenario.CopyKeys(entry)))}
 	return client.CopierConfig{
 		Consumer: c.ConsumerConfig(h, identity),
 		Producer: client.ProducerConfig{
 			Identity: identity, Index: c.copierNumber(h), Settings: settings, Topic: c.topic(entry.CopyTo),
-			Load: client.Load{MessageSizeBytes: scenarios.CopyBytes}, Observer: c.Observer, Transactions: client.TransactionPlan{Start: startOf(entry.StartAt)},
+			Load: load, Observer: c.Observer, Transactions: client.TransactionPlan{Start: startOf(entry.StartAt)},
 		},
 	}
 }

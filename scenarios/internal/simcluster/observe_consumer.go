@@ -44,7 +44,7 @@ func (o *Observer) Withheld(d *client.Delivery) { o.history.Withheld(new(o.deliv
 func (o *Observer) Marker(m *client.Marker) {
 	o.history.MarkerRead(history.Marker{
 		Marker: lin.Marker{ProducerID: m.ProducerID, Epoch: m.Epoch, Commit: m.Commit}, Reader: m.Reader,
-		Partition: history.At(m.Topic, m.Partition), Offset: m.Offset, Fetched: m.Fetched, FinalRead: m.Reader == o.cluster.FinalRead.Auditor,
+		Partition: history.At(m.Topic, m.Partition), Offset: m.Offset, Fetched: m.Fetched, Seen: seenIn(&m.FetchAnswer), FinalRead: m.Reader == o.cluster.FinalRead.Auditor,
 	})
 }
 

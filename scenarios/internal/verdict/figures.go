@@ -57,10 +57,15 @@ func (d *decision) reportGroups() {
 			Group: g.Name, PausedPartitionSeconds: g.Paused.Seconds(), Rebalances: g.Rebalances.Total(), Redelivered: g.Redelivered,
 			LatePolls: g.LatePolls, LateAcknowledgements: g.LateAcks,
 		}
-		if g.Earliest || !g.Share {
-			group.Unread = h.Unread(g)
-		} else { // without what was there before it started
+		account, mismatches := h.Account(g, d.log)
+		group.Account, d.unaccounted = &account, append(d.unaccounted, mismatches...)
+		switch {
+		case g.Share && !g.Earliest: // without what was there before it started
 			group.Unread, _, _ = h.Lag(g)
+		case g.Share || d.result.History != nil:
+			group.Unread = h.Unread(g)
+		default: // without markers
+			group.Unread = min(h.Unread(g), account.Unread)
 		}
 		if g.Share {
 			group.GivenUp = h.Checkers.Shares.GivenUp(g.Number, int64(h.Now()))

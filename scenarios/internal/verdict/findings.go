@@ -56,10 +56,10 @@ func (d *decision) finishTransactions() {
 	if h.Guarantees.Made(lin.ClaimExactlyOnce) && !d.Partial {
 		switch {
 		case h.CheckCopies():
-		case h.Real:
+		case h.Real && !h.Scenario.Compacts():
 			d.doubt(reports.CheckerUndecided, "retention deleted records before the final read, so their copies could not be checked")
 		default:
-			d.notChecked("whether every record has its copy (exactly_once): records were deleted that the final read may not have seen.")
+			d.notChecked("whether every record has its copy (exactly_once): retention or compaction removed records that no reader may have seen.")
 		}
 		copies, reasons := h.Checkers.Copies.Finish()
 		d.addFindings(copies)

@@ -81,11 +81,12 @@ type Missing struct {
 // decision is the state of Decide.
 type decision struct {
 	*Run
-	result   *reports.Result
-	log      *lin.Report
-	failures []reports.Reason
-	doubts   []reports.Reason
-	files    map[string][]byte
+	result      *reports.Result
+	log         *lin.Report
+	failures    []reports.Reason
+	doubts      []reports.Reason
+	files       map[string][]byte
+	unaccounted []string // partitions whose records do not add up
 }
 
 // Decide completes a result, which has what only the driver knows: faults, nodes and zone traffic. It returns further
@@ -165,6 +166,9 @@ func (d *decision) conclude() {
 		default:
 			d.doubt(reports.CheckerUndecided, text)
 		}
+	}
+	if len(d.unaccounted) > 0 && len(d.failures) == 0 && res.AnomaliesTotal == 0 && !d.Partial { // a finding would explain it
+		d.doubt(reports.RecordsUnaccounted, "not every record is accounted for: "+d.unaccounted[0])
 	}
 	if d.Partial {
 		d.doubt(reports.Interrupted, "the run was interrupted: its figures cover the time up to then")

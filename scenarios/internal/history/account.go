@@ -1,0 +1,149 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// A group's account has two sides that are counted independently: the records that producers saw acknowledged, and
+// what the group found at each offset of the log.
+
+// fate is what a group found at an offset.
+type fate uint8
+
+const (
+	delivered fate = iota
+	aborted
+	compacted
+	unreadable
+	marker // or any other offset that holds no record of the load
+	fateCount
+)
+
+// recentMax bounds the stretches that fates remembers for a truncation. Older ones count as delivered then.
+const recentMax = 1024
+
+// fates counts the offsets below a group's frontier, without the skipped ones.
+type fates struct {
+	count  [fateCount]int64
+	recent []stretch // the newest ones that were not delivered
+}
+
+type stretch struct {
+	Offsets
+	fate fate
+}
+
+func (f *fates) add(what fate, at Offsets) {
+	if at.To <= at.From {
+		return
+	}
+	if f.count[what] += at.To - at.From; what == delivered {
+		return
+	}
+	if len(f.recent) == recentMax {
+		f.recent = slices.Delete(f.recent, 0, recentMax/2)
+	}
+	f.recent = append(f.recent, stretch{at, what})
+}
+
+// truncate takes back the offsets that a partition has lost. skipped is how many of them were not counted here.
+func (f *fates) truncate(lost Offsets, skipped int64) {
+	rest := max(0, lost.To-lost.From) - skipped
+	for i := range f.recent {
+		s := &f.recent[i]
+		n := s.overlap(lost)
+		f.count[s.fate], rest, s.To = f.count[s.fate]-n, rest-n, s.To-n
+	}
+	f.count[delivered] -= rest
+}
+
+// overlap is how many offsets two ranges share.
+func (o Offsets) overlap(other Offsets) int64 {
+	return max(0, min(o.To, other.To)-max(o.From, other.From))
+}
+
+// sentRecords counts what producers have sent to a partition.
+type sentRecords struct {
+	possible int64 // all but those that certainly were not appended
+	acked    int64
+}
+
+// Account says what became of the acknowledged records in the topics of a group. It also returns the partitions in
+// which the two sides differ by more than the run's duplicates and unknown outcomes explain.
+func (h *History) Account(g *Group, log *lin.Report) (sum reports.Account, mismatches []string) {
+	for _, checked := range log.Partitions {
+		at, t := checked.Name, &h.Topics[checked.Name.Topic]
+		if !g.Subscribed[at.Topic] || h.Scenario.HoldsLetters(t.Name) {
+			continue
+		}
+		p := h.Partition(at)
+		a := h.offsetsAccount(g, at)
+		a.Acked, a.Lost = p.sent.acked, checked.Lost
+		surplus := a.Outcomes() - a.Acked
+		// A lost batch may be in the log all the same, from another attempt.
+		possible := p.sent.possible - p.sent.acked + log.Duplicated + checked.Lost
+		unseen, claims := t.Compacted || t.Deleted > 0 || p.LogStart > p.Preloaded.End, h.Guarantees.Asserted(t.Name)
+		switch markers := h.Scenario.Transactional(t.Name); {
+		case surplus < 0 && (!checked.Drained || !claims.NoLostAcks && (unseen || p.Preloaded.Records > 0)):
+			a.Unverified, surplus = -surplus, 0 // no reader could tell a lost record from a deleted one
+		case surplus > possible && (markers && (unseen || h.Real || !checked.Drained) || h.Real && (unseen || p.markers)):
+			surplus -= withoutMarkers(&a, surplus-possible)
+		case surplus > possible && (!claims.NoDuplicates && (unseen || !checked.Drained) || p.Preloaded.Records > 0 && p.Truncation.At > 0):
+		case surplus < 0 || surplus > possible:
+			mismatches = append(mismatches, fmt.Sprintf("%s has %d acknowledged records, and group %s accounts for %d", h.Name(at), a.Acked, g.Name, a.Outcomes()))
+			if surplus < 0 {
+				a.Unverified, surplus = -surplus, 0
+			}
+		}
+		a.Unacked = surplus
+		sum.Add(a)
+	}
+	return sum, mismatches
+}
+
+// withoutMarkers removes offsets from an account that held markers which no reader reported. It returns how many.
+func withoutMarkers(a *reports.Account, markers int64) (removed int64) {
+	for _, count := range []*int64{&a.Compacted, &a.Skipped, &a.Unread, &a.Aborted} {
+		n := min(*count, markers-removed)
+		*count, removed = *count-n, removed+n
+	}
+	return removed
+}
+
+// offsetsAccount sorts the records that a partition holds, or held until they were deleted, by what a group did with them.
+func (h *History) offsetsAccount(g *Group, at lin.Partition) (a reports.Account) {
+	p, x := h.Partition(at), g.Partition(at)
+	all := Offsets{p.Preloaded.End, max(p.AckedEnd, p.SeenEnd, p.Preloaded.End)}
+	records := func(o Offsets) int64 {
+		if o = (Offsets{max(o.From, all.From), min(o.To, all.To)}); o.From >= o.To {
+			return 0
+		}
+		return o.To - o.From - h.Checkers.Transactions.Markers(at, o.From, o.To)
+	}
+	if g.Share {
+		a.Delivered = h.Checkers.Shares.HandedIn(g.Key(at), all.From, all.To)
+		rest := max(0, records(all)-a.Delivered)
+		if g.ReadCommitted {
+			a.Aborted = min(rest, h.Checkers.Transactions.Aborted(at, all.From, all.To))
+		}
+		a.Unread = min(rest-a.Aborted, h.Unfinished(g, at, all.To))
+		a.Skipped = rest - a.Aborted - a.Unread
+		return a
+	}
+	n := &x.fates.count
+	a.Delivered, a.Aborted, a.Compacted, a.Skipped = n[delivered], n[aborted], n[compacted], n[unreadable]
+	for _, span := range x.skips.spans {
+		a.Skipped += records(span)
+	}
+	next := max(x.Frontier, h.skippedTo(g, at))
+	if h.Topics[at.Topic].Deleted > 0 {
+		next = max(next, all.To)
+	}
+	a.Skipped += records(Offsets{x.Frontier, next})
+	a.Unread = records(Offsets{next, all.To})
+	return a
+}
