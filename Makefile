@@ -50,8 +50,8 @@ lint-golangci:
 lint-nested: ## golangci-lint on the lines of the nested modules that are newer than the release
 	GOLANGCI_LINT='$(GOLANGCI_LINT)' .ci/lint-nested bench/k6 bench/peers compat conformance
 
-apidiff: ## the root module's Go API and the keys of result.json are compatible with the release
-	cd compat && $(GO) test -count=1 -run '^(TestAPI|TestResultKeys)$$' .
+apidiff: ## the Go API and the keys of result.json are compatible with the release
+	cd compat && $(GO) test -count=1 -run '^(TestAPI|TestAPIOfK6|TestResultKeys)$$' .
 
 compat: ## the release's Go API, flags, scenario files, reports and data directory still work
 	cd compat && $(GO) test -count=1 .

@@ -23,6 +23,9 @@ import (
 // No importable package of the root module has changed incompatibly.
 func TestAPI(t *testing.T) { checkAPI(t, "api", ".") }
 
+// Nor has the package of the k6 module, which xk6 builds import.
+func TestAPIOfK6(t *testing.T) { checkAPI(t, "api-k6", "bench/k6") }
+
 func checkAPI(t *testing.T, archive, module string) {
 	if *record {
 		recordAPI(t, archive, released(t, filepath.Join("src", module)))
