@@ -143,6 +143,8 @@ type CompactionTraits struct {
 	AwayMillis int64
 	// ClocksWrong: a fault sets clocks of brokers or producers, by which age is measured.
 	ClocksWrong bool
+	// MarkersMissed: a replica may be away while the cleaner removes a transaction's marker.
+	MarkersMissed bool
 }
 
 // Claims is the whole list, in a fixed order. A claim stands in it twice or more often
@@ -328,10 +330,15 @@ func claimReadCommitted(c *Configuration) Claim {
 	return newClaim(ClaimReadCommitted, true, "Every read_committed group is given the records of committed transactions, in their order, and none of others; a transaction whose producer does not know its outcome has the same one everywhere.")
 }
 
+const markersMissed = "The faults can keep a replica of a compacted topic away for longer than delete.retention.ms, so it may miss the marker that ends a transaction."
+
 // outcomesUnsafe says why the log may contradict the outcome of a transaction; "" if it may not.
 func outcomesUnsafe(c *Configuration) string {
 	if stays, why := committedStays(c); !stays {
 		return "Committed records or their markers may be lost. " + why
+	}
+	if c.Compaction.MarkersMissed {
+		return markersMissed
 	}
 	if c.Unverified {
 		return "Leaders do not verify that a transaction is still open, so a late batch may hang, or end with another transaction."
@@ -354,6 +361,8 @@ func claimExactlyOnce(c *Configuration) Claim {
 	switch {
 	case why != "":
 		return not(why + ", so records may be copied again.")
+	case c.Compaction.MarkersMissed:
+		return not(markersMissed)
 	case c.Unverified:
 		return not("Leaders do not ask whether a transaction is still open, so a copy that comes too late may be committed with another one.")
 	case slices.ContainsFunc(c.Consumers, func(t ConsumerTraits) bool { return t.Copies && t.OffsetsExpire }):

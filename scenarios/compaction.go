@@ -104,5 +104,8 @@ func compactionTraits(s *Scenario) (c lin.CompactionTraits) {
 	for i := range s.Timeline {
 		c.ClocksWrong = c.ClocksWrong || s.Timeline[i].SetsClock()
 	}
+	c.MarkersMissed = c.AwayMillis > 0 && slices.ContainsFunc(s.Topics, func(t Topic) bool {
+		return t.Compacted() && s.Transactional(t.Name) && (c.ClocksWrong || t.Settings.DeleteRetentionMillis <= c.AwayMillis)
+	})
 	return c
 }

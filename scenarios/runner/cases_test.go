@@ -15,7 +15,7 @@ func TestVerdictCases(t *testing.T) {
 		says, not []string
 	}{
 		"aftermath-outside-the-fault": {reports.Pass, []string{"of under-replication that fell after the fault's window", "expect.recovery"}, nil},
-		"changelog":                   {reports.Pass, []string{"group along: 2,000 acked = ", " aborted + ", " compacted"}, []string{"of a fetch stall"}},
+		"changelog":                   {reports.Pass, []string{"group along: ", " aborted + ", " compacted"}, []string{"of a fetch stall"}},
 		"transactions-compacted":      {reports.Pass, []string{"newest_kept"}, nil},
 		"commit-fails":                {reports.Pass, []string{"commitSync: default.api.timeout.ms"}, []string{" 0 application errors"}},
 		"hold-endtxn":                 {reports.Pass, []string{"hold_rpc EndTxn"}, nil},

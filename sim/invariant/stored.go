@@ -103,7 +103,8 @@ type contentSide struct {
 	stored      []storedBatch // below mark
 	flaw        string        // why reading ended before mark
 	compacted   bool
-	records     []storedRecord // of a compacted log, in order
+	records     []storedRecord  // of a compacted log, in order
+	open        map[int64][]int // by producer: the records that wait for a marker
 	visit       func(record.Batch)
 }
 
@@ -301,9 +302,32 @@ type storedRecord struct {
 	offset     int64
 	key, value string
 	tombstone  bool
+	producer   int64 // of a transactional record; otherwise -1
+	// committedAt is the offset from which it counts: its own, or its commit marker's. It is noCommit until then.
+	committedAt int64
+}
+
+const noCommit = math.MaxInt64
+
+// endTransaction applies a marker to the records that its producer has written since the one before.
+func (s *contentSide) endTransaction(b record.Batch) error {
+	if b.Count() == 0 {
+		return nil // compaction has removed the marker
+	}
+	m, err := b.Marker()
+	for _, i := range s.open[b.ProducerID()] {
+		if m.Type == record.ControlCommit {
+			s.records[i].committedAt = b.BaseOffset()
+		}
+	}
+	delete(s.open, b.ProducerID())
+	return err
 }
 
 func (s *contentSide) keep(b record.Batch) error {
+	if b.Attributes().Control() {
+		return s.endTransaction(b)
+	}
 	var reader record.Reader
 	var scratch record.Scratch
 	if err := reader.Reset(b, &scratch); err != nil {
@@ -314,15 +338,23 @@ func (s *contentSide) keep(b record.Batch) error {
 		if !ok {
 			return err
 		}
-		s.records = append(s.records, storedRecord{reader.Offset(), string(r.Key), string(r.Value), r.Value == nil})
+		kept := storedRecord{reader.Offset(), string(r.Key), string(r.Value), r.Value == nil, record.EmptyProducerID, reader.Offset()}
+		if b.Attributes().Transactional() {
+			if s.open == nil {
+				s.open = map[int64][]int{}
+			}
+			kept.producer, kept.committedAt = b.ProducerID(), noCommit
+			s.open[kept.producer] = append(s.open[kept.producer], len(s.records))
+		}
+		s.records = append(s.records, kept)
 	}
 }
 
 // sameNewest: replicas compact on their own, so that one may hold what another
-// has dropped; but the newest record of each key below the least high watermark
+// has dropped; but the newest committed record of each key below the least high watermark
 // is on every replica, unless that replica has a newer one of the key, or it is
 // a tombstone, whose time may have passed. A replica that has been away for longer
-// than tombstones stay may hold values that the others have deleted.
+// than tombstones stay may hold values that the others have deleted, and may have missed a marker.
 func (c *Checker) sameNewest(l *ledger, sides []contentSide) (batches int64) {
 	mark := int64(1) << 62
 	for i := range sides {
@@ -343,13 +375,15 @@ func (c *Checker) sameNewest(l *ledger, sides []contentSide) (batches int64) {
 	for i := range sides {
 		newest := make(map[string]storedRecord)
 		for _, r := range sides[i].records {
-			newest[r.key] = r
+			if r.committedAt != noCommit {
+				newest[r.key] = r
+			}
 		}
 		for k := range sides {
 			c.checks++
 			for _, r := range newestBelow(sides[k].records, mark) {
 				own, ok := newest[r.key]
-				if r.offset < sides[i].start || ok && own.offset > r.offset || own == r || r.tombstone && (!ok || resurrects) || !ok && resurrects {
+				if r.offset < sides[i].start || ok && own.offset > r.offset || own == r || r.tombstone && (!ok || resurrects) || (!ok || r.producer >= 0) && resurrects {
 					continue
 				}
 				c.violated(ruleSameContents, l, "%s holds at offset %d the newest record of a key below %d, %s does not",
@@ -365,7 +399,7 @@ func (c *Checker) sameNewest(l *ledger, sides []contentSide) (batches int64) {
 func newestBelow(records []storedRecord, mark int64) (list []storedRecord) {
 	seen := make(map[string]bool)
 	for i := len(records) - 1; i >= 0; i-- {
-		if r := records[i]; r.offset < mark && !seen[r.key] {
+		if r := records[i]; r.committedAt < mark && !seen[r.key] {
 			seen[r.key] = true
 			list = append(list, r)
 		}

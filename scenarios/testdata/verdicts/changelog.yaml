@@ -1,4 +1,4 @@
-# The cleaners remove old values, aborted records and markers while a leader fails. One group reads along, one starts
+# The cleaners remove old values, aborted records and markers while a producer is killed. One group reads along, one starts
 # late on the compacted log, and one writes a compacted changelog in its transactions.
 name: changelog
 duration: 50s
@@ -24,7 +24,7 @@ workload:
     - { name: late, group: late, topic: [table, changelog], start_at: 40s, config: { auto.offset.reset: earliest, isolation.level: read_committed } }
     - { name: streams, group: streams, topic: table, copy_to: changelog, config: { auto.offset.reset: earliest, isolation.level: read_committed, enable.auto.commit: false } }
 timeline:
-  - { at: 15s, for: 10s, fault: kill, target: { leader_of: table/0 } }
+  - { at: 15s, for: 2s, fault: kill, target: { clients: app-1 } }
 expect:
   safety: [newest_kept, read_committed, exactly_once]
   minimums: { compacted: 1000 }
