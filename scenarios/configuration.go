@@ -192,14 +192,21 @@ func (h *hits) add(o hits) {
 // the whole zone.
 func (h *hits) replicas(s *Scenario, replicationFactor int) int {
 	count := h.others
+	if len(h.known) == 0 {
+		return min(count, replicationFactor)
+	}
+	nodes := s.Cluster.Nodes()
 	for _, zone := range s.Cluster.Zones {
 		hit := 0
-		for _, node := range s.Cluster.Nodes() {
+		for _, node := range nodes {
 			if node.Zone == zone && slices.Contains(h.known, node.Name) {
 				hit++
 			}
 		}
-		count += min(hit, replicasInZone(s, zone, replicationFactor))
+		if hit > 1 { // a zone with a broker may hold one replica in any case
+			hit = min(hit, replicasInZone(s, zone, replicationFactor))
+		}
+		count += hit
 	}
 	return min(count, replicationFactor)
 }
