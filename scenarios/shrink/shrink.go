@@ -1,7 +1,7 @@
-// Package shrink owns the reduction of a failing scenario to a small one: fewer
-// events, clients, partitions and nodes, shorter times and lower rates. It never
-// runs anything itself and never judges; the caller says whether a candidate
-// still fails.
+// Package shrink reduces a failing scenario to a small one: fewer events, clients,
+// partitions and nodes, shorter times and lower rates. It runs nothing itself: the
+// caller says whether a candidate still fails, and can use Failures and KeepsFailover
+// to check that it fails in the same way.
 package shrink
 
 import (
@@ -216,19 +216,40 @@ func (k *shrinker) times() (progress bool) {
 		for *whole(k.best) > 200*time.Millisecond && k.try(func(s *scenarios.Scenario) { halve(&s.Timeline[i]) }) {
 			progress = true
 		}
-		for k.best.Timeline[i].At > time.Second && k.try(func(s *scenarios.Scenario) { s.Timeline[i].At = (s.Timeline[i].At / 2).Round(time.Millisecond) }) {
+		for k.best.Timeline[i].At > time.Second && k.try(func(s *scenarios.Scenario) { s.Timeline[i].At = half(s.Timeline[i].At) }) {
 			progress = true
 		}
 	}
+	progress = k.try(func(s *scenarios.Scenario) {
+		s.Duration = min(s.Duration, timelineEnd(s).Truncate(time.Second)+afterTimeline)
+	}) || progress
 	for k.best.Duration > 2*time.Second && k.try(func(s *scenarios.Scenario) { s.Duration = (s.Duration / 2).Round(time.Second) }) {
 		progress = true
 	}
 	return progress
 }
 
+// afterTimeline is how long a shortened scenario goes on after its last event.
+const afterTimeline = 2 * time.Second
+
+func timelineEnd(s *scenarios.Scenario) (end time.Duration) {
+	for i := range s.Timeline {
+		end = max(end, s.Timeline[i].End())
+	}
+	return end
+}
+
+// half is about half of a time, and a round figure.
+func half(d time.Duration) time.Duration {
+	if d >= 2*time.Second {
+		return (d / 2).Truncate(time.Second)
+	}
+	return (d / 2).Truncate(100 * time.Millisecond)
+}
+
 // halve shortens an event; both spellings of its length stay equal.
 func halve(e *scenarios.Event) {
-	e.For = (e.For / 2).Round(10 * time.Millisecond)
+	e.For = half(e.For)
 	if e.RestartAfter > 0 {
 		e.RestartAfter = e.For
 	}

@@ -69,7 +69,7 @@ workload:
     - { name: p1, topic: orders, executor: constant-arrival-rate, rate: 113/s, message_size: 32B }
 
 timeline:
-  - { at: 704ms, for: 160ms, fault: pause, target: { node: broker-1 } }
+  - { at: 1s, for: 200ms, fault: pause, target: { node: broker-1 } }
 
 expect:
   minimums: { faults: 1 }

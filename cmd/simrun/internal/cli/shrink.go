@@ -19,10 +19,10 @@ func (a *App) shrinkCommand() *cobra.Command {
 	var quiet bool
 	cmd := &cobra.Command{
 		Use:   "shrink FILE",
-		Short: "Look for a smaller scenario that fails in the same way",
-		Long: "shrink leaves out events, clients, nodes and properties, and makes times shorter and loads lighter, as long as\n" +
-			"the run does not pass for the same reason: the first, or the one that --reason names. It writes what is left.\n" +
-			"Ctrl-C ends the search with the smallest scenario so far.",
+		Short: "Find a smaller scenario that fails in the same way",
+		Long: "shrink removes events, clients, nodes and properties, shortens times and lowers loads. It keeps a change only if\n" +
+			"the run still fails for the same reason and with the same kind of cause: the first reason, or the one that\n" +
+			"--reason names. A replicated topic stays replicated. Ctrl-C writes the smallest scenario so far.",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return fmt.Errorf("shrink takes one scenario, not %d", len(args))
@@ -55,45 +55,27 @@ func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 	s := one.scenario
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
-	reasons, err := a.reasons(s)
-	at := slices.IndexFunc(reasons, func(why string) bool { return strings.Contains(why, reason) })
+	failures, err := a.failures(s)
+	at := slices.IndexFunc(failures, func(f shrink.Failure) bool { return strings.Contains(f.Text, reason) })
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", one.name, err)
 	case a.stop.stopped():
 		a.status = a.stop.status()
 		return nil
-	case len(reasons) == 0:
-		return fmt.Errorf("%s passes with seed %s: there is nothing to look for", one.name, reports.SeedText(uint64(s.Seed)))
+	case len(failures) == 0:
+		return fmt.Errorf("%s passes with seed %s: there is no failure to keep; give a failing seed with --seed", one.name, reports.SeedText(uint64(s.Seed)))
 	case at < 0:
-		return fmt.Errorf("%s does not pass, but no reason says %q; the first is: %s", one.name, reason, reasons[0])
+		return fmt.Errorf("%s does not pass, but no reason says %q; the first is: %s", one.name, reason, failures[0].Text)
 	}
-	why := shrink.Kind(reasons[at])
-	// What is there stays until the search is over: it may be the scenario itself.
+	// The file is not truncated until the search is over: it may be the scenario itself.
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
 	if err != nil {
 		return explain("write", path, "--out", err)
 	}
-	a.print("%s\n", reasons[at])
-	tries, said, best := 0, time.Now(), s
-	small := shrink.Shrink(s, uint64(s.Seed), func(candidate *scenarios.Scenario, _ uint64) bool {
-		if a.stop.stopped() {
-			return false
-		}
-		tries++
-		if now := time.Now(); !quiet && now.Sub(said) > progressLines {
-			a.warn("simrun: %d tries; of %s there are left %s\n", tries, sizes(s), sizes(best))
-			said = now
-		}
-		reasons, err := a.reasons(candidate)
-		same := slices.ContainsFunc(reasons, func(other string) bool { return shrink.Kind(other) == why })
-		if err != nil || !same || a.stop.stopped() {
-			return false
-		}
-		best = candidate
-		return true
-	})
-	text := scenarios.Marshal(small)
+	a.print("%s", describeFailure(failures[at], ""))
+	small, failure := a.smallest(s, failures[at], quiet)
+	text := shrink.Format(small, "Shrunk from "+one.name+".", failure.Text, failure.CauseText)
 	if _, err = file.WriteAt(text, 0); err == nil {
 		err = file.Truncate(int64(len(text)))
 	}
@@ -103,27 +85,76 @@ func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 	if err != nil {
 		return explain("write", path, "--out", err)
 	}
-	a.print("Of %s there are left %s.\n  simrun %s\n", sizes(s), sizes(small), shellQuote(path))
+	a.print("Before: %s\nAfter:  %s\n  simrun %s\n", sizes(s), sizes(small), shellQuote(path))
 	if a.stop.stopped() {
 		a.status = a.stop.status()
 	}
 	return nil
 }
 
-// reasons runs a scenario and returns why it does not pass; none if it does.
-func (a *App) reasons(s *scenarios.Scenario) ([]string, error) {
-	out, err := a.engage(s, Options{Seed: uint64(s.Seed), Progress: func(Progress) bool { return !a.stop.stopped() }})
-	if c, ok := err.(*crash); ok {
-		return []string{c.Error()}, nil
-	}
-	if err != nil || out.Result.Verdict == reports.Pass {
+// smallest returns the smallest scenario that it finds with the same failure, and how that one fails.
+func (a *App) smallest(s *scenarios.Scenario, failure shrink.Failure, quiet bool) (*scenarios.Scenario, shrink.Failure) {
+	runs, shown, best := 0, time.Now(), s
+	small := shrink.Shrink(s, uint64(s.Seed), func(candidate *scenarios.Scenario, _ uint64) bool {
+		if a.stop.stopped() || !shrink.KeepsFailover(s, candidate) {
+			return false
+		}
+		runs++
+		if now := time.Now(); !quiet && now.Sub(shown) > progressLines {
+			a.warn("simrun: %d runs; the smallest so far has %s\n", runs, sizes(best))
+			shown = now
+		}
+		failures, err := a.failures(candidate)
+		same, found := failure.Find(failures)
+		if err != nil || !found || a.stop.stopped() {
+			return false
+		}
+		best, failure = candidate, same
+		return true
+	})
+	return small, failure
+}
+
+// failures runs a scenario and returns why it does not pass; none if it does.
+func (a *App) failures(s *scenarios.Scenario) ([]shrink.Failure, error) {
+	result, err := a.result(s, func(uint64) bool { return !a.stop.stopped() })
+	if err != nil {
 		return nil, err
 	}
-	return append(out.Result.Reasons, string(out.Result.Verdict)), nil
+	return shrink.Failures(result), nil
+}
+
+// result runs a scenario with its own seed for as long as proceed returns true. A crash is a failed run.
+func (a *App) result(s *scenarios.Scenario, proceed func(events uint64) bool) (*reports.Result, error) {
+	out, err := a.engage(s, Options{Seed: uint64(s.Seed), Progress: func(p Progress) bool { return proceed(p.Events) }})
+	if c, ok := err.(*crash); ok {
+		return &reports.Result{Verdict: reports.Fail, Reasons: []string{c.Error()}}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return out.Result, nil
+}
+
+// describeFailure is the reason and its cause, one line each. The cause is indented.
+func describeFailure(f shrink.Failure, indent string) string {
+	text := shrink.OneLine(f.Text) + "\n"
+	if f.CauseText != "" {
+		text += indent + "Cause: " + shrink.OneLine(f.CauseText) + "\n"
+	}
+	return text
 }
 
 // sizes says how large a scenario is.
 func sizes(s *scenarios.Scenario) string {
-	return fmt.Sprintf("%d events, %d kinds of clients, %d nodes and %s", len(s.Timeline),
-		len(s.Workload.Producers)+len(s.Workload.Consumers), len(s.Cluster.Nodes()), s.Duration)
+	return fmt.Sprintf("%s, %s, %s, %s", countOf(len(s.Timeline), "event"),
+		countOf(len(s.Workload.Producers)+len(s.Workload.Consumers), "client group"), countOf(len(s.Cluster.Nodes()), "node"), s.Duration)
+}
+
+// countOf is a number with a regular noun: "1 node", "2 nodes".
+func countOf(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -11,7 +11,7 @@ import (
 // Goal: what is written fails for the same reason, with the seed that was asked for, and is as small as that allows.
 func TestShrink(t *testing.T) {
 	odd, path := scenarioFile(t, "odd", "fail on odd seeds"), filepath.Join(t.TempDir(), "small.yaml")
-	simrun(t, "shrink", odd, "--seed", "7", "--out", path).want(t, exitPass, "odd\n", "there are left 0 events, 1 kinds of clients", "simrun "+path)
+	simrun(t, "shrink", odd, "--seed", "7", "--out", path).want(t, exitPass, "odd\n", "After:  0 events, 1 client group", "simrun "+path)
 	simrun(t, path).want(t, exitFail, "seed 7")
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -25,13 +25,13 @@ func TestShrink(t *testing.T) {
 // Goal: a scenario can be shrunk in its place. It is there while the search lasts, and nothing of it behind what is written.
 func TestShrinkInPlace(t *testing.T) {
 	odd := scenarioFile(t, "odd", "fail on odd seeds")
-	simrun(t, "shrink", odd, "--seed", "7", "--out", odd).want(t, exitPass, "there are left 0 events")
+	simrun(t, "shrink", odd, "--seed", "7", "--out", odd).want(t, exitPass, "After:  0 events")
 	simrun(t, "validate", odd).want(t, exitPass, "valid")
 }
 
 func TestNothingToShrink(t *testing.T) {
 	odd := scenarioFile(t, "odd", "fail on odd seeds")
-	simrun(t, "shrink", odd, "--seed", "8").want(t, exitInput, "odd.yaml passes with seed 8: there is nothing to look for")
+	simrun(t, "shrink", odd, "--seed", "8").want(t, exitInput, "odd.yaml passes with seed 8: there is no failure to keep")
 	simrun(t, "shrink", odd, "--seed", "7", "--reason", "lost").want(t, exitInput, `no reason says "lost"; the first is: odd`)
 	simrun(t, "shrink", odd, "--seed", "7", "--out", t.TempDir()+"/no/small.yaml").want(t, exitInput, "give another path with --out")
 	simrun(t, "shrink").want(t, exitInput, "shrink takes one scenario, not 0")
