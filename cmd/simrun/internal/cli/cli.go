@@ -162,6 +162,7 @@ func (a *App) commands() []*cobra.Command {
 		a.compareCommand(),
 		a.mergeCommand(),
 		a.withScenario(a.execCommand()),
+		a.withScenario(a.huntCommand()),
 		a.withScenario(a.shrinkCommand()),
 		a.replayCommand(),
 		a.listCommand(),

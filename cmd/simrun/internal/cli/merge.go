@@ -56,6 +56,8 @@ func (a *App) merge(paths []string, f *outputFlags) error {
 		return a.mergeJobs(set, jobs, f, a.newPrinter(f, jobs))
 	case kindSweep:
 		return a.mergeSweep(set, f)
+	case kindHunt:
+		return a.mergeHunt(set, f)
 	}
 	return fmt.Errorf("this simrun cannot merge shards of kind %q; use the one that ran them", set.Header.Kind)
 }

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/internal/hunt"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/shrink"
+)
+
+// Goal: the example of docs/hunt.md finds a loss, and each scenario that it writes is small and does what the report says.
+func TestHuntExample(t *testing.T) {
+	page, err := os.ReadFile("../../docs/hunt.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, block, _ := strings.Cut(string(page), "```yaml\n")
+	block, rest, _ := strings.Cut(block, "```")
+	if !strings.Contains(rest, `simrun hunt shop.yaml --budget "one zone at a time" --runs 8`+"\n") {
+		t.Fatal("the page has another command")
+	}
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("shop.yaml", []byte(block), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	status, out := simrun(t, "hunt", "shop.yaml", "--budget", "one zone at a time", "--runs", "8", "--format", "json")
+	var summary struct {
+		Findings []struct {
+			hunt.Finding
+			File string
+		}
+		Worst hunt.WorstOutage `json:"worst_outage"`
+	}
+	if err := json.Unmarshal([]byte(out), &summary); err != nil || status != 1 || summary.Findings[0].Reason != reports.RecordsLost {
+		t.Fatalf("exit status %d, %v:\n%s", status, err, out)
+	}
+	run := func(file string) (r reports.Result) {
+		if _, out := simrun(t, "--format", "json", filepath.Join("shop.hunt", file)); json.Unmarshal([]byte(out), &r) != nil {
+			t.Fatalf("%s: %s", file, out)
+		}
+		return r
+	}
+	for _, f := range summary.Findings {
+		r := run(f.File)
+		if again, _ := f.Find(shrink.Failures(&r)); again != f.Failure || f.Faults > 3 {
+			t.Errorf("%s has %d faults and fails with %v, not with %+v", f.File, f.Faults, r.Reasons, f.Failure)
+		}
+	}
+	if !slices.ContainsFunc(run("worst-outage.yaml").Unavailability, func(u reports.Unavailability) bool {
+		return u.Partition == summary.Worst.Partition && u.LongestSeconds == summary.Worst.Seconds
+	}) {
+		t.Errorf("worst-outage.yaml does not show %+v", summary.Worst)
+	}
+}

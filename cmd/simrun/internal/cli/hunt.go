@@ -1,0 +1,251 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
+	"github.com/windtunnel/windtunnel/internal/hunt"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/spf13/cobra"
+)
+
+// huntTime is how long a hunt takes if neither --for nor --runs is given.
+const huntTime = 5 * time.Minute
+
+// kindHunt marks the journals of a hunt's shards.
+const kindHunt = "hunt"
+
+type huntFlags struct {
+	outputFlags
+	budget budgetFlag
+	faults []string
+	gap    time.Duration
+	limit  time.Duration // 0 is none
+	runs   int           // 0 is no limit
+	seed   seedFlag
+	jobs   jobsFlag
+	shard  shard.Spec
+}
+
+const huntHelp = `hunt keeps the cluster, the load, the expectations and the operator's actions of a scenario, and replaces its faults
+with schedules of its own. It looks for any run that fails and for the longest outage of writes, and returns to the
+cluster states that earlier runs reached to inject more faults there.
+
+Each distinct finding (a reason and its cause) is reduced to the faults that it needs and written as a scenario.
+The same file, --seed and --runs give the same findings, with any number of jobs and shards.
+
+Exit status: 0 no findings, 1 findings, 2 bad input, 3 no run with faults could be checked.`
+
+func (a *App) huntCommand() *cobra.Command {
+	f := huntFlags{outputFlags: outputFlags{format: "text"}, jobs: jobsFlag(min(runtime.NumCPU(), jobsMax))}
+	cmd := &cobra.Command{
+		Use:   "hunt FILE",
+		Short: "Search for the faults that make a scenario fail, and for its worst outage",
+		Long:  huntHelp,
+		Example: "  simrun hunt cluster.yaml --budget \"one zone at a time\" --for 5m\n" +
+			"  simrun hunt cluster.yaml --budget \"any two brokers\" --faults kill,power_loss --runs 200",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return fmt.Errorf("hunt takes one scenario, not %d; put a --budget of several words in quotes", len(args))
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.check(cmd); err != nil {
+				return err
+			}
+			one, err := a.load(args[0])
+			if err != nil {
+				return err
+			}
+			return a.hunt(one, &f)
+		},
+	}
+	usual, optional := hunt.Verbs()
+	set := cmd.Flags()
+	set.SortFlags = false
+	set.Var(&f.budget, "budget", "what may fail at the same time: zones, brokers, controllers, nodes, clients, or anything (default: one zone at a time)")
+	set.StringSliceVar(&f.faults, "faults", nil, fmt.Sprintf("the `verbs` to inject (default: %s); all adds %s", strings.Join(usual, ", "), strings.Join(optional, ", ")))
+	set.DurationVar(&f.gap, "gap", hunt.DefaultGap, "how long a machine still counts against the budget after it has come back")
+	set.DurationVar(&f.limit, "for", 0, "stop after this much real time (default: 5m, unless --runs is given)")
+	set.IntVar(&f.runs, "runs", 0, "stop after `N` schedules")
+	set.Var(&f.seed, "seed", "the seed of the search, decimal or 0x (default: the scenario's)")
+	set.Var(&f.jobs, "jobs", "how many runs at a time")
+	addShardFlag(set, &f.shard)
+	set.VarP((*pathFlag)(&f.out), "out", "o", "write the findings into this `directory` (default: NAME.hunt)")
+	set.Var(&f.format, "format", "what is printed: text or json")
+	set.BoolVarP(&f.quiet, "quiet", "q", false, "no progress")
+	return cmd
+}
+
+func (f *huntFlags) check(cmd *cobra.Command) error {
+	switch given := cmd.Flags().Changed; {
+	case given("for") && f.limit <= 0:
+		return errors.New("--for must be longer than 0s, such as 30s or 5m")
+	case given("runs") && (f.runs < 2 || f.runs > runsMax):
+		return fmt.Errorf("--runs must be from 2 to %d; the first run has no faults", runsMax)
+	case f.gap < 0:
+		return errors.New("--gap cannot be negative")
+	case given("faults") && len(f.faults) == 0:
+		return errors.New("--faults is empty; name some verbs, or leave the flag out")
+	case !given("for") && !given("runs"):
+		f.limit = huntTime
+	}
+	for i, verb := range f.faults {
+		f.faults[i] = strings.TrimSpace(verb)
+	}
+	return nil
+}
+
+// budgetFlag is the zero budget if it is not given.
+type budgetFlag hunt.Budget
+
+func (b *budgetFlag) Type() string   { return "phrase" }
+func (b *budgetFlag) String() string { return "" }
+
+func (b *budgetFlag) Set(text string) error {
+	budget, err := hunt.ParseBudget(text)
+	*b = budgetFlag(budget)
+	return err
+}
+
+// huntPlan is what a hunt was asked to do.
+type huntPlan struct {
+	Scenario   string   `json:"scenario"`
+	File       string   `json:"file"`
+	Seed       uint64   `json:"seed"`
+	Budget     string   `json:"budget"`
+	GapSeconds float64  `json:"gap_seconds"`
+	Faults     []string `json:"faults"`
+	// KeptEvents counts the operator's actions of the scenario, which are in every run.
+	KeptEvents int `json:"kept_events,omitempty"`
+}
+
+// huntLine is one line of a shard's journal.
+type huntLine struct {
+	hunt.Trial
+	// Elapsed is the real time that the shard had used, over all of its attempts.
+	Elapsed time.Duration `json:"elapsed"`
+}
+
+func (a *App) hunt(one loaded, f *huntFlags) error {
+	a.warnOfOverloads(one)
+	seed := uint64(one.scenario.Seed)
+	if f.seed.given {
+		seed = f.seed.value
+	}
+	h, err := hunt.New(one.scenario, hunt.Options{Seed: seed, Budget: hunt.Budget(f.budget), Gap: f.gap, Verbs: f.faults}, a.result)
+	if err != nil {
+		return fmt.Errorf("%s: %w", one.name, err)
+	}
+	plan := huntPlan{
+		Scenario: one.scenario.Name, File: one.name, Seed: seed, Budget: h.Budget().String(), GapSeconds: f.gap.Seconds(), Faults: h.Verbs(), KeptEvents: h.KeptEvents(),
+	}
+	f.out = cmp.Or(f.out, huntDirectory(one.name))
+	if err := probeDirectory(f.out); err != nil {
+		return err
+	}
+	a.stop = watchInterrupt(a.Stderr)
+	defer a.stop.close()
+	d := newHuntDriver(a, h, f)
+	if f.shard.Count > 0 {
+		if err := d.openJournal(one, &plan); err != nil {
+			return err
+		}
+		defer func() { _ = d.journal.Close() }() // every line has been synced
+	}
+	d.say("Hunting in %s: %s, seed %s.\n", shellQuote(one.name), plan.Budget, reports.SeedText(seed))
+	if err := d.run(); err != nil {
+		return fmt.Errorf("%s: %w", one.name, err)
+	}
+	if d.journal == nil {
+		err = a.reportHunt(&plan, d.report, &f.outputFlags)
+	} else {
+		err = a.finishHuntShard(&plan, d)
+	}
+	if a.stop.stopped() {
+		a.status = a.stop.status()
+	}
+	return err
+}
+
+func huntDirectory(file string) string { return bareName(file) + ".hunt" }
+
+// openJournal opens the shard's journal, and takes over what an earlier attempt has done.
+func (d *huntDriver) openJournal(one loaded, plan *huntPlan) error {
+	f := d.flags
+	encoded, err := json.Marshal(plan)
+	if err != nil {
+		return err
+	}
+	d.journal, err = openShard(f.out, f.shard, shard.Header{
+		Kind: kindHunt, Build: build.ID(), Scenarios: []shard.Scenario{{File: one.name, Text: string(one.text)}}, Plan: encoded,
+		Options: []string{
+			"--budget " + shellQuote(plan.Budget), "--faults " + strings.Join(plan.Faults, ","), "--gap " + f.gap.String(),
+			"--seed " + reports.SeedText(plan.Seed), fmt.Sprintf("--runs %d", f.runs),
+		},
+	})
+	if err != nil {
+		return err
+	}
+	elapsed := time.Duration(0)
+	for record, err := range shard.Records[huntLine](d.journal.Earlier) {
+		if err != nil {
+			return errors.Join(err, d.journal.Close())
+		}
+		d.report.Add(record.Data.Trial)
+		d.earlier[record.Unit] = append(d.earlier[record.Unit], record.Data.Trial)
+		elapsed = max(elapsed, record.Data.Elapsed)
+	}
+	if d.began = d.began.Add(-elapsed); d.report.Runs > 0 {
+		d.say("Resuming %s after %s.\n", shellQuote(d.journal.Path()), countOf(d.report.Runs, "run"))
+	}
+	return nil
+}
+
+// finishHuntShard writes no scenarios, because the shards of a hunt may share a directory.
+func (a *App) finishHuntShard(plan *huntPlan, d *huntDriver) error {
+	f := d.flags
+	if !a.stop.stopped() {
+		if err := d.journal.Finish(); err != nil {
+			return err
+		}
+	}
+	summary := newHuntSummary(plan, d.report)
+	if a.status = summary.status(); f.runs > 0 && (f.shard.Index-1)*hunt.SearchRuns >= f.runs {
+		a.status = exitPass
+		d.say("This shard has nothing to do: a hunt is split into searches of %d runs.\n", hunt.SearchRuns)
+	}
+	if f.format == "json" {
+		return a.printHuntJSON(summary)
+	}
+	a.print("Shard %s: %s, %s.\n  simrun merge %s\n", &f.shard, countOf(summary.Runs, "run"), countOf(len(summary.Findings), "finding"), shellQuote(f.out))
+	return nil
+}
+
+// mergeHunt reports the trials of all shards.
+func (a *App) mergeHunt(set *shard.Set, f *outputFlags) error {
+	var plan huntPlan
+	if err := json.Unmarshal(set.Header.Plan, &plan); err != nil {
+		return fmt.Errorf("read the header of the shards: %w", err)
+	}
+	report := hunt.NewReport()
+	for record, err := range shard.Records[huntLine](set) {
+		if err != nil {
+			return err
+		}
+		report.Add(record.Data.Trial)
+	}
+	f.out = cmp.Or(f.out, huntDirectory(plan.File))
+	if err := probeDirectory(f.out); err != nil {
+		return err
+	}
+	return a.reportHunt(&plan, report, f)
+}

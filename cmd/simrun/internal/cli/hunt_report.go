@@ -1,0 +1,206 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/hunt"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/shrink"
+)
+
+// Files of a hunt's directory, beside one scenario for each finding.
+const (
+	fileHunt        = "hunt.json"
+	fileWorstOutage = "worst-outage.yaml"
+)
+
+// huntSummary is hunt.json.
+type huntSummary struct {
+	huntPlan
+	Runs         int `json:"runs"`
+	ReducingRuns int `json:"reducing_runs"`
+	// CheckedRuns counts the runs with faults that failed or were checked in full.
+	CheckedRuns  int                        `json:"checked_runs"`
+	Inconclusive map[reports.ReasonKind]int `json:"inconclusive_runs,omitempty"`
+	States       int                        `json:"states"`
+	Findings     []huntFinding              `json:"findings"`
+	WorstOutage  *huntOutage                `json:"worst_outage,omitempty"`
+}
+
+type huntFinding struct {
+	hunt.Finding
+	File string `json:"file,omitempty"` // beside hunt.json
+}
+
+type huntOutage struct {
+	hunt.WorstOutage
+	File string `json:"file,omitempty"`
+}
+
+func newHuntSummary(plan *huntPlan, r *hunt.Report) *huntSummary {
+	s := &huntSummary{
+		huntPlan: *plan, Runs: r.Runs, ReducingRuns: r.ReducingRuns, CheckedRuns: r.Checked, Inconclusive: r.Undecided, States: r.States(), Findings: []huntFinding{},
+	}
+	for _, f := range r.Findings() {
+		s.Findings = append(s.Findings, huntFinding{Finding: f})
+	}
+	if worst := r.WorstOutage(); worst != nil {
+		s.WorstOutage = &huntOutage{WorstOutage: *worst}
+	}
+	return s
+}
+
+func (s *huntSummary) status() int {
+	switch {
+	case len(s.Findings) > 0:
+		return exitFail
+	case s.CheckedRuns == 0:
+		return exitInconclusive
+	}
+	return exitPass
+}
+
+// reportHunt writes the findings into the output directory and prints them.
+func (a *App) reportHunt(plan *huntPlan, report *hunt.Report, f *outputFlags) error {
+	s := newHuntSummary(plan, report)
+	if err := s.write(f.out); err != nil {
+		return err
+	}
+	a.status = s.status()
+	if f.format == "json" {
+		return a.printHuntJSON(s)
+	}
+	a.print("%s", s.text(f.out))
+	return nil
+}
+
+func (a *App) printHuntJSON(s *huntSummary) error {
+	text, err := json.Marshal(s)
+	if err == nil {
+		a.print("%s\n", text)
+	}
+	return err
+}
+
+// write names the scenarios and writes them with hunt.json. It removes those of an earlier hunt in the same directory.
+func (s *huntSummary) write(dir string) error {
+	origin := fmt.Sprintf("Found by simrun hunt in %s, within the budget %q.", s.File, s.Budget)
+	files := map[string]string{}
+	for i := range s.Findings {
+		f := &s.Findings[i]
+		f.File = findingFile(i+1, f.Signature)
+		files[f.File] = shrink.Comment(origin, f.Text, f.CauseText) + f.Scenario
+	}
+	if o := s.WorstOutage; o != nil {
+		o.File = fileWorstOutage
+		files[o.File] = shrink.Comment(origin, o.sentence(), o.CauseText) + o.Scenario
+	}
+	text, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		return err
+	}
+	stale := slices.DeleteFunc(earlierHuntFiles(dir), func(name string) bool { return files[name] != "" })
+	files[fileHunt] = string(text) + "\n"
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := writeOutputFile(filepath.Join(dir, name), []byte(files[name])); err != nil {
+			return err
+		}
+	}
+	for _, name := range stale {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return explain("remove", filepath.Join(dir, name), "--out", err)
+		}
+	}
+	return nil
+}
+
+// earlierHuntFiles lists the scenarios that the directory's hunt.json names; none if it cannot be read.
+func earlierHuntFiles(dir string) (names []string) {
+	var earlier huntSummary
+	text, err := os.ReadFile(filepath.Join(dir, fileHunt))
+	if err != nil || json.Unmarshal(text, &earlier) != nil {
+		return nil
+	}
+	for i, f := range earlier.Findings {
+		names = append(names, findingFile(i+1, f.Signature))
+	}
+	if earlier.WorstOutage != nil {
+		names = append(names, fileWorstOutage)
+	}
+	return names
+}
+
+// findingNameMax bounds the part of a finding's file name that describes it.
+const findingNameMax = 60
+
+// findingFile is a name such as 01-records-lost-unsynced-data.yaml.
+func findingFile(number int, s shrink.Signature) string {
+	about := cmp.Or(s.Subject, string(s.Reason)) + " " + string(s.Cause)
+	words := strings.FieldsFunc(strings.ToLower(about), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	name := fmt.Sprintf("%02d", number)
+	for _, word := range words {
+		if len(name)+len(word) < findingNameMax {
+			name += "-" + word
+		}
+	}
+	return name + ".yaml"
+}
+
+func (o *huntOutage) sentence() string {
+	return fmt.Sprintf("%s took no writes for %.1f s, from %.1f s on.", o.Partition, o.Seconds, o.FromSeconds)
+}
+
+func (s *huntSummary) text(dir string) string {
+	var b strings.Builder
+	headline := "NO FINDINGS"
+	switch s.status() {
+	case exitFail:
+		headline = strings.ToUpper(countOf(len(s.Findings), "finding"))
+	case exitInconclusive:
+		headline = "INCONCLUSIVE"
+	}
+	fmt.Fprintf(&b, "%s  %s · %s · seed %s · %s · %s\n", headline, shrink.OneLine(s.Scenario), shrink.OneLine(s.Budget), reports.SeedText(s.Seed),
+		countOf(s.Runs, "run"), countOf(s.States, "state"))
+	command := func(file string) string { return "simrun " + shrink.OneLine(shellQuote(filepath.Join(dir, file))) }
+	for i, f := range s.Findings {
+		fmt.Fprintf(&b, "\n%2d. %s", i+1, describeFailure(f.Failure, "    "))
+		for _, other := range f.Also {
+			fmt.Fprintf(&b, "    Also: %s\n", shrink.OneLine(other.Text))
+		}
+		fmt.Fprintf(&b, "    Seen in %s; needs %s.\n    %s\n", countOf(f.Runs, "run"), countOf(f.Faults, "fault"), command(f.File))
+	}
+	if o := s.WorstOutage; o != nil {
+		fmt.Fprintf(&b, "\nWorst outage: %s", describeFailure(shrink.Failure{Text: o.sentence(), CauseText: o.CauseText}, "    "))
+		fmt.Fprintf(&b, "    Needs %s.\n    %s\n", countOf(o.Faults, "fault"), command(o.File))
+	}
+	if notes := s.notes(); len(notes) > 0 {
+		fmt.Fprintf(&b, "\n%s\n", strings.Join(notes, "\n"))
+	}
+	return b.String()
+}
+
+// notes say what the hunt does not cover.
+func (s *huntSummary) notes() (notes []string) {
+	for _, kind := range slices.Sorted(maps.Keys(s.Inconclusive)) {
+		notes = append(notes, fmt.Sprintf("Not fully checked: %s (%s).", countOf(s.Inconclusive[kind], "inconclusive run"), shrink.OneLine(string(kind))))
+	}
+	if s.KeptEvents > 0 {
+		notes = append(notes, fmt.Sprintf("Every run also had the scenario's %s, outside the budget.", countOf(s.KeptEvents, "operator's action")))
+	}
+	switch s.status() {
+	case exitInconclusive:
+		notes = append(notes, "No run with faults was checked in full. Give the hunt more time, or a shorter scenario.")
+	case exitPass:
+		notes = append(notes, "A hunt samples schedules. It does not prove that no other schedule fails.")
+	}
+	return notes
+}

@@ -1,0 +1,10 @@
+// Package hunt searches for fault schedules that make a scenario fail, or that give it its longest outage.
+//
+// A hunt is a numbered series of independent searches. Each is a function of the scenario, the options and its number,
+// so the searches can run in any order and on any machine. A search begins with random schedules, as the swarm's tests
+// do, and keeps an archive of the cluster states that they reach. Because a run repeats exactly, it can then return to
+// a state and inject more faults at that moment. Each run yields a Trial, and a Report is a fold over trials.
+//
+// The package sees scenarios and results only. It never looks into the simulator, knows no particular bug, and reads
+// no clock.
+package hunt

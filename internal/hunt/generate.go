@@ -1,0 +1,213 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+const (
+	faultsMax = 12 // in one schedule
+	// drawsMax bounds the attempts to draw one fault that fits a schedule.
+	drawsMax = 30
+	// shortest is the least time for which a fault lasts.
+	shortest = 200 * time.Millisecond
+)
+
+// generator draws schedules.
+type generator struct {
+	hunt   *Hunt
+	random *rand.Rand
+	// Faults begin at or after from, and end by to.
+	from, to time.Duration
+}
+
+// newGenerator leaves time for groups to form at the start of the load, and for the cluster to serve at its end.
+func newGenerator(h *Hunt, random *rand.Rand, load time.Duration) *generator {
+	return &generator{hunt: h, random: random, from: min(3*time.Second, load/10), to: load - min(2*time.Second, load/10)}
+}
+
+// focus is where and when the next fault should hit. The zero value is anywhere, at any time.
+type focus struct {
+	at       time.Duration
+	machines []*machine
+}
+
+// fresh draws a schedule. It uses a random subset of the verbs: with all of them in every run, some faults would always
+// mask others, and no run would repeat one often ("Swarm Testing", Groce et al., 2012).
+func (g *generator) fresh() schedule {
+	subset := slices.DeleteFunc(slices.Clone(g.hunt.verbs), func(verb) bool { return g.chance(50) })
+	if len(subset) == 0 {
+		subset = g.hunt.verbs
+	}
+	plan := schedule{seed: 1 + g.random.Uint64N(9999)}
+	for range 2 + g.random.IntN(faultsMax-3) {
+		plan.faults = g.add(plan.faults, subset, g.near(plan.faults))
+	}
+	return plan
+}
+
+// extend returns to a moment of an earlier run, and adds faults there. It keeps the seed and the faults that began
+// before, so the run reaches the same state again.
+func (g *generator) extend(plan schedule, m *Moment) schedule {
+	at := g.time(m.From, min(m.To, m.From+5*time.Second)) + time.Millisecond
+	faults := slices.DeleteFunc(slices.Clone(plan.faults), func(f fault) bool { return f.event.At >= at })
+	where := focus{at: at}
+	for _, name := range m.Nodes {
+		if node := g.hunt.cluster.node(name); node != nil {
+			where.machines = append(where.machines, node)
+		}
+	}
+	for range 1 + g.random.IntN(4) {
+		faults = g.add(faults, g.hunt.verbs, where)
+		where = g.near(faults[max(0, len(faults)-2):])
+		where.at = max(where.at, at)
+	}
+	return plan.with(faults)
+}
+
+// mutate changes the time or the length of one fault, or adds one beside it.
+func (g *generator) mutate(plan schedule) schedule {
+	if len(plan.faults) == 0 || g.chance(40) {
+		return plan.with(g.add(plan.faults, g.hunt.verbs, g.near(plan.faults)))
+	}
+	i := g.random.IntN(len(plan.faults))
+	f, others := plan.faults[i], slices.Delete(slices.Clone(plan.faults), i, i+1)
+	length := f.end() - f.event.At
+	if g.chance(50) {
+		f.event.At = g.time(g.from, g.to-shortest)
+	}
+	f.setLength(min(g.time(length, 2*length), g.longest(f.event.At)))
+	if !g.hunt.fits(f, others) {
+		return plan.with(g.add(others, g.hunt.verbs, g.near(others)))
+	}
+	return plan.with(append(others, f))
+}
+
+// near focuses on one of the faults: on its start or its end, or on the moment when the cluster has just reacted to it.
+func (g *generator) near(faults []fault) (where focus) {
+	if len(faults) == 0 || g.chance(25) {
+		return where
+	}
+	f := pick(g, faults...)
+	switch g.random.IntN(5) {
+	case 0:
+		where.at = f.event.At + g.time(0, time.Second)
+	case 1:
+		where.at = f.end() + g.time(-2*time.Second, 2*time.Second)
+	case 2:
+		where.at = g.time(f.event.At, f.end())
+	default:
+		where.at = min(f.event.At+pick(g, g.hunt.cluster.timeouts...), f.end()) + g.time(-time.Second, 3*time.Second)
+	}
+	where.machines = f.victims
+	return where
+}
+
+// add appends one fault, if it can draw one that fits.
+func (g *generator) add(faults []fault, from []verb, where focus) []fault {
+	if len(faults) >= faultsMax {
+		return faults
+	}
+	for range drawsMax {
+		if f, ok := g.draw(g.verb(from), where); ok && g.hunt.fits(f, faults) {
+			return append(slices.Clip(faults), f)
+		}
+	}
+	return faults
+}
+
+func (g *generator) verb(from []verb) *verb {
+	return &from[g.weighted(len(from), func(i int) int { return from[i].weight })]
+}
+
+func (g *generator) draw(v *verb, where focus) (f fault, ok bool) {
+	e := g.hunt.blank
+	e.Fault, e.At = v.name, where.at
+	if e.At < g.from || e.At > g.to-shortest {
+		e.At = g.time(g.from, g.to-shortest)
+	}
+	e.For = min(g.length(), g.longest(e.At))
+	if v.aims != 0 {
+		if e.Target, f.victims = g.target(v.aims, where); len(f.victims) == 0 {
+			return f, false
+		}
+	}
+	if v.fill != nil {
+		v.fill(g, &e, f.victims)
+	}
+	f.event = e
+	return f, !slices.ContainsFunc(e.Between, func(side []string) bool { return len(side) == 0 })
+}
+
+// length is short, or outlasts one of the time-outs, or is anything.
+func (g *generator) length() time.Duration {
+	switch n := g.random.IntN(10); {
+	case n < 2:
+		return g.time(shortest, 3*time.Second)
+	case n < 7:
+		timeout := pick(g, g.hunt.cluster.timeouts...)
+		return g.time(timeout+time.Second, 2*timeout+3*time.Second)
+	}
+	return g.time(shortest, (g.to-g.from)/2)
+}
+
+// longest is how long a fault may last that begins at a time.
+func (g *generator) longest(at time.Duration) time.Duration {
+	return max(time.Millisecond, g.to-at).Truncate(time.Millisecond)
+}
+
+// target draws what a fault hits; no victims if the verb cannot hit what was drawn.
+func (g *generator) target(can aims, where focus) (scenarios.Target, []*machine) {
+	c := g.hunt.cluster
+	one := pick(g, pick(g, c.brokers, c.brokers, c.brokers, c.brokers, c.controllers, c.clients)...)
+	if len(where.machines) > 0 && g.chance(50) {
+		one = pick(g, where.machines...)
+	}
+	switch {
+	case can == atZones || can&atZones != 0 && g.chance(10):
+		if !slices.Contains(c.zones, one.zone) {
+			return scenarios.Target{}, nil
+		}
+		return scenarios.Target{Kind: scenarios.TargetZone, Zone: one.zone}, c.inZone(one.zone)
+	case one.isClient() && can&atClients == 0:
+		return scenarios.Target{}, nil
+	case one.isClient():
+		return scenarios.Target{Kind: scenarios.TargetClients, Clients: []string{one.name}}, []*machine{one}
+	}
+	peers := c.brokers
+	if one.role == roleController {
+		peers = c.controllers
+	}
+	victims := []*machine{one}
+	switch n := g.random.IntN(10); {
+	case n == 0 || n < 4 && one.role == roleController:
+		victims = peers
+	case n == 1:
+		victims = appendNew(victims, pick(g, peers...))
+	}
+	return nodeTarget(victims...), victims
+}
+
+// time draws a whole number of milliseconds.
+func (g *generator) time(from, to time.Duration) time.Duration {
+	return (from + time.Duration(g.random.Int64N(int64(max(0, to-from))+1))).Truncate(time.Millisecond)
+}
+
+func (g *generator) chance(percent int) bool { return g.random.IntN(100) < percent }
+
+// weighted draws an index below n. Every weight is positive.
+func (g *generator) weighted(n int, weight func(int) int) (chosen int) {
+	total := 0
+	for i := range n {
+		w := weight(i)
+		if total += w; g.random.IntN(total) < w {
+			chosen = i
+		}
+	}
+	return chosen
+}
+
+func pick[T any](g *generator, items ...T) T { return items[g.random.IntN(len(items))] }

@@ -1,0 +1,132 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// fault is an event of a schedule, with the machines that count against the budget for it. Those of a fault between
+// two sides are the machines of the side that is cut off.
+type fault struct {
+	event   scenarios.Event
+	victims []*machine
+}
+
+// end is when the fault heals.
+func (f *fault) end() time.Duration { return f.event.End() + f.event.DownFor }
+
+// stops reports whether the fault stops or pauses its victims' processes.
+func (f *fault) stops() bool { return f.restarts() || f.event.Fault == "pause" }
+
+func (f *fault) restarts() bool { return f.event.TakesDown() || f.event.Operator == "restart" }
+
+// setLength makes the fault last for a time, unless it happens in an instant.
+func (f *fault) setLength(d time.Duration) {
+	for _, length := range []*time.Duration{&f.event.For, &f.event.RestartAfter, &f.event.DownFor} {
+		if *length > 0 {
+			*length = d
+		}
+	}
+}
+
+// schedule is everything in which the runs of a hunt differ.
+type schedule struct {
+	seed   uint64
+	faults []fault
+}
+
+func (s schedule) with(faults []fault) schedule { return schedule{s.seed, faults} }
+
+// withinBudget reports whether the faults never hit more machines at a time than the budget allows.
+func (h *Hunt) withinBudget(faults []fault) bool {
+	for i := range faults {
+		var hit []*machine
+		for j := range faults {
+			if at, other := faults[i].event.At, &faults[j]; other.event.At <= at && at <= h.recovered(other) {
+				hit = appendNew(hit, other.victims...)
+			}
+		}
+		if !h.options.Budget.covers(hit) {
+			return false
+		}
+	}
+	return true
+}
+
+// recovered is when a fault's victims stop counting against the budget.
+func (h *Hunt) recovered(f *fault) time.Duration {
+	start := time.Duration(0)
+	if f.restarts() || f.event.Full { // a broker halts on a full disk
+		for _, m := range f.victims {
+			start = max(start, m.startTime)
+		}
+	}
+	return f.end() + start + h.options.Gap
+}
+
+// fits reports whether a fault can join others: it keeps to the budget, stops no process that is already stopped, and
+// can have an effect.
+func (h *Hunt) fits(f fault, others []fault) bool {
+	for i := range others {
+		o := &others[i]
+		together := o.event.At <= f.end() && f.event.At <= o.end()
+		if together && f.stops() && o.stops() && len(except(f.victims, o.victims)) < len(f.victims) {
+			return false
+		}
+	}
+	all := append(slices.Clone(others), f)
+	if !h.withinBudget(all) {
+		return false
+	}
+	_, why := h.compose(schedule{faults: all}).Misses(&f.event)
+	return why == ""
+}
+
+// compose returns the user's scenario with a schedule as its faults. The loader has not checked it.
+func (h *Hunt) compose(plan schedule) *scenarios.Scenario {
+	s := *h.base
+	s.Seed, s.Timeline = scenarios.Seed(plan.seed), slices.Clone(s.Timeline)
+	for i := range plan.faults {
+		s.Timeline = append(s.Timeline, plan.faults[i].event)
+	}
+	slices.SortStableFunc(s.Timeline, func(a, b scenarios.Event) int { return cmp.Compare(a.At, b.At) })
+	return &s
+}
+
+// candidate is a schedule that the loader has accepted.
+type candidate struct {
+	schedule
+	scenario *scenarios.Scenario
+	text     []byte
+}
+
+// load passes a schedule through its text, so that the written scenario is exactly the one that ran.
+func (h *Hunt) load(plan schedule) (candidate, error) {
+	s := h.compose(plan)
+	fitExpectations(s)
+	text := scenarios.Marshal(s)
+	loaded, err := scenarios.Load(text, s.File)
+	return candidate{plan, loaded, text}, err
+}
+
+// fitExpectations removes the expectations that the loader would refuse with this timeline.
+func fitExpectations(s *scenarios.Scenario) {
+	x := &s.Expect
+	// Some schedules exceed what a guarantee is promised for, such as a power loss of every replica. They must run all
+	// the same: expect.loss then reports what is lost.
+	guarantees := append(s.Claims(0), s.NoPhantomReads())
+	x.Safety = slices.DeleteFunc(slices.Clone(x.Safety), func(name string) bool {
+		return slices.ContainsFunc(guarantees, func(c lin.Claim) bool { return c.Name == name && !c.Made })
+	})
+	if len(s.Timeline) == 0 {
+		x.AfterHeal, x.Recovery = nil, 0
+		x.Thresholds = slices.DeleteFunc(slices.Clone(x.Thresholds), func(a scenarios.Assertion) bool { return a.Metric == "recovery_time" })
+	}
+	if x.Recovery == 0 && !slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Lasts() }) {
+		x.DuringFault = nil
+	}
+}

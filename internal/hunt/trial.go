@@ -1,0 +1,98 @@
+package hunt
+
+import (
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/shrink"
+)
+
+// Trial is what a hunt keeps of one run. It is all that a report or a resumed search needs.
+type Trial struct {
+	Search int `json:"search"`
+	Step   int `json:"step"` // within the search
+	// Reducing is set for a run that tries a smaller schedule for a finding.
+	Reducing bool   `json:"reducing,omitempty"`
+	Hash     string `json:"hash"` // of the scenario's text
+	Faults   int    `json:"faults"`
+	Events   uint64 `json:"events"`
+	// LoadEnd is when the last record was acknowledged or delivered.
+	LoadEnd time.Duration `json:"load_end"`
+
+	// Failures are the reasons that fail the run.
+	Failures []shrink.Failure `json:"failures,omitempty"`
+	// Findings are those of the failures that are not consequences of another.
+	Findings []shrink.Signature `json:"findings,omitempty"`
+	// Undecided is why a run without failures could not be checked in full.
+	Undecided reports.ReasonKind `json:"undecided,omitempty"`
+	Outage    Outage             `json:"outage"`
+	// States are those that the search reached for the first time.
+	States []Moment `json:"states,omitempty"`
+	// Scenario is the text of the run, if it failed or is a candidate for the longest outage.
+	Scenario string `json:"scenario,omitempty"`
+}
+
+// Outage is the longest time in which one partition was offered records and acknowledged none.
+type Outage struct {
+	Seconds     float64 `json:"seconds"`
+	Partition   string  `json:"partition,omitempty"`
+	FromSeconds float64 `json:"from_seconds,omitempty"`
+	CauseText   string  `json:"cause_text,omitempty"`
+}
+
+// harmless are the reasons for an inconclusive verdict that only say that a drawn event did little or nothing. The
+// checkers have still seen the whole run.
+var harmless = []reports.ReasonKind{
+	reports.TargetMissing, reports.NoEffect, reports.TooFewFaults, reports.EventSkipped, reports.OperationRefused, reports.OperationUnfinished,
+	reports.MinimumNotReached,
+}
+
+// newTrial evaluates a result. Failures that the scenario has without any fault are no findings of a run with faults.
+func newTrial(r *reports.Result, withoutFaults []shrink.Failure) Trial {
+	t := Trial{Events: r.Events, Outage: longestOutage(r)}
+	for _, p := range r.Series {
+		if p.Acked+p.Delivered > 0 {
+			t.LoadEnd = time.Duration(p.Second+1) * time.Second
+		}
+	}
+	if r.Partial { // its scenario would not fail in the same way when it runs to the end
+		t.Undecided, t.Outage = reports.Interrupted, Outage{}
+		return t
+	}
+	hasSafety := false
+	for _, f := range shrink.Failures(r) {
+		if f.Inconclusive {
+			if t.Undecided == "" && !slices.Contains(harmless, f.Reason) {
+				t.Undecided = f.Reason
+			}
+			continue
+		}
+		t.Failures = append(t.Failures, f)
+		// One loss violates several guarantees and invariants, and the first stands for all. Thresholds are independent.
+		threshold := f.Reason == reports.ThresholdMissed
+		if _, always := f.Find(withoutFaults); !always && (threshold || !hasSafety) {
+			t.Findings, hasSafety = appendNew(t.Findings, f.Signature), hasSafety || !threshold
+		}
+	}
+	if len(t.Failures) > 0 {
+		t.Undecided = ""
+	}
+	return t
+}
+
+func longestOutage(r *reports.Result) (o Outage) {
+	for _, u := range r.Unavailability {
+		if u.LongestSeconds > o.Seconds {
+			o = Outage{Seconds: u.LongestSeconds, Partition: u.Partition, FromSeconds: u.FromSeconds}
+		}
+	}
+	for i := range r.Causes {
+		c := &r.Causes[i]
+		if c.Kind != reports.CauseUnknown && c.Partition == o.Partition && c.Group == "" && c.FromSeconds < o.FromSeconds+o.Seconds && o.FromSeconds < c.ToSeconds {
+			o.CauseText = c.Text
+			break
+		}
+	}
+	return o
+}
