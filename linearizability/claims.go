@@ -158,7 +158,8 @@ func ComputeClaims(c *Configuration) Claims {
 		claimNoLostAcks(c), claimNoDuplicates(c), claimNoReorder(c), claimNoDivergence(c),
 		claimWatermark(c), claimReadCommitted(c), claimNoRewind(c),
 		claimSingleOwner(c),
-		newClaim(ClaimPermittedAnomalies, true, "G0 is legal, G1c is legal where write-write edges count, and poll-skip and nonmonotonic-poll are legal across a rebalance, so none of them is asserted against."),
+		newClaim(ClaimPermittedAnomalies, true, "Anomalies that Kafka permits are not checked: G0, G1c with write-write "+
+			"edges, and poll-skip and nonmonotonic-poll across a rebalance."),
 	}
 	if slices.ContainsFunc(c.Consumers, func(t ConsumerTraits) bool { return t.Copies }) {
 		claims = append(claims, claimExactlyOnce(c))
@@ -223,9 +224,9 @@ func claimNoLostAcks(c *Configuration) Claim {
 // committed records only, whatever acks the producers asked for (KIP-966).
 func NoPhantomReads(c *Configuration) Claim {
 	if stays, why := committedStays(c); !stays {
-		return newClaim(ClaimNoPhantomReads, false, "Records that were delivered may be lost. "+why)
+		return newClaim(ClaimNoPhantomReads, false, "Delivered records can be lost. "+why)
 	}
-	return newClaim(ClaimNoPhantomReads, true, "What was delivered stays in the log, since only committed records are delivered.")
+	return newClaim(ClaimNoPhantomReads, true, "Only committed records are delivered, so every delivered record stays in the log.")
 }
 
 // committedStays tells whether no fault takes away what the in-sync replicas have.
@@ -233,25 +234,31 @@ func committedStays(c *Configuration) (stays bool, why string) {
 	not := func(format string, args ...any) (bool, string) { return false, fmt.Sprintf(format, args...) }
 	losing, protection := c.Faults.DiskLosingReplicas, "power loss or disk loss"
 	if c.Flush == FlushBeforeAck {
-		losing, protection = c.Faults.DisksLost, "disk loss (power loss is covered by fsync before ack)"
+		losing, protection = c.Faults.DisksLost, "disk loss (fsync before the acknowledgement covers power loss)"
 	}
 	switch {
 	case c.UncleanElection:
-		return not("Unclean leader election is on, so a replica outside the in-sync set may become leader without acknowledged records.")
+		return not("Unclean leader election is enabled, so a replica that lacks acknowledged records can become leader.")
 	case c.MinInsyncReplicas > c.ReplicationFactor:
 		return true, fmt.Sprintf("min.insync.replicas=%d exceeds the replication factor %d, so nothing can be acknowledged.", c.MinInsyncReplicas, c.ReplicationFactor)
 	case losing == 0 && c.Flush == FlushBeforeAck:
-		return true, "With acks=all every acknowledged record is synced before the ack and no fault destroys a synced disk."
+		return true, "With acks=all every record is synced before it is acknowledged, and no fault destroys a disk."
 	case c.MinInsyncReplicas < 2:
-		return not("min.insync.replicas=%d, so the leader alone may acknowledge a record and then lose it.", c.MinInsyncReplicas)
+		return not("min.insync.replicas=%d, so the leader alone can acknowledge a record and then lose it.", c.MinInsyncReplicas)
 	case losing >= c.MinInsyncReplicas:
-		return not("The faults can make %s of one partition lose bytes at once by %s, and min.insync.replicas=%d guarantees only %d copies.", replicas(losing), protection, c.MinInsyncReplicas, c.MinInsyncReplicas)
+		return not("The faults can destroy data on %s of one partition at once through %s, and min.insync.replicas=%d guarantees only %d copies.", replicas(losing), protection, c.MinInsyncReplicas, c.MinInsyncReplicas)
 	case losing > 0 && c.Faults.UncleanRestarts >= c.MinInsyncReplicas:
-		return not("The faults can make %s of one partition start again uncleanly at once, and where no other is left (min.insync.replicas=%d) the last leader leads again, which may have lost bytes by %s.", replicas(c.Faults.UncleanRestarts), c.MinInsyncReplicas, protection)
+		return not("The faults can crash %s of one partition at once. With no clean replica left (min.insync.replicas=%d), "+
+			"the last leader is elected again, and it may have lost data through %s.", replicas(c.Faults.UncleanRestarts), c.MinInsyncReplicas, protection)
 	case losing > 0 && !c.EligibleLeaders:
-		return not("A replica can lose bytes by %s, and without eligible leader replicas (KIP-966) the last member of the in-sync set may be that one.", protection)
+		return not("A replica can lose data through %s, and without eligible leader replicas (KIP-966) it can be the last member of the ISR.", protection)
 	}
-	return true, fmt.Sprintf("acks=all with min.insync.replicas=%d and no unclean election keeps at least %d copies, and the faults make at most %d lose bytes at once.", c.MinInsyncReplicas, c.MinInsyncReplicas, losing)
+	if losing == 0 {
+		return true, fmt.Sprintf("With acks=all, min.insync.replicas=%d and no unclean election, every acknowledged record has "+
+			"at least %d copies. No fault in this scenario destroys data on disk.", c.MinInsyncReplicas, c.MinInsyncReplicas)
+	}
+	return true, fmt.Sprintf("With acks=all, min.insync.replicas=%d and no unclean election, every acknowledged record has "+
+		"at least %d copies. The faults can destroy at most %d of them at once.", c.MinInsyncReplicas, c.MinInsyncReplicas, losing)
 }
 
 func claimNoDuplicates(c *Configuration) Claim {
@@ -259,58 +266,64 @@ func claimNoDuplicates(c *Configuration) Claim {
 	for _, p := range c.Producers {
 		switch {
 		case !p.Idempotent && !p.Transactional:
-			return not("A producer is not idempotent, so a retry after a lost answer is appended again.")
+			return not("A producer is not idempotent, so a retry after a lost response is appended again.")
 		case p.Restarts && !p.Transactional:
-			return not("A producer restarts without a transactional id, so its new session cannot be recognised.")
+			return not("A producer restarts without a transactional id, so the broker cannot recognize its retries.")
 		}
 	}
 	switch {
 	case len(c.Producers) > 0 && !c.EpochValidation:
 		return not("Producer epochs are not validated, so a batch of an old session can still be appended.")
 	case c.Faults.ProducerStateExpires:
-		return not("A producer may pause longer than its state is kept, so that its retry is not recognised.")
+		return not("A producer's state can expire while it is idle, so the broker may not recognize its retry.")
 	}
-	return newClaim(ClaimNoBrokerDuplicates, true, "Every producer is idempotent in one session or transaction id, epochs are validated and producer state outlives every pause.")
+	return newClaim(ClaimNoBrokerDuplicates, true, "Every producer is idempotent and keeps its session or has a "+
+		"transactional id, producer epochs are validated, and producer state outlasts every pause.")
 }
 
 func claimNoReorder(c *Configuration) Claim {
 	late := ""
 	for _, p := range c.Producers {
 		if !p.Idempotent && !p.Transactional {
-			late = "; what one without idempotence has given up may still land late"
+			late = "; a batch that a non-idempotent producer has abandoned can still arrive late"
 		}
 		if p.Acks == 0 {
-			return newClaim(ClaimNoReorder, false, "A producer uses acks=0, so it does not wait for what a broken connection may still deliver before it sends on over the next one.")
+			return newClaim(ClaimNoReorder, false, "A producer uses acks=0, so after a reconnect its new batches can overtake "+
+				"those still in flight on the old connection.")
 		}
 		if !p.Idempotent && !p.Transactional && p.MaxInFlight != 1 {
-			return newClaim(ClaimNoReorder, false, fmt.Sprintf("A producer without idempotence has %d requests in flight, so a retry may land behind its successor.", p.MaxInFlight))
+			return newClaim(ClaimNoReorder, false, fmt.Sprintf("A non-idempotent producer has %d requests in flight, so a retry "+
+				"can land behind a later batch.", p.MaxInFlight))
 		}
 	}
 	if c.Faults.ProducerStateExpires {
 		for _, p := range c.Producers {
 			if (p.Idempotent || p.Transactional) && p.MaxInFlight != 1 {
-				return newClaim(ClaimNoReorder, false, fmt.Sprintf("A producer's state may be forgotten while it has %d requests in flight, so that the retry of one may be appended behind its successors.", p.MaxInFlight))
+				return newClaim(ClaimNoReorder, false, fmt.Sprintf("A producer's state can expire while it has %d requests in "+
+					"flight, so a retry can land behind later batches.", p.MaxInFlight))
 			}
 		}
 	}
 	if c.Faults.PartitionsAdded {
-		return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight"+late+"; the order per key is not claimed because partitions are added.")
+		return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight"+late+"; order per key is not guaranteed, because partitions are added.")
 	}
 	return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight, so each partition holds its batches in the order sent"+late+".")
 }
 
 func claimNoDivergence(c *Configuration) Claim {
 	if c.UncleanElection {
-		return newClaim(ClaimNoDivergentReplicas, false, "Unclean leader election is on: replicas agree below the high watermark only once they have reconciled after it, and readers may see what lies between.")
+		return newClaim(ClaimNoDivergentReplicas, false, "Unclean leader election is enabled, so replicas can disagree until "+
+			"they reconcile, and consumers can see that.")
 	}
-	return newClaim(ClaimNoDivergentReplicas, true, "Replicas agree below the high watermark under every configuration without unclean election.")
+	return newClaim(ClaimNoDivergentReplicas, true, "Without unclean elections, replicas always agree below the high watermark.")
 }
 
 func claimWatermark(c *Configuration) Claim {
 	if c.UncleanElection {
-		return newClaim(ClaimHighWatermarkMonotonic, false, "Unclean leader election is on, so the high watermark may fall with the records that are lost.")
+		return newClaim(ClaimHighWatermarkMonotonic, false, "Unclean leader election is enabled, so the high watermark can fall when records are lost.")
 	}
-	return newClaim(ClaimHighWatermarkMonotonic, true, "Without unclean election no leader tells one consumer of a high watermark, a last stable offset or a log start that goes back within its epoch; a follower's may be behind (KIP-392).")
+	return newClaim(ClaimHighWatermarkMonotonic, true, "Without unclean elections, a leader's high watermark, last stable "+
+		"offset and log start offset never go back within its epoch. A follower's can lag (KIP-392).")
 }
 
 func claimReadCommitted(c *Configuration) Claim {
@@ -322,12 +335,13 @@ func claimReadCommitted(c *Configuration) Claim {
 		reading = reading || consumer.ReadCommitted
 	}
 	if !transactional || !reading {
-		return newClaim(ClaimReadCommitted, false, "No transactional producer is read by a read_committed consumer, so there is nothing to assert.")
+		return newClaim(ClaimReadCommitted, false, "No read_committed consumer reads from a transactional producer.")
 	}
 	if why := outcomesUnsafe(c); why != "" {
 		return newClaim(ClaimReadCommitted, false, why)
 	}
-	return newClaim(ClaimReadCommitted, true, "Every read_committed group is given the records of committed transactions, in their order, and none of others; a transaction whose producer does not know its outcome has the same one everywhere.")
+	return newClaim(ClaimReadCommitted, true, "Every read_committed group receives exactly the records of committed "+
+		"transactions, in order. A transaction has the same outcome in all partitions, even if its producer never learns it.")
 }
 
 const markersMissed = "The faults can keep a replica of a compacted topic away for longer than delete.retention.ms, so it may miss the marker that ends a transaction."
@@ -335,7 +349,7 @@ const markersMissed = "The faults can keep a replica of a compacted topic away f
 // outcomesUnsafe says why the log may contradict the outcome of a transaction; "" if it may not.
 func outcomesUnsafe(c *Configuration) string {
 	if stays, why := committedStays(c); !stays {
-		return "Committed records or their markers may be lost. " + why
+		return "Committed records or their markers can be lost. " + why
 	}
 	if c.Compaction.MarkersMissed {
 		return markersMissed
@@ -344,7 +358,7 @@ func outcomesUnsafe(c *Configuration) string {
 		return "Leaders do not verify that a transaction is still open, so a late batch may hang, or end with another transaction."
 	}
 	if why := forgets(c, &c.Transactions, "__transaction_state"); why != "" {
-		return why + ", so the outcome of a transaction may be lost."
+		return why + ", so the outcome of a transaction can be lost."
 	}
 	return ""
 }
@@ -352,7 +366,7 @@ func outcomesUnsafe(c *Configuration) string {
 func claimExactlyOnce(c *Configuration) Claim {
 	not := func(why string) Claim { return newClaim(ClaimExactlyOnce, false, why) }
 	if stays, why := committedStays(c); !stays {
-		return not("Records, their copies or markers may be lost. " + why)
+		return not("Records, their copies or transaction markers can be lost. " + why)
 	}
 	why := groupsForget(c)
 	if why == "" {
@@ -360,27 +374,28 @@ func claimExactlyOnce(c *Configuration) Claim {
 	}
 	switch {
 	case why != "":
-		return not(why + ", so records may be copied again.")
+		return not(why + ", so records can be copied twice.")
 	case c.Compaction.MarkersMissed:
 		return not(markersMissed)
 	case c.Unverified:
-		return not("Leaders do not ask whether a transaction is still open, so a copy that comes too late may be committed with another one.")
+		return not("Leaders do not verify that a transaction is open, so a late copy can be committed with the next transaction.")
 	case slices.ContainsFunc(c.Consumers, func(t ConsumerTraits) bool { return t.Copies && t.OffsetsExpire }):
-		return not("The offsets of a group that copies may expire while it is empty, so records may be copied again.")
+		return not("The offsets of a copying group can expire while it is empty, so records can be copied twice.")
 	}
-	return newClaim(ClaimExactlyOnce, true, "A group that commits its offsets with the transactions in which it writes has one committed copy of each record that it has read.")
+	return newClaim(ClaimExactlyOnce, true, "A group that commits its offsets in the transactions that it writes produces "+
+		"exactly one committed copy of each record.")
 }
 
 // shareForgets says why a share group may be given again what it was done with.
 func shareForgets(c *Configuration) (why string) {
 	if stays, why := committedStays(c); !stays {
-		return "Records may be lost, and others take their offsets. " + why
+		return "Records can be lost and their offsets reused. " + why
 	}
 	if why = forgets(c, &c.ShareState, "__share_group_state"); why == "" {
 		why = groupsForget(c)
 	}
 	if why != "" {
-		why += ", so what a share group is done with may be lost."
+		why += ", so a share group's acknowledgements can be lost."
 	}
 	return why
 }
@@ -389,7 +404,9 @@ func claimAcceptedOnce(c *Configuration) Claim {
 	if why := shareForgets(c); why != "" {
 		return newClaim(ClaimAcceptedOnce, false, why)
 	}
-	return newClaim(ClaimAcceptedOnce, true, "A record is delivered to a share group no more once its leader has confirmed that a member accepts or rejects it, whoever leads or coordinates later. Where the answer was lost it may come again, and from a leader that was cut off and does not know of its successor.")
+	return newClaim(ClaimAcceptedOnce, true, "Once the leader confirms that a member accepted or rejected a record, the "+
+		"share group never receives it again, even after a failover. Redelivery is allowed if the response was lost, or "+
+		"from a deposed leader that is cut off.")
 }
 
 // claimSingleHolder needs nothing but the leader's memory, and ends with it.
@@ -397,14 +414,17 @@ func claimSingleHolder(c *Configuration) Claim {
 	if why := shareForgets(c); why != "" {
 		return newClaim(ClaimSingleHolder, false, why)
 	}
-	return newClaim(ClaimSingleHolder, true, "While a member of a share group holds a record, and neither its lock nor its session is over, the same leader gives it to nobody else. Another leader knows no locks.")
+	return newClaim(ClaimSingleHolder, true, "While a member of a share group holds a record's lock and session, the same "+
+		"leader delivers the record to no other member. Locks do not survive a leader change.")
 }
 
 func claimDeliveryCounts(c *Configuration) Claim {
 	if why := shareForgets(c); why != "" {
 		return newClaim(ClaimDeliveryCounts, false, why)
 	}
-	return newClaim(ClaimDeliveryCounts, true, "No record is delivered to a share group more often than share.delivery.count.limit, and each delivery counts at most one more than there have been; after a confirmed release it counts more. A leader that is replaced may have counted in vain.")
+	return newClaim(ClaimDeliveryCounts, true, "No record is delivered to a share group more than "+
+		"share.delivery.count.limit times. Its delivery count rises after a confirmed release, and by at most one per "+
+		"delivery. A deposed leader may have counted a delivery that never arrived.")
 }
 
 func claimDeadLetters(c *Configuration) Claim {
@@ -412,20 +432,22 @@ func claimDeadLetters(c *Configuration) Claim {
 		return newClaim(ClaimDeadLetters, false, why)
 	}
 	if c.NoLettersYet {
-		return newClaim(ClaimDeadLetters, false, "share.version is below 2, be it for a while: share groups know no dead-letter queues then (KIP-1191).")
+		return newClaim(ClaimDeadLetters, false, "share.version is below 2 for at least part of the run, and dead-letter "+
+			"queues need version 2 (KIP-1191).")
 	}
-	return newClaim(ClaimDeadLetters, true, "What a member of a share group rejects, and what its members are given as often as they may be, is in the group's dead-letter queue before the group passes on, and nothing else is. It may be there twice.")
+	return newClaim(ClaimDeadLetters, true, "Every record that is rejected or reaches its delivery limit is in the "+
+		"dead-letter queue before the group moves on, possibly twice. No other record is.")
 }
 
 func claimNewestKept(c *Configuration) Claim {
 	if kept := claimNoLostAcks(c); !kept.Made {
-		return newClaim(ClaimNewestKept, false, "Acknowledged records may be lost, and with them the newest one of a key. "+kept.Why)
+		return newClaim(ClaimNewestKept, false, "Acknowledged records can be lost, including a key's newest one. "+kept.Why)
 	}
 	retention := ""
 	if c.Compaction.DeletedToo {
-		retention = " and until retention deletes its segment"
+		retention = " until retention deletes its segment"
 	}
-	return newClaim(ClaimNewestKept, true, "Compaction removes a record only if its key has a later one; the newest stays"+retention+", but for a tombstone whose time is over.")
+	return newClaim(ClaimNewestKept, true, "Compaction removes a record only if its key has a later one. The newest record stays"+retention+", unless it is an expired tombstone.")
 }
 
 func claimCompactionLags(c *Configuration) Claim {
@@ -433,11 +455,12 @@ func claimCompactionLags(c *Configuration) Claim {
 	not := func(why string) Claim { return newClaim(ClaimCompactionLags, false, why) }
 	switch {
 	case x.ClocksWrong:
-		return not("Clocks are set wrong, and the age of records and tombstones is measured by them.")
+		return not("A fault changes the clocks that measure the age of records and tombstones.")
 	case c.UncleanElection:
-		return not("Unclean leader election is on, so a record may be given another place, and another age.")
+		return not("Unclean leader election is enabled, so a record's offset and age can change.")
 	}
-	return newClaim(ClaimCompactionLags, true, fmt.Sprintf("No record goes within its topic's min.compaction.lag.ms (%d ms at least), and no tombstone within delete.retention.ms (%d ms at least) after that.", x.MinLagMillis, x.DeleteRetentionMillis))
+	return newClaim(ClaimCompactionLags, true, fmt.Sprintf("No record is removed within its topic's min.compaction.lag.ms "+
+		"(at least %d ms), and no tombstone within a further delete.retention.ms (at least %d ms).", x.MinLagMillis, x.DeleteRetentionMillis))
 }
 
 // claimNoResurrection is Kafka's promise about tombstones. A replica that is away
@@ -449,17 +472,19 @@ func claimNoResurrection(c *Configuration) Claim {
 	}
 	switch {
 	case x.ClocksWrong:
-		return not("Clocks are set wrong, and the time of tombstones is measured by them.")
+		return not("A fault changes the clocks that measure the age of tombstones.")
 	case c.UncleanElection:
-		return not("Unclean leader election is on, so a tombstone may be lost when its values are not.")
+		return not("Unclean leader election is enabled, so a tombstone can be lost while the values before it survive.")
 	case !claimNoLostAcks(c).Made:
-		return not("Acknowledged records may be lost, tombstones among them.")
+		return not("Acknowledged records can be lost, including tombstones.")
 	case x.DeleteRetentionMillis <= x.AwayMillis:
-		return not("The faults can keep a replica away for %d ms, and delete.retention.ms=%d lets a tombstone go meanwhile, whose values that replica then keeps.", x.AwayMillis, x.DeleteRetentionMillis)
+		return not("The faults can keep a replica offline for %d ms. With delete.retention.ms=%d a tombstone can expire "+
+			"meanwhile, and that replica keeps the deleted values.", x.AwayMillis, x.DeleteRetentionMillis)
 	case x.DeleteRetentionMillis <= x.PassMillis:
-		return not("One pass of a cleaner may take %d ms, and delete.retention.ms=%d counts from its beginning.", x.PassMillis, x.DeleteRetentionMillis)
+		return not("One cleaner pass can take %d ms, and delete.retention.ms=%d counts from its start.", x.PassMillis, x.DeleteRetentionMillis)
 	}
-	return newClaim(ClaimNoResurrectedKeys, true, fmt.Sprintf("A reader that was given a value sees its tombstone for delete.retention.ms (%d ms at least) less the %d ms that a pass of a cleaner may take, and no replica is away for longer than %d ms.", x.DeleteRetentionMillis, x.PassMillis, x.AwayMillis))
+	return newClaim(ClaimNoResurrectedKeys, true, fmt.Sprintf("A consumer that has read a value can see its tombstone for "+
+		"delete.retention.ms (at least %d ms) minus one cleaner pass (%d ms), and no replica is offline for more than %d ms.", x.DeleteRetentionMillis, x.PassMillis, x.AwayMillis))
 }
 
 // groupsForget says why a group may go back to older commits and generations.
@@ -475,36 +500,37 @@ func forgets(c *Configuration, g *GroupTraits, topic string) (why string) {
 	case g.ReplicationFactor == 0:
 		return ""
 	case g.UncleanElection:
-		return "Unclean leader election is on for " + topic
+		return "Unclean leader election is enabled for " + topic
 	case losing > 0 && g.MinInsyncReplicas < 2:
-		return fmt.Sprintf("The faults can make %s of %s lose bytes at once, and its min.insync.replicas=%d guarantees no second copy", replicas(losing), topic, g.MinInsyncReplicas)
+		return fmt.Sprintf("The faults can destroy data on %s of %s at once, and its min.insync.replicas=%d guarantees no second copy", replicas(losing), topic, g.MinInsyncReplicas)
 	case losing > 0 && losing >= g.MinInsyncReplicas:
-		return fmt.Sprintf("The faults can make %s of %s lose bytes at once, and its min.insync.replicas=%d guarantees only %d copies", replicas(losing), topic, g.MinInsyncReplicas, g.MinInsyncReplicas)
+		return fmt.Sprintf("The faults can destroy data on %s of %s at once, and its min.insync.replicas=%d guarantees only %d copies", replicas(losing), topic, g.MinInsyncReplicas, g.MinInsyncReplicas)
 	}
 	return ""
 }
 
 func claimSingleOwner(c *Configuration) Claim {
 	if why := groupsForget(c); why != "" {
-		return newClaim(ClaimSingleOwner, false, why+", so a group may go through a generation twice.")
+		return newClaim(ClaimSingleOwner, false, why+", so a group can repeat a generation.")
 	}
-	return newClaim(ClaimSingleOwner, true, "Each partition has at most one owner per generation or member epoch, as long as the coordinator forgets nothing.")
+	return newClaim(ClaimSingleOwner, true, "Each partition has at most one owner per generation or member epoch, provided "+
+		"the coordinator loses no state.")
 }
 
 func claimNoRewind(c *Configuration) Claim {
 	if why := groupsForget(c); why != "" {
-		return newClaim(ClaimNoOffsetRewind, false, why+", so a commit may be lost.")
+		return newClaim(ClaimNoOffsetRewind, false, why+", so a commit can be lost.")
 	}
 	var allowed string
 	for _, consumer := range c.Consumers {
 		if consumer.OffsetsReset {
-			allowed = " or by the reset tool that the scenario uses"
+			allowed = " or the scenario's offset reset"
 		}
 		if consumer.OffsetsExpire {
-			allowed += " or by expiry after the group emptied"
+			allowed += " or expiry after the group became empty"
 		}
 	}
-	return newClaim(ClaimNoOffsetRewind, true, fmt.Sprintf("A committed offset goes back only by a commit%s.", allowed))
+	return newClaim(ClaimNoOffsetRewind, true, fmt.Sprintf("A committed offset goes back only through a commit%s.", allowed))
 }
 
 func replicas(n int) string {

@@ -88,7 +88,7 @@ func (c *CopyChecker) Settle(event uint64) {
 		for _, x := range b.copies {
 			if again := int64(x.Count) - c.of(b.group, x.From).done.add(x.Offset, x.Offset+int64(x.Count)); again > 0 {
 				c.findings.add(Finding{Kind: CopiedTwice, Partition: x.From, Offset: x.Offset, Records: again,
-					First: Witness{event, b.id, x.Offset, fmt.Sprintf("is committed and holds copies of %d to %d, of which %d are committed elsewhere, too", x.Offset, x.Offset+int64(x.Count)-1, again)}})
+					First: Witness{event, b.id, x.Offset, fmt.Sprintf("is committed and holds copies of %d to %d, of which %d are also committed elsewhere", x.Offset, x.Offset+int64(x.Count)-1, again)}})
 			}
 		}
 	}
@@ -106,18 +106,18 @@ func (c *CopyChecker) Stands(group int32, from Partition, start, end int64, even
 			}
 		}
 		c.findings.add(Finding{Kind: NotCopied, Partition: from, Offset: at, Records: missing,
-			First: Witness{event, 0, at, fmt.Sprintf("the group stands at %d, and no copy of %d is committed", end, at)}})
+			First: Witness{event, 0, at, fmt.Sprintf("the group is at offset %d, but no copy of %d is committed", end, at)}})
 	}
 }
 
 // Finish returns the findings, and why not everything could be decided.
 func (c *CopyChecker) Finish() (findings Findings, inconclusive []string) {
 	if c.blind {
-		inconclusive = append(inconclusive, "more batches of copies than can be remembered")
+		inconclusive = append(inconclusive, "too many batches of copies for the checker to track")
 	}
 	for i := range c.groups {
 		if c.groups[i].done.overflow {
-			return c.findings, append(inconclusive, "more gaps between copies than can be remembered")
+			return c.findings, append(inconclusive, "too many gaps between copies for the checker to track")
 		}
 	}
 	return c.findings, inconclusive

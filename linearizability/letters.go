@@ -46,27 +46,28 @@ func (c *LetterChecker) Letter(key OffsetKey, offset int64, exhausted bool, even
 	p.letters.add(offset, offset+1)
 	if !exhausted && p.rejected.covered(offset, offset+1) == 0 && !p.rejected.overflow {
 		c.findings.add(Finding{Kind: WrongLetter, Partition: key.Partition, Offset: offset, Records: 1,
-			First: Witness{event, 0, offset, "was found in the dead-letter queue as one that a member had rejected, and none had"}})
+			First: Witness{event, 0, offset, "is in the dead-letter queue as rejected, but no member rejected it"}})
 	}
 }
 
 // Differs says that a letter holds another copy than the record is.
 func (c *LetterChecker) Differs(key OffsetKey, offset int64, event uint64) {
 	c.findings.add(Finding{Kind: WrongLetter, Partition: key.Partition, Offset: offset, Records: 1,
-		First: Witness{event, 0, offset, "was copied to the dead-letter queue with another key or value"}})
+		First: Witness{event, 0, offset, "was copied to the dead-letter queue with a different key or value"}})
 }
 
 // Finish returns the findings, and why not everything could be decided. event is when the queues were read.
 func (c *LetterChecker) Finish(event uint64) (findings Findings, inconclusive []string) {
 	for _, p := range c.parts {
 		if p.rejected.overflow || p.due.overflow || p.letters.overflow {
-			inconclusive = append(inconclusive, "share groups have given up more records here and there than can be remembered")
+			inconclusive = append(inconclusive, "too many scattered dead-letter records for the checker to track")
 			continue
 		}
 		for _, x := range p.due.list {
 			if missing := x.to - x.from - p.letters.covered(x.from, x.to); missing > 0 && !p.waits {
 				c.findings.add(Finding{Kind: NoLetter, Partition: p.key.Partition, Offset: x.from, Records: missing,
-					First: Witness{event, 0, x.from, fmt.Sprintf("of %d to %d, which its group had given up, %d were not in the dead-letter queue", x.from, x.to-1, missing)}})
+					First: Witness{event, 0, x.from, fmt.Sprintf("of the records %d to %d, which the group rejected or failed to "+
+						"process, %d are not in the dead-letter queue", x.from, x.to-1, missing)}})
 			}
 		}
 	}

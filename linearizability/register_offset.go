@@ -111,7 +111,7 @@ func (c *OffsetChecker) CommitReturned(key OffsetKey, token OffsetToken, outcome
 	case Violation:
 		cluster.failed = true
 		if cluster.seen {
-			c.found(r, cluster, cluster, event, "failed for certain and was read")
+			c.found(r, cluster, cluster, event, "definitely failed, but was read")
 		}
 	}
 	c.settle(r)
@@ -134,8 +134,8 @@ func (c *OffsetChecker) FetchReturned(key OffsetKey, handle int64, token OffsetT
 	i, known := r.index[token]
 	if !known {
 		c.findings.add(Finding{Kind: OffsetRewind, Partition: key.Partition, Offset: offset, Records: 1,
-			First:  Witness{event, 0, offset, fmt.Sprintf("group g%d was told commit %d at offset %d", key.Group, token, offset)},
-			Second: Witness{0, 0, offset, "it was never sent or had been replaced for good"}})
+			First:  Witness{event, 0, offset, fmt.Sprintf("group g%d fetched commit %d at offset %d", key.Group, token, offset)},
+			Second: Witness{0, 0, offset, "that commit was never sent or had been overwritten"}})
 		return
 	}
 	cluster := &r.clusters[i]
@@ -174,7 +174,7 @@ func (c *OffsetChecker) check(r *offsetRegister, at int, event uint64) {
 			continue
 		}
 		if a.conflicts(b) {
-			c.found(r, a, b, event, fmt.Sprintf("was read while offset %d (commit %d) must have held", b.offset, b.token))
+			c.found(r, a, b, event, fmt.Sprintf("was read although offset %d (commit %d) was the current one", b.offset, b.token))
 			return
 		}
 	}
@@ -236,7 +236,7 @@ func (c *OffsetChecker) settle(r *offsetRegister) {
 	r.clusters = kept
 	r.settleAt = max(offsetSettleAt, 2*len(kept))
 	if len(kept) > offsetClustersMax && len(c.reasons) == 0 {
-		c.reasons = append(c.reasons, "more commits in doubt than can be remembered")
+		c.reasons = append(c.reasons, "too many commits of unknown outcome for the checker to track")
 	}
 }
 

@@ -37,7 +37,7 @@ func (c *OwnershipChecker) Assigned(key OffsetKey, member, generation int32, eve
 	case known && before.member != member && before.generation == generation:
 		c.found(key, before, now, "in the same generation")
 	case known && before.member != member && before.held:
-		c.found(key, before, now, "before the first gave it up")
+		c.found(key, before, now, "before the first member revoked it")
 	case known && generation < before.generation:
 		c.found(key, before, now, "in an older generation")
 	}

@@ -128,8 +128,8 @@ func (c *ProducerIDChecker) Granted(transactional int32, id int64, epoch int16, 
 	before, known := c.epochs[id]
 	switch {
 	case known && (transactional < 0 || epoch == before.epoch):
-		fail(fmt.Sprintf("producer id %d was handed out with epoch %d", id, before.epoch),
-			fmt.Sprintf("it was handed out again with epoch %d", epoch), before.event)
+		fail(fmt.Sprintf("producer id %d was assigned with epoch %d", id, before.epoch),
+			fmt.Sprintf("it was assigned again with epoch %d", epoch), before.event)
 	case known && epoch < before.epoch && before.event < invoked:
 		fail(fmt.Sprintf("producer id %d had epoch %d", id, before.epoch),
 			fmt.Sprintf("a later request got epoch %d", epoch), before.event)

@@ -77,10 +77,11 @@ func (r *Report) inconclusive(reason string) {
 
 func (r *Report) conclude() {
 	if r.Unverified > 0 {
-		r.inconclusive("some records were read again when only sums of them were remembered: fewer batches (a lower rate, a larger linger.ms) or retention help")
+		r.inconclusive("some records were read again after the checker had reduced them to checksums: use fewer batches (a " +
+			"lower rate, a larger linger.ms) or shorter retention")
 	}
 	if r.UnverifiedWatermarks > 0 {
-		r.inconclusive("some high watermarks were told when what is around them had been forgotten")
+		r.inconclusive("some high watermarks were reported for offsets that the checker no longer tracked")
 	}
 	switch {
 	case r.Findings.Total > 0:

@@ -131,22 +131,22 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 	p, rules := c.of(key), c.groups[key.Group]
 	c.heard(a.Asked, func(x *shareExcess) bool { return x.key == key && x.finding.Offset <= a.Last })
 	found := func(kind Kind, at int64, before shareRun, text string, args ...any) Finding {
-		now := Witness{event, 0, a.First, fmt.Sprintf("reader c%d was given %d to %d, ", a.Reader, a.First, a.Last) + fmt.Sprintf(text, args...)}
+		now := Witness{event, 0, a.First, fmt.Sprintf("consumer c%d received %d to %d, ", a.Reader, a.First, a.Last) + fmt.Sprintf(text, args...)}
 		if before.event == 0 {
 			return Finding{Kind: kind, Partition: key.Partition, Offset: at, First: now}
 		}
 		return Finding{Kind: kind, Partition: key.Partition, Offset: at, Second: now,
-			First: Witness{before.event, 0, before.First, fmt.Sprintf("reader c%d had been given %d to %d, delivered %d times", before.Reader, before.First, before.Last, before.Count)}}
+			First: Witness{before.event, 0, before.First, fmt.Sprintf("consumer c%d had received %d to %d, delivered %d times", before.Reader, before.First, before.Last, before.Count)}}
 	}
 	// A broker that was cut off may not know that it leads no more, nor what others are done with since.
 	deposed := a.Term < 0
 	if again := p.done.covered(a.First, a.Last+1) - p.doneSince(a.First, a.Last, a.Asked); again > 0 && !deposed {
-		c.findings.add(found(DeliveredAgain, a.First, shareRun{}, "of which %d had been done with before it asked", again))
+		c.findings.add(found(DeliveredAgain, a.First, shareRun{}, "of which %d had been acknowledged before its request", again))
 	}
 	if a.Count < 1 || a.Count > rules.Limit {
 		c.findings.add(found(WrongDeliveryCount, a.First, shareRun{}, "delivered %d times, and the limit is %d", a.Count, rules.Limit))
 	} else if missing := rules.unheard(&a, 0); missing > 0 && p.given.covered(a.First, a.Last+1) == 0 && !p.given.overflow {
-		c.exceeds(shareExcess{key, a.Answered, missing, found(WrongDeliveryCount, a.First, shareRun{}, "delivered %d times, though nobody had been given them", a.Count)})
+		c.exceeds(shareExcess{key, a.Answered, missing, found(WrongDeliveryCount, a.First, shareRun{}, "with delivery count %d, although they had never been delivered", a.Count)})
 	}
 	counted := a.Count
 	for _, r := range p.cut(a.First, a.Last) {
@@ -157,10 +157,10 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 		case rules.unheard(&a, r.Count) > 0:
 			c.exceeds(shareExcess{key, a.Answered, rules.unheard(&a, r.Count), found(WrongDeliveryCount, r.First, r, "delivered %d times", a.Count)})
 		case r.released > 0 && a.Asked > r.released && a.Count <= r.Count:
-			c.findings.add(found(WrongDeliveryCount, r.First, r, "delivered %d times, though it had been given back", a.Count))
+			c.findings.add(found(WrongDeliveryCount, r.First, r, "with delivery count %d, although they had been released", a.Count))
 		}
 		if held := !r.spoken && r.Term >= 0 && r.Term == a.Term && r.Broker == a.Broker && a.Answered < r.Asked+rules.Lock; held {
-			c.doubt(shareDoubt{r.Reader, r.Broker, r.Session, a.Answered, found(TwoHolders, r.First, r, "while the lock was in force")})
+			c.doubt(shareDoubt{r.Reader, r.Broker, r.Session, a.Answered, found(TwoHolders, r.First, r, "while the lock was still active")})
 		}
 	}
 	if a.Term == p.term {
@@ -273,8 +273,8 @@ func (c *ShareChecker) Confirmed(key OffsetKey, reader int32, first, last int64,
 		}
 		if r.Reader != reader && !r.spoken && r.Term >= 0 && now < r.Asked+rules.Lock {
 			c.findings.add(Finding{Kind: TakenFromOther, Partition: key.Partition, Offset: r.First, Records: r.Last + 1 - r.First,
-				First:  Witness{r.event, 0, r.First, fmt.Sprintf("reader c%d was given %d to %d", r.Reader, r.First, r.Last)},
-				Second: Witness{event, 0, r.First, fmt.Sprintf("the leader took the word of reader c%d about them", reader)}})
+				First:  Witness{r.event, 0, r.First, fmt.Sprintf("consumer c%d received %d to %d", r.Reader, r.First, r.Last)},
+				Second: Witness{event, 0, r.First, fmt.Sprintf("the leader accepted an acknowledgement for them from consumer c%d", reader)}})
 		}
 	}
 	c.progress += p.done.add(first, last+1)
@@ -420,7 +420,7 @@ func (c *ShareChecker) Finish() (findings Findings, inconclusive []string) {
 		c.overflow = c.overflow || p.given.overflow || p.handed.overflow || p.done.overflow
 	}
 	if c.overflow {
-		inconclusive = append(inconclusive, "share groups hold more records here and there than can be remembered")
+		inconclusive = append(inconclusive, "too many scattered records in share groups for the checker to track")
 	}
 	return c.findings, inconclusive
 }

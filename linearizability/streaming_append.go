@@ -52,13 +52,13 @@ func (c *Checker) Acked(name Partition, id BatchID, base int64, event uint64) {
 	}
 	b := &c.pending[i]
 	if b.partition != p.index {
-		c.found(phantom(p, id, base, event, "was acked in a partition that it was not sent to"))
+		c.found(phantom(p, id, base, event, "was acknowledged in a partition that it was not sent to"))
 		return
 	}
 	if b.failed {
 		c.found(Finding{Kind: FailedAppendPresent, Partition: p.name, Offset: base, Records: int64(b.count),
-			First:  Witness{b.answered, id, base, "failed for certain"},
-			Second: Witness{event, id, base, fmt.Sprintf("was acked at %d", base)}})
+			First:  Witness{b.answered, id, base, "definitely failed"},
+			Second: Witness{event, id, base, fmt.Sprintf("was acknowledged at %d", base)}})
 		return
 	}
 	if !b.acked {
@@ -124,11 +124,11 @@ func (c *Checker) ackedAt(p *partitionState, i int32, base int64, event uint64) 
 	case b.base >= 0 && p.holds(b.id, base):
 		c.markAcked(p, base) // its second place was seen, and counted, before
 	case b.base >= 0:
-		c.duplicated(p, b.id, base, b.count, event, fmt.Sprintf("was acked at %d", base),
+		c.duplicated(p, b.id, base, b.count, event, fmt.Sprintf("was acknowledged at %d", base),
 			Witness{b.invoked, b.id, b.base, fmt.Sprintf("was seen at %d", b.base)})
 		c.place(p, &run{base: base, id: b.id, event: event, count: b.count, acked: true, dup: true})
 	default:
-		c.checkFloor(p, b, base, event, "was acked at")
+		c.checkFloor(p, b, base, event, "was acknowledged at")
 		b.base = base
 		c.place(p, &run{base: base, id: b.id, event: event, count: b.count, acked: true})
 	}
@@ -146,10 +146,10 @@ func (c *Checker) ackedSettled(p *partitionState, id BatchID, base int64, event 
 		return
 	}
 	if first, count, ok := p.scan(id); ok {
-		c.duplicated(p, id, base, count, event, fmt.Sprintf("was acked at %d", base), first)
+		c.duplicated(p, id, base, count, event, fmt.Sprintf("was acknowledged at %d", base), first)
 		return
 	}
-	c.found(phantom(p, id, base, event, fmt.Sprintf("was acked at %d but is not in flight", base)))
+	c.found(phantom(p, id, base, event, fmt.Sprintf("was acknowledged at %d but is not in flight", base)))
 }
 
 // Failed says that a batch was certainly not appended, whatever its attempts.
@@ -169,7 +169,7 @@ func (c *Checker) Failed(name Partition, id BatchID, event uint64) {
 	if b.base >= 0 {
 		c.found(Finding{Kind: FailedAppendPresent, Partition: p.name, Offset: b.base, Records: int64(b.count),
 			First:  Witness{b.invoked, id, b.base, fmt.Sprintf("was sent and was seen at %d", b.base)},
-			Second: Witness{event, id, b.base, "failed for certain"}})
+			Second: Witness{event, id, b.base, "definitely failed"}})
 		c.release(i)
 		return
 	}
@@ -206,7 +206,7 @@ const lateMax = 1 << 20
 
 func (c *Checker) noteLate(id BatchID) {
 	if len(c.late) >= lateMax {
-		c.report.inconclusive("more batches were given up than can be remembered")
+		c.report.inconclusive("too many abandoned batches for the checker to track")
 		return
 	}
 	if c.late == nil {
@@ -223,8 +223,8 @@ func (c *Checker) lost(p *partitionState, b *pendingBatch, event uint64) {
 		return
 	}
 	c.found(Finding{Kind: LostAck, Partition: p.name, Offset: -1, Records: int64(b.count),
-		First:  Witness{b.answered, b.id, -1, "was acked"},
-		Second: Witness{event, b.id, -1, "is nowhere in the log"}})
+		First:  Witness{b.answered, b.id, -1, "was acknowledged"},
+		Second: Witness{event, b.id, -1, "is not in the log"}})
 }
 
 // isPending tells whether a place in pending is taken.
@@ -264,7 +264,7 @@ func (p *partitionState) raise(end int64, event uint64) {
 func (c *Checker) checkFloor(p *partitionState, b *pendingBatch, base int64, event uint64, action string) {
 	if base < b.floor {
 		c.found(Finding{Kind: StaleAppend, Partition: p.name, Offset: base, Records: int64(b.count),
-			First:  Witness{b.invoked, b.id, base, fmt.Sprintf("was sent when everything below %d had returned", b.floor)},
+			First:  Witness{b.invoked, b.id, base, fmt.Sprintf("was sent after all offsets below %d had been acknowledged or read", b.floor)},
 			Second: Witness{event, b.id, base, fmt.Sprintf("%s %d", action, base)}})
 	}
 	if len(p.ackedUnplaced) > 0 {
@@ -276,8 +276,8 @@ func (c *Checker) checkFloor(p *partitionState, b *pendingBatch, base int64, eve
 	c.raiseLater(p, b, base+int64(b.count))
 	if base+int64(b.count) > b.laterMin {
 		c.found(Finding{Kind: StaleAppend, Partition: p.name, Offset: base, Records: int64(b.count),
-			First:  Witness{b.answered, b.id, base, "was acked"},
-			Second: Witness{event, b.id, base, fmt.Sprintf("%s %d, above the position %d of an operation that began after the ack", action, base, b.laterMin)}})
+			First:  Witness{b.answered, b.id, base, "was acknowledged"},
+			Second: Witness{event, b.id, base, fmt.Sprintf("%s %d, above the position %d of an operation that began after the acknowledgement", action, base, b.laterMin)}})
 	}
 }
 

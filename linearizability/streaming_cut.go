@@ -30,7 +30,7 @@ func (c *Checker) LogStart(name Partition, offset int64, reason LogStartReason, 
 		return
 	case reason == 0 && offset > p.logStart:
 		c.found(Finding{Kind: LogStartInvalid, Partition: p.name, Offset: offset,
-			First: Witness{event, 0, offset, fmt.Sprintf("the log start moved from %d to %d without a reason", p.logStart, offset)}})
+			First: Witness{event, 0, offset, fmt.Sprintf("the log start moved from %d to %d, which no retention setting or deletion explains", p.logStart, offset)}})
 	}
 	p.logStart, p.done = offset, offset
 	for _, number := range p.readers {
@@ -92,7 +92,7 @@ func (c *Checker) Truncated(name Partition, from int64, cause Cause, event uint6
 		c.report.PermittedLost += lost
 	} else if lost > 0 {
 		c.found(Finding{Kind: LostAck, Partition: p.name, Offset: from, Records: lost,
-			First:  Witness{p.floorEvent, 0, p.floor, fmt.Sprintf("everything below %d had returned", p.floor)},
+			First:  Witness{p.floorEvent, 0, p.floor, fmt.Sprintf("all offsets below %d had been acknowledged or read", p.floor)},
 			Second: Witness{event, 0, from, fmt.Sprintf("%d acknowledged records from %d on were lost", lost, from)}})
 	}
 	p.floor, p.watermarkMax = min(p.floor, from), min(p.watermarkMax, from)

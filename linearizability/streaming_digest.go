@@ -41,9 +41,9 @@ func (c *Checker) closeSum(p *partitionState, r *readerState) {
 	}
 	if known != r.sum {
 		c.found(Finding{Kind: DigestMismatch, Partition: p.name, Offset: r.sumFrom, Records: r.position - r.sumFrom,
-			First: Witness{0, 0, r.sumFrom, fmt.Sprintf("the records %d to %d were first seen otherwise", r.sumFrom, r.position-1)},
+			First: Witness{0, 0, r.sumFrom, fmt.Sprintf("the records %d to %d had different contents when first read", r.sumFrom, r.position-1)},
 			Second: Witness{r.event, 0, r.position - 1,
-				fmt.Sprintf("reader c%d got different ones up to %d", r.reader, r.position-1)}})
+				fmt.Sprintf("consumer c%d received different records up to %d", r.reader, r.position-1)}})
 	}
 }
 

@@ -18,7 +18,7 @@ func (c *Checker) Drained(reader int32, name Partition, end int64, event uint64)
 		return // an empty log
 	}
 	if r.from < 0 || r.from > p.logStart {
-		c.report.inconclusive(fmt.Sprintf("the drain of %s did not start at the log start", c.config.name(p.name)))
+		c.report.inconclusive(fmt.Sprintf("%s could not be fully verified: the final read did not begin at its first offset", c.config.name(p.name)))
 	}
 	if r.from >= 0 {
 		c.closeSum(p, r)
@@ -27,7 +27,7 @@ func (c *Checker) Drained(reader int32, name Partition, end int64, event uint64)
 	if position := max(r.position, p.logStart); position != end {
 		c.found(Finding{Kind: SkippedRecords, Partition: p.name, Offset: position, Records: max(1, end-position),
 			First:  Witness{event, 0, end, fmt.Sprintf("the log ended at %d", end)},
-			Second: Witness{r.event, 0, position, fmt.Sprintf("the drain ended at %d", position)}})
+			Second: Witness{r.event, 0, position, fmt.Sprintf("the final read ended at %d", position)}})
 	}
 }
 
@@ -56,7 +56,7 @@ func (c *Checker) Finish() *Report {
 			c.finishHoles(p)
 		}
 		if !p.drained {
-			reason := fmt.Sprintf("%s was not drained", c.config.name(p.name))
+			reason := fmt.Sprintf("%s could not be verified: the final read did not finish", c.config.name(p.name))
 			c.report.inconclusive(reason)
 			c.report.Undrained = append(c.report.Undrained, reason)
 			continue
@@ -135,7 +135,7 @@ func (c *Checker) finishHoles(p *partitionState) {
 	for _, h := range holes {
 		c.found(Finding{Kind: HoleBelowHighWatermark, Partition: p.name, Offset: h.from, Records: h.to - h.from,
 			First:  Witness{p.watermarkAt, 0, p.watermarkMax, fmt.Sprintf("the high watermark was %d", p.watermarkMax)},
-			Second: Witness{0, 0, h.from, fmt.Sprintf("nobody wrote %d to %d", h.from, h.to-1)}})
+			Second: Witness{0, 0, h.from, fmt.Sprintf("no producer wrote offsets %d to %d", h.from, h.to-1)}})
 	}
 }
 
@@ -190,7 +190,7 @@ func (c *Checker) finishLost(p *partitionState) {
 		first = p.drainEnd
 	}
 	c.found(Finding{Kind: LostAck, Partition: p.name, Offset: first, Records: lost,
-		First: Witness{p.floorEvent, 0, p.floor, fmt.Sprintf("everything below %d had returned", p.floor)},
+		First: Witness{p.floorEvent, 0, p.floor, fmt.Sprintf("all offsets below %d had been acknowledged or read", p.floor)},
 		Second: Witness{p.drainEvent, 0, p.drainEnd,
 			fmt.Sprintf("the log ended at %d and %d acknowledged records from %d on were not in it", p.drainEnd, lost, first)}})
 }

@@ -90,7 +90,7 @@ func (c *Checker) chill(p *partitionState, r *run) {
 	if r.base > p.coldEnd {
 		p.holes.add(p.coldEnd, r.base)
 		if p.holes.overflow {
-			c.report.inconclusive("more holes below the hot window than can be remembered")
+			c.report.inconclusive("too many gaps in old offsets for the checker to track")
 		}
 		c.openBlocks(p, p.coldEnd, r.base)
 	}
@@ -170,7 +170,7 @@ func (c *Checker) markAcked(p *partitionState, base int64) {
 func (c *Checker) conflict(p *partitionState, there *run, id BatchID, offset int64, event uint64) {
 	first := Witness{there.event, there.id, offset, fmt.Sprintf("was placed at %d to %d", there.base, there.end()-1)}
 	if there.id == 0 {
-		first.Action = fmt.Sprintf("offset %d was written before, below the hot window", offset)
+		first.Action = fmt.Sprintf("offset %d had been written earlier", offset)
 	}
 	c.found(Finding{Kind: InconsistentOffset, Partition: p.name, Offset: offset,
 		First: first, Second: Witness{event, id, offset, fmt.Sprintf("was at %d", offset)}})

@@ -32,8 +32,8 @@ func (c *Checker) HighWatermark(reader int32, name Partition, watermark int64, l
 	}
 	if leaderEpoch >= 0 && leaderEpoch == r.leaderEpoch && watermark < r.watermark {
 		c.found(Finding{Kind: HighWatermarkRegress, Partition: p.name, Offset: watermark,
-			First:  Witness{r.watermarkedAt, 0, r.watermark, fmt.Sprintf("reader c%d was told the high watermark %d in epoch %d", reader, r.watermark, leaderEpoch)},
-			Second: Witness{event, 0, watermark, fmt.Sprintf("it was told %d in the same epoch", watermark)}})
+			First:  Witness{r.watermarkedAt, 0, r.watermark, fmt.Sprintf("consumer c%d saw high watermark %d in epoch %d", reader, r.watermark, leaderEpoch)},
+			Second: Witness{event, 0, watermark, fmt.Sprintf("it then saw %d in the same epoch", watermark)}})
 	}
 	if leaderEpoch >= 0 {
 		r.leaderEpoch, r.watermark, r.watermarkedAt = leaderEpoch, watermark, event
@@ -56,8 +56,9 @@ func (c *Checker) strictRead(p *partitionState, r *readerState, watermark int64,
 	}
 	if watermark < r.strictFloor {
 		c.found(Finding{Kind: StaleRead, Partition: p.name, Offset: watermark, Records: r.strictFloor - watermark,
-			First:  Witness{r.event, 0, r.strictFloor, fmt.Sprintf("reader c%d asked for the end when everything below %d had returned", r.reader, r.strictFloor)},
-			Second: Witness{event, 0, watermark, fmt.Sprintf("it was told %d", watermark)}})
+			First: Witness{r.event, 0, r.strictFloor, fmt.Sprintf("consumer c%d requested the end offset after all offsets "+
+				"below %d had been acknowledged or read", r.reader, r.strictFloor)},
+			Second: Witness{event, 0, watermark, fmt.Sprintf("the response was %d", watermark)}})
 	}
 	if len(p.ackedUnplaced) > 0 {
 		c.noteLater(p, watermark, r.strictTick)
@@ -107,7 +108,7 @@ func (c *Checker) checkWatermark(p *partitionState, watermark int64, event uint6
 		}
 	}
 	if len(p.openWatermark) >= openWatermarksMax {
-		c.report.inconclusive("more high watermarks ahead of the seen log than can be remembered")
+		c.report.inconclusive("too many high watermarks ahead of the records read for the checker to track")
 		return
 	}
 	p.openWatermark = append(p.openWatermark, interval{watermark, int64(event)})
@@ -145,8 +146,8 @@ func (c *Checker) arrive(p *partitionState, r *readerState, seen *run) {
 	}
 	if r.watermarkMax >= 0 && seen.end() > r.watermarkMax {
 		c.found(Finding{Kind: ReadAboveHighWatermark, Partition: p.name, Offset: seen.base, Records: int64(seen.count),
-			First:  Witness{r.watermarkMaxAt, 0, r.watermarkMax, fmt.Sprintf("reader c%d was told no high watermark above %d", r.reader, r.watermarkMax)},
-			Second: Witness{seen.event, seen.id, seen.base, fmt.Sprintf("was served to it up to %d", seen.end()-1)}})
+			First:  Witness{r.watermarkMaxAt, 0, r.watermarkMax, fmt.Sprintf("consumer c%d saw no high watermark above %d", r.reader, r.watermarkMax)},
+			Second: Witness{seen.event, seen.id, seen.base, fmt.Sprintf("was delivered to it up to %d", seen.end()-1)}})
 	}
 }
 
@@ -286,14 +287,14 @@ func (c *Checker) unexpected(p *partitionState, i int32, seen *run) {
 	switch {
 	case i >= 0 && c.pending[i].partition == p.index && c.pending[i].failed:
 		c.found(Finding{Kind: FailedAppendPresent, Partition: p.name, Offset: seen.base, Records: int64(seen.count),
-			First: Witness{c.pending[i].answered, seen.id, -1, "failed for certain"}, Second: Witness{seen.event, seen.id, seen.base, action}})
+			First: Witness{c.pending[i].answered, seen.id, -1, "definitely failed"}, Second: Witness{seen.event, seen.id, seen.base, action}})
 	case i >= 0 && c.pending[i].partition == p.index:
 		b := &c.pending[i]
 		duplicate(b.count, Witness{b.invoked, b.id, b.base, fmt.Sprintf("was placed at %d", b.base)})
 	case placed:
 		duplicate(count, first)
 	case i < 0 && !p.asserted.NoDuplicates && seen.id <= c.order(0, seen.id.Producer()).id:
-		duplicate(seen.first+seen.count, Witness{0, seen.id, -1, "was placed below the hot window"})
+		duplicate(seen.first+seen.count, Witness{0, seen.id, -1, "was already stored at an earlier offset"})
 	default:
 		c.found(phantom(p, seen.id, seen.base, seen.event, action+" and is not in flight"))
 	}
@@ -325,13 +326,13 @@ func (c *Checker) jump(p *partitionState, r *readerState, to int64, event uint64
 	switch {
 	case to < position:
 		c.found(Finding{Kind: NonMonotonicRead, Partition: p.name, Offset: to,
-			First:  Witness{r.event, 0, position, fmt.Sprintf("reader c%d had read up to %d", r.reader, position-1)},
-			Second: Witness{event, 0, to, fmt.Sprintf("it was served %d without a reset", to)}})
+			First:  Witness{r.event, 0, position, fmt.Sprintf("consumer c%d had read up to %d", r.reader, position-1)},
+			Second: Witness{event, 0, to, fmt.Sprintf("it received %d without an offset reset", to)}})
 	case to > from:
 		c.report.Skipped += to - from
 		c.found(Finding{Kind: SkippedRecords, Partition: p.name, Offset: from, Records: to - from,
-			First:  Witness{r.event, 0, from, fmt.Sprintf("reader c%d stood at %d with the log start at %d", r.reader, position, p.logStart)},
-			Second: Witness{event, 0, to, fmt.Sprintf("it was served %d", to)}})
+			First:  Witness{r.event, 0, from, fmt.Sprintf("consumer c%d was at offset %d with the log start at %d", r.reader, position, p.logStart)},
+			Second: Witness{event, 0, to, fmt.Sprintf("it received %d", to)}})
 	}
 	c.closeSum(p, r)
 	r.start(to)

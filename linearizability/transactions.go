@@ -83,7 +83,7 @@ func NewTransactionChecker() *TransactionChecker {
 func (c *TransactionChecker) Begun(first BatchID) {
 	if c.count == transactionsMax && !c.blind {
 		c.blind = true
-		c.report.Inconclusive = append(c.report.Inconclusive, "more transactions than can be remembered")
+		c.report.Inconclusive = append(c.report.Inconclusive, "too many transactions for the checker to track")
 	}
 	if c.blind {
 		return
@@ -160,7 +160,7 @@ func (c *TransactionChecker) Withheld(reader int32, name Partition, id BatchID, 
 	s := sighting{event, name, id, offset, reader}
 	if c.of(id) == nil && !c.blind {
 		c.report.Findings.add(Finding{Kind: LostTransaction, Partition: name, Offset: offset,
-			First: Witness{event, id, offset, fmt.Sprintf("is of no transaction and %s", s.action(false))}})
+			First: Witness{event, id, offset, fmt.Sprintf("belongs to no transaction but %s", s.action(false))}})
 		return
 	}
 	c.saw(s, false)
@@ -169,13 +169,13 @@ func (c *TransactionChecker) Withheld(reader int32, name Partition, id BatchID, 
 func (s *sighting) action(commit bool) string {
 	switch {
 	case s.reader >= 0 && commit:
-		return fmt.Sprintf("was given to reader c%d at %d", s.reader, s.offset)
+		return fmt.Sprintf("was delivered to consumer c%d at %d", s.reader, s.offset)
 	case s.reader >= 0:
-		return fmt.Sprintf("was kept from reader c%d at %d as aborted", s.reader, s.offset)
+		return fmt.Sprintf("was hidden from consumer c%d at %d as aborted", s.reader, s.offset)
 	case commit:
-		return fmt.Sprintf("has a commit marker behind it at %d", s.offset)
+		return fmt.Sprintf("is followed by a commit marker at %d", s.offset)
 	}
-	return fmt.Sprintf("has an abort marker behind it at %d", s.offset)
+	return fmt.Sprintf("is followed by an abort marker at %d", s.offset)
 }
 
 func (s *sighting) witness(commit bool) Witness {
@@ -199,7 +199,7 @@ func (c *TransactionChecker) saw(s sighting, commit bool) {
 			First: other.witness(!commit), Second: s.witness(commit)})
 	case commit && t.asked == 0:
 		c.report.Findings.add(Finding{Kind: UncommittedRead, Partition: s.partition, Offset: s.offset,
-			First: s.witness(commit), Second: Witness{0, t.first, s.offset, "began a transaction that nobody had asked to commit"}})
+			First: s.witness(commit), Second: Witness{0, t.first, s.offset, "began a transaction whose commit was never requested"}})
 	case t.told != 0 && t.commit != commit:
 		c.contradicted(t, own)
 	}
@@ -212,7 +212,7 @@ func (c *TransactionChecker) contradicted(t *transaction, s *sighting) {
 		kind, told = UncommittedRead, "aborted"
 	}
 	c.report.Findings.add(Finding{Kind: kind, Partition: s.partition, Offset: s.offset,
-		First: Witness{t.told, t.first, s.offset, "began a transaction whose producer was told that it was " + told}, Second: s.witness(!t.commit)})
+		First: Witness{t.told, t.first, s.offset, "began a transaction that was reported to its producer as " + told}, Second: s.witness(!t.commit)})
 }
 
 // Stored says that somebody who reads everything, in order, has found records of a batch
@@ -352,7 +352,7 @@ func (c *TransactionChecker) Finish(partial bool) *TransactionReport {
 					continue
 				}
 				c.report.Findings.add(Finding{Kind: HangingTransaction, Partition: name, Offset: s.offset,
-					First: Witness{s.event, s.batch, s.offset, fmt.Sprintf("is at %d and no marker is behind it", s.offset)}})
+					First: Witness{s.event, s.batch, s.offset, fmt.Sprintf("is at %d, and no transaction marker follows it", s.offset)}})
 			}
 		}
 	}

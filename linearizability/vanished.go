@@ -46,7 +46,7 @@ func (c *Checker) vanishedFor(p *partitionState, v vanishedBatch) {
 		}
 	}
 	c.report.Phantoms.add(Finding{Kind: PhantomRead, Partition: p.name, Offset: v.base, Records: v.records,
-		First: Witness{v.placed, 0, v.base, "what was there"}, Second: Witness{v.cut, 0, v.base, "it was cut off"}})
+		First: Witness{v.placed, 0, v.base, "the earlier contents"}, Second: Witness{v.cut, 0, v.base, "the log was truncated"}})
 }
 
 // finishVanished counts what has not come back, there or elsewhere in the log: a
@@ -62,6 +62,6 @@ func (c *Checker) finishVanished() {
 	}
 	for i := range c.report.Phantoms.List {
 		f := &c.report.Phantoms.List[i]
-		f.First.Action = fmt.Sprintf("%d records from %d on were there and were delivered", f.Records, f.Offset)
+		f.First.Action = fmt.Sprintf("%d records from %d on had been stored and delivered", f.Records, f.Offset)
 	}
 }

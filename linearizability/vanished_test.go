@@ -52,7 +52,7 @@ func TestWhatWasDeliveredAndIsGoneVanished(t *testing.T) {
 			continue
 		}
 		f := r.Phantoms.List[0]
-		const want = "phantom-read t0-3@10: 10 records from 10 on were there and were delivered (event 4); it was cut off (event 7)."
+		const want = "phantom-read t0-3@10: 10 records from 10 on had been stored and delivered (event 4); the log was truncated (event 7)."
 		if f.Kind.Claim() != ClaimNoPhantomReads || f.Records != 10 || test.acked && f.String() != want {
 			t.Errorf("%s: %s", test.name, f)
 		}

@@ -52,7 +52,7 @@ func (r *Recorder) Check() WindowResult {
 	}
 	if !r.drained && r.limit == forever {
 		result.Undrained = len(result.Notes) == 0
-		result.Notes = append(result.Notes, "the partition was not drained")
+		result.Notes = append(result.Notes, "the final read of the partition did not finish")
 	}
 	switch {
 	case len(result.Findings) > 0:
@@ -77,7 +77,7 @@ func (r *Recorder) resolve() []*operation {
 		}
 		switch {
 		case o.failed && o.base >= 0 && !o.copied:
-			r.fault(FailedAppendPresent, o.base, o.id, o.event, fmt.Sprintf("was at %d and failed for certain", o.base))
+			r.fault(FailedAppendPresent, o.base, o.id, o.event, fmt.Sprintf("was at %d but definitely failed", o.base))
 		case o.base < 0 && o.acked && o.acksAll && r.limit == forever && !r.config.Compacted:
 			unplaced = append(unplaced, o)
 		}
@@ -101,7 +101,7 @@ func (r *Recorder) resolve() []*operation {
 	gap := r.expiredGap(operations)
 	for _, o := range unplaced {
 		if gap < int64(o.count) {
-			r.fault(LostAck, -1, o.id, o.event, "was acked and nobody saw it")
+			r.fault(LostAck, -1, o.id, o.event, "was acknowledged but never read")
 		}
 	}
 	return operations
@@ -267,11 +267,11 @@ func (r *Recorder) broken(operations []*operation, at int, state logState, resul
 	switch {
 	case o.kind == readOperation && (o.id != state.id || o.base != state.base):
 	case o.kind == readOperation && o.asked != o.base+int64(o.first):
-		kind, action = SkippedRecords, fmt.Sprintf("reader c%d stood at %d", o.reader, o.asked)
+		kind, action = SkippedRecords, fmt.Sprintf("consumer c%d was at offset %d", o.reader, o.asked)
 	case o.kind == readOperation && o.first+o.count > state.count:
 		kind = TornBatch
 	case o.kind == readOperation:
-		kind, action = ReadAboveHighWatermark, fmt.Sprintf("reader c%d was told no high watermark above %d", o.reader, o.bound)
+		kind, action = ReadAboveHighWatermark, fmt.Sprintf("consumer c%d saw no high watermark above %d", o.reader, o.bound)
 	case o.position() > state.end:
 		kind = HoleBelowHighWatermark
 	case o.kind == watermarkOperation:

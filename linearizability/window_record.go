@@ -141,13 +141,13 @@ func (r *Recorder) Acked(id BatchID, base int64, event uint64) {
 	i, known := r.batches[id]
 	if !known {
 		if r.limit == forever {
-			r.fault(PhantomRecord, base, id, event, fmt.Sprintf("was acked at %d and never sent", base))
+			r.fault(PhantomRecord, base, id, event, fmt.Sprintf("was acknowledged at %d but never sent", base))
 		}
 		return
 	}
 	o := &r.operations[i]
 	if o.failed {
-		r.fault(FailedAppendPresent, base, id, event, "was acked after it had failed for certain")
+		r.fault(FailedAppendPresent, base, id, event, "was acknowledged after it had definitely failed")
 		return
 	}
 	o.acked = true
@@ -216,7 +216,7 @@ func (r *Recorder) HighWatermark(reader int32, watermark int64, epoch int32, str
 	now := r.tick()
 	seen := r.reader(reader)
 	if epoch >= 0 && epoch == seen.epoch && watermark < seen.watermark && r.config.Asserted.HighWatermarkMonotonic {
-		r.fault(HighWatermarkRegress, watermark, 0, event, fmt.Sprintf("reader c%d was told %d after %d in epoch %d", reader, watermark, seen.watermark, epoch))
+		r.fault(HighWatermarkRegress, watermark, 0, event, fmt.Sprintf("consumer c%d saw %d after %d in epoch %d", reader, watermark, seen.watermark, epoch))
 	}
 	if epoch >= 0 {
 		seen.epoch, seen.watermark = epoch, watermark
@@ -255,7 +255,7 @@ func (r *Recorder) ReadBatch(reader int32, base int64, count int32, id BatchID, 
 	i, known := r.batches[id]
 	if !known {
 		if base >= r.config.Start && base+int64(count) <= r.limit {
-			r.fault(PhantomRecord, base, id, event, fmt.Sprintf("was seen at %d and never sent", base))
+			r.fault(PhantomRecord, base, id, event, fmt.Sprintf("was seen at %d but never sent", base))
 		}
 		return
 	}
@@ -266,7 +266,7 @@ func (r *Recorder) ReadBatch(reader int32, base int64, count int32, id BatchID, 
 	}
 	switch {
 	case batch.failed:
-		r.fault(FailedAppendPresent, base, id, event, fmt.Sprintf("was seen at %d after it had failed for certain", base))
+		r.fault(FailedAppendPresent, base, id, event, fmt.Sprintf("was seen at %d after it had definitely failed", base))
 	case batch.base < 0:
 		batch.base = o.base
 	case batch.base != o.base:
@@ -314,10 +314,10 @@ func (r *Recorder) Drained(reader int32, end int64, event uint64) {
 	seen := r.reader(reader)
 	r.drained, r.drainEnd = true, end
 	if seen.from > r.logStart {
-		r.notes = append(r.notes, "the drain did not start at the log start")
+		r.notes = append(r.notes, "the final read did not begin at the first offset")
 	}
 	if seen.position != end && end > r.logStart && r.limit == forever {
-		r.fault(SkippedRecords, seen.position, 0, event, fmt.Sprintf("the drain ended at %d and the log at %d", seen.position, end))
+		r.fault(SkippedRecords, seen.position, 0, event, fmt.Sprintf("the final read ended at %d and the log at %d", seen.position, end))
 	}
 }
 

@@ -1,6 +1,6 @@
 # The configuration permits this loss. The run passes when the loss is exactly what the simulator predicts.
 name: acks-1-loss
-description: "A trap: with acks=1 a leader that is cut off acknowledges records that nobody else will ever have."
+description: "A trap: with acks=1, a leader that is cut off acknowledges records that no other replica will ever have."
 seed: 1
 runs: 100
 duration: 180s
@@ -42,8 +42,8 @@ workload:
       config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000 }
 
 timeline:
-  # Cut off from brokers and controllers, not from clients: it is fenced after
-  # broker.session.timeout.ms (9 s) and acknowledges on, as nobody tells it.
+  # The leader is cut off from brokers and controllers, but not from clients. The controller fences it after
+  # broker.session.timeout.ms (9 s), but it never learns that and keeps acknowledging.
   - { at: 30s, for: 30s, fault: partition, between: [[broker-1], [broker-2, broker-3, broker-4, broker-5, broker-6, controller-1, controller-2, controller-3]] }
   - { at: 80s, restart_after: 20s, fault: power_loss, target: { leader_of: orders/1 } }
 

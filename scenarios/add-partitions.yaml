@@ -39,7 +39,7 @@ workload:
       count: 6
       topic: orders
       processing_time: 100us
-      # Records of a new partition come before its readers: with latest they would be skipped.
+      # Records reach a new partition before its consumer does, so latest would skip them.
       config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000, metadata.max.age.ms: 10000 }
 
 timeline:

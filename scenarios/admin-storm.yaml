@@ -42,10 +42,10 @@ workload:
 timeline:
   - { at: 20s, for: 80s, operator: admin_storm, rate: 20/s, partitions: 6, names: 40 }
   - { at: 40s, for: 15s, fault: kill, target: { leader_of: orders/0 } }
-  # Back before it is fenced: topics have been created anew under the names of logs that it has.
+  # This broker returns before it is fenced, with logs of topics that have since been recreated under the same names.
   - { at: 57s, for: 4s, fault: kill, target: { leader_of: orders/2 } }
   - { at: 70s, for: 15s, fault: kill, target: active_controller }
-  # Back when the storm is over, it has logs of topics of which nobody else knows any more.
+  # This broker returns after the storm, with logs of topics that no longer exist.
   - { at: 95s, for: 25s, fault: kill, target: { leader_of: orders/1 } }
 
 expect:

@@ -1,9 +1,8 @@
-# The last replica in sync is gone for good, and the other one lacks what was acknowledged
-# while it was away. An operator who would rather lose that than wait allows an unclean
-# election. Controllers look for partitions that have come to allow it every five minutes; here
-# every ten seconds. The report says how much is lost, and that it could not be less.
+# The last in-sync replica is gone permanently, and the other replica lacks what was acknowledged while it was down. The
+# operator accepts that loss and allows an unclean election. By default the controller checks for such partitions every
+# five minutes; here it checks every ten seconds. The report says how many records are lost.
 name: allowed-unclean-election
-description: A partition's only replica in sync dies for good, and an operator allows an unclean election.
+description: A partition's only in-sync replica dies permanently, and an operator allows an unclean election.
 seed: 1
 runs: 100
 duration: 4m

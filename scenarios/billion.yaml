@@ -1,7 +1,6 @@
-# 10^9 records of 100 bytes through the whole path: encoded, replicated three times,
-# fetched, decoded and checked one by one. Retention is by size, so that the disks
-# and with them the memory of the run stay bounded. The reader of every record is the
-# auditor, which every run has.
+# 10^9 records of 100 bytes take the whole path: encoded, replicated three times, fetched, decoded and checked one by
+# one. Retention by size bounds the disks and therefore the memory of the run. The checker's own consumer reads every
+# record.
 name: billion
 description: A billion records with replication factor 3, one node killed on the way, every record checked.
 seed: 1

@@ -1,7 +1,7 @@
-# Twenty seconds is longer than broker.session.timeout.ms: the controller fences the
-# broker while it still believes that it leads. None of its late answers may count.
+# Twenty seconds is longer than broker.session.timeout.ms, so the controller fences the broker while it still believes
+# that it leads. None of its late responses may count.
 name: broker-pause
-description: The leader of orders/0 stands still for twenty seconds, is replaced, and wakes up as a zombie.
+description: The leader of orders/0 is paused for twenty seconds, is replaced, and resumes as a zombie.
 seed: 1
 runs: 100
 duration: 180s

@@ -1,9 +1,8 @@
-# What a crash of an application costs, without any fault of the cluster. A consumer that
-# dies does not leave its group: its partitions stand still until the coordinator misses
-# it. A static member that is back within its session goes on with what it had. A producer
-# takes with it what it had not sent.
+# What an application crash costs in a healthy cluster. A crashed consumer does not leave its group, so its partitions
+# stall until its session expires. A static member that returns within its session keeps its partitions. A crashed
+# producer loses the records that it had not sent.
 name: client-crash
-description: A consumer, a static member and a producer crash and come back as new processes; another consumer stays away.
+description: A consumer, a static member and a producer crash and restart; another consumer stays down.
 seed: 1
 runs: 100
 duration: 4m
@@ -54,7 +53,7 @@ expect:
     fetch_unavailability: { per_partition: "max<=20s" }
     produce_unavailability: { per_partition: "max<=1s" }
     produce_errors: { count: "==0" }
-    rebalances: { count: "==2" }               # billing misses two of its members; search misses none
+    rebalances: { count: "==2" }               # two members of billing time out, and none of search
   thresholds:
-    rebalances: { count: "==1" }               # billing gets one back
+    rebalances: { count: "==1" }               # one member of billing returns
     produce_latency: ["p99<50ms"]

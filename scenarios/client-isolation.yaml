@@ -1,7 +1,7 @@
-# The cluster is well all the time: what suffers is a consumer that stands still for longer
-# than its session and commits when it wakes up, and a producer whose packets go nowhere.
+# The cluster stays healthy. One consumer is paused for longer than its session and commits when it resumes, and one
+# producer's packets are dropped.
 name: client-isolation
-description: A consumer stands still and is thrown out of its group; a producer is cut off from the whole cluster.
+description: A consumer is paused and removed from its group; a producer is cut off from the whole cluster.
 seed: 1
 runs: 100
 duration: 180s
@@ -53,9 +53,8 @@ expect:
     produce_errors: { count: "==0" }
   after_heal:
     consumer_lag: { reach: baseline, within: 60s }
-  # Up to eight seconds after the partition has healed the producer that was cut off is
-  # still waiting for a SYN or a packet to be sent again (TCP backs off) or for
-  # request.timeout.ms, and what came due meanwhile is late: that is the fault's doing.
+  # For up to eight seconds after the heal, the producer is still waiting for a TCP retransmission or for
+  # request.timeout.ms. The records delayed in that time belong to the fault.
   recovery: 20s
   thresholds:
     produce_errors: { count: "==0" }

@@ -1,7 +1,7 @@
-# A group in each zone reads everything. Without replica.selector.class two thirds of
-# that would cross zones, as without racks, and cross_zone_bytes would be 230 MB.
+# One group in each zone reads everything. Without replica.selector.class or racks, two thirds of that traffic would
+# cross zones.
 name: closest-replica
-description: Every consumer reads from the replica of its own zone; that replica falls behind, dies, and stands still.
+description: Every consumer reads from the replica in its own zone; that replica falls behind, dies, and is paused.
 seed: 1
 runs: 100
 duration: 4m
@@ -37,7 +37,7 @@ workload:
       group: a
       racks: true
       topic: orders
-      # A replica that answers is preferred for metadata.max.age.ms, however far it falls behind (KIP-392).
+      # A consumer stays with a responsive replica for metadata.max.age.ms, however far it falls behind (KIP-392).
       config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000, metadata.max.age.ms: 15000 }
     - name: readers-b
       zone: b

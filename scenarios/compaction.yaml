@@ -1,6 +1,6 @@
-# A compacted topic holds the newest value of every key, through power loss and a change of leaders while cleaners are at work.
+# A compacted topic must keep the newest value of every key through power loss and leader changes during compaction.
 name: compaction
-description: Cleaners compact a changelog while a zone loses power, leaders move and a node is killed.
+description: A changelog is compacted while a zone loses power, leaders move and a node is killed.
 seed: 1
 runs: 100
 duration: 400s
@@ -26,7 +26,7 @@ topics:
       min.cleanable.dirty.ratio: 0.1
       segment.ms: 4000
       delete.retention.ms: 60000
-  sessions:  # younger values stay as they were written; after two minutes everything goes
+  sessions:  # recent values are not compacted; everything expires after two minutes
     partitions: 2
     replication.factor: 3
     config:
@@ -62,13 +62,13 @@ workload:
       config: { acks: all, enable.idempotence: true, request.timeout.ms: 5000 }
   consumers:
     - { name: audit, group: audit, count: 2, topic: [accounts, sessions], config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000 } }
-    # Those that build a table anew read what compaction has left so far.
+    # Consumers that rebuild a table read what compaction has left so far.
     - { name: table, group: table, topic: accounts, start_at: 50s, stop_at: 100s, config: { auto.offset.reset: earliest, enable.auto.commit: false } }
     - { name: second, group: second, topic: accounts, start_at: 215s, config: { auto.offset.reset: earliest, enable.auto.commit: false } }
-    # This one is slow: values and their tombstones go while it reads.
+    # This consumer is slow: values and their tombstones are removed while it reads.
     - { name: slow, group: slow, topic: accounts, start_at: 90s, stop_at: 380s, processing_time: 6ms, config: { auto.offset.reset: earliest, enable.auto.commit: false, max.poll.records: 100 } }
 
-timeline:  # far enough apart that no two disks may lose bytes at once
+timeline:  # far enough apart that no two disks can lose data at once
   - { at: 40s, operator: move_leader, partition: accounts/0, to: { follower_of: accounts/0 } }
   - { at: 60s, for: 20s, fault: zone_outage, target: { zone: b } }
   - { at: 110s, operator: move_leader, partition: accounts/1, to: { follower_of: accounts/1 } }

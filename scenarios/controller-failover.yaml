@@ -1,6 +1,7 @@
-# The data path must not notice a controller; only elections and changes of the in-sync set wait for the next one.
+# A controller failover must not affect the data path. Only leader elections and ISR changes wait for the next
+# controller.
 name: controller-failover
-description: The active controller is killed twice and stands still once, while a broker comes and goes.
+description: The active controller is killed twice and paused once, while a broker goes down and returns.
 seed: 1
 runs: 100
 duration: 210s

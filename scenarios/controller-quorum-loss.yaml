@@ -1,5 +1,5 @@
-# Leaders serve on without a controller. When a follower dies, acks=all must stall,
-# because nobody can take it out of the in-sync set: a stall, not a lie.
+# Leaders keep serving without a controller. When a follower dies, acks=all writes must stall, because only a controller
+# can remove it from the ISR.
 name: controller-quorum-loss
 description: Two of three controllers are down for two minutes; a broker dies in that time.
 seed: 1

@@ -1,8 +1,8 @@
-# What a coordinator has acknowledged it must not be alone to know. Its followers are held
-# up for three seconds, in which its group goes on reading from the other leaders; then it
-# dies, and a consumer with it, whose successor goes on where the next coordinator says.
+# A coordinator must replicate a commit before it acknowledges it. Its followers are held back for three seconds while
+# the group keeps reading from other leaders. Then the coordinator and a consumer fail, and the consumer's successor
+# resumes at the offsets that the next coordinator has.
 name: coordinator-failover
-description: The coordinator of a group dies when its followers had not heard from it for three seconds, and a consumer stands still.
+description: A group coordinator dies after its followers have been held back for three seconds, and a consumer is paused.
 seed: 1
 runs: 100
 duration: 75s

@@ -1,8 +1,7 @@
-# Kafka leaves syncing to the operating system, so acks=all is a promise about
-# machines failing one by one. Here they fail together: the records that must be
-# gone are predicted from the simulated page caches, and exactly those may be.
+# Kafka leaves syncing to the operating system, so acks=all only protects against machines that fail one at a time. Here
+# they fail together. The simulator predicts which records are lost, and the observed loss must match.
 name: correlated-power-loss
-description: All brokers lose power at once, and with it whatever was not yet on disk.
+description: All brokers lose power at once, and with it everything that was not yet on disk.
 seed: 1
 runs: 100
 duration: 150s

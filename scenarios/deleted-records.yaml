@@ -1,8 +1,7 @@
-# What somebody must be able to prove who deletes records because the law says so: leaders die before their
-# followers have heard of it, a replica is away meanwhile, and a new one begins in the middle of a batch. Nobody may
-# lose more than was to go, and every replica must end up with the same log.
+# DeleteRecords must remove exactly the requested records on every replica. Here leaders die before their followers
+# learn of the deletion, one replica is down, and a new replica starts in the middle of a batch.
 name: deleted-records
-description: Records are deleted under load while leaders die, a replica is away and another is new.
+description: Records are deleted under load while leaders die, one replica is down and another is new.
 seed: 1
 runs: 100
 duration: 150s
@@ -38,14 +37,14 @@ workload:
       config: { auto.offset.reset: earliest, enable.auto.commit: false }
 
 timeline:
-  # Everything so far; the leader dies at once.
+  # Delete everything so far; the leader dies immediately.
   - { at: 30s, operator: delete_records, partition: people/0 }
   - { at: 30s, for: 15s, fault: kill, target: { leader_of: people/0 } }
-  # A part, in the middle of a batch, while one replica is away; then the leader dies, which knows it.
+  # Delete up to the middle of a batch while one replica is down; then the leader dies.
   - { at: 60s, for: 20s, fault: kill, target: { follower_of: people/1 } }
   - { at: 70s, operator: delete_records, partition: people/1, offset: 1003 }
   - { at: 100s, for: 10s, fault: kill, target: { leader_of: people/1 } }
-  # A new replica begins where the others begin now.
+  # A new replica starts at the current log start offset.
   - { at: 115s, operator: add_brokers, zones: [a] }
   - { at: 120s, operator: reassign, partition: people/1, to: { nodes: [broker-4, broker-2, broker-3] } }
 

@@ -1,4 +1,4 @@
-# Every write fails with ENOSPC: no torn batch may be served, and no acknowledged record may go.
+# Every write fails with ENOSPC. No torn batch may be served, and no acknowledged record may be lost.
 name: disk-full
 description: The disk of one broker is full for a minute.
 seed: 1

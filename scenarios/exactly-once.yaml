@@ -1,7 +1,6 @@
-# What Kafka Streams promises with exactly_once_v2: a group reads orders, writes a copy of each
-# and commits its offsets with the same transaction. One of its members crashes for longer than
-# its session, a broker dies with the group's coordinator, and all members hang until the group
-# has given them up. Whoever takes over goes on where a transaction was committed.
+# What Kafka Streams promises with exactly_once_v2: a group reads orders, writes a copy of each, and commits its offsets
+# in the same transaction. One member crashes for longer than its session, the group's coordinator dies, and all members
+# hang until they are removed from the group. Each new owner resumes at the last committed transaction.
 name: exactly-once
 description: A group copies a topic exactly once while members crash and hang and coordinators move.
 seed: 1

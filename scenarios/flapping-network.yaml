@@ -1,8 +1,8 @@
-# Three seconds down, three seconds up, for two minutes. Nobody is away for long enough to be fenced (9 s) or to
-# leave an in-sync set (30 s), so that nothing fails over, and everything that needs zone c waits again and again.
-# With four seconds down and two up it is far worse: what TCP sends again keeps meeting the next cut.
+# Three seconds down, three seconds up, for two minutes. No broker is away long enough to be fenced (9 s) or to leave an
+# ISR (30 s), so nothing fails over, and everything that needs zone c stalls repeatedly. Four seconds down and two up is
+# far worse: TCP's retransmissions keep hitting the next outage.
 name: flapping-network
-description: The uplink of a zone comes and goes every three seconds, under payments, a changelog and clicks that ask for different care.
+description: A zone's uplink goes down and up every three seconds, under three topics with different durability settings.
 seed: 1
 runs: 100
 duration: 4m
@@ -26,7 +26,7 @@ workload:
   producers:
     - { name: shop, count: 3, topic: payments, executor: constant-arrival-rate, rate: 30/s, message_size: 200B, transaction: { every: 100ms } }
     - { name: crm, topic: profiles, executor: constant-arrival-rate, rate: 20/s, message_size: 200B, keys: { distribution: uniform, cardinality: 500 } }
-    # What is promised of the other topics does not suffer from these:
+    # This topic's weak settings do not affect the guarantees of the others.
     - { name: web, count: 3, topic: clicks, executor: constant-arrival-rate, rate: 100/s, message_size: 100B, config: { acks: 1, enable.idempotence: false } }
   consumers:
     - { name: ledger, group: ledger, count: 3, topic: payments, config: { isolation.level: read_committed, auto.offset.reset: earliest, enable.auto.commit: false } }

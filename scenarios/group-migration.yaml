@@ -1,7 +1,6 @@
-# A group of consumers moves from the classic protocol to KIP-848 and back without standing still. Old members
-# are replaced by new ones one after the other: the group is a consumer group from the first new member on, in
-# which the old ones go on as they are used to, and a classic group again when the last new member has gone.
-# The broker that coordinates the group dies while it is mixed.
+# A group migrates from the classic protocol to KIP-848 and back without downtime. Its members are replaced one at a
+# time. It becomes a consumer group when the first new member joins, and a classic group again when the last one leaves.
+# Its coordinator dies while it has members of both kinds.
 name: group-migration
 description: A group's members change from the classic protocol to KIP-848 and back one by one, and its coordinator dies meanwhile.
 seed: 1

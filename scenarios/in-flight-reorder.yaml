@@ -1,6 +1,7 @@
-# Nothing is lost; the order within a partition is, and duplicates may appear. Neither is claimed by this configuration.
+# Nothing is lost, but records are reordered and may be duplicated. This configuration guarantees neither order nor
+# uniqueness.
 name: in-flight-reorder
-description: "A trap: five requests in flight, retries and no idempotence, so that a failed batch overtakes its successors backwards."
+description: "A trap: with five requests in flight and no idempotence, a retried batch lands behind later ones."
 seed: 1
 runs: 100
 duration: 160s
@@ -44,8 +45,8 @@ workload:
 timeline:
   - { at: 45s, fault: reset_connections, target: { leader_of: orders/0 } }
   - { at: 60s, for: 20s, fault: kill, target: { leader_of: orders/1 } }
-  # On the slow link several batches of a partition are in flight when the
-  # connections go; each is put back in front of those before it.
+  # On the slow link, several batches of a partition are in flight when the connections are reset. Each is put back at
+  # the front of the queue, which reverses their order.
   - { at: 100s, for: 20s, fault: link, zones: [a, b], latency: 150ms, jitter: 40ms, loss: 2% }
   - { at: 103s, fault: reset_connections, target: brokers }
   - { at: 107s, fault: reset_connections, target: brokers }

@@ -1,9 +1,8 @@
-# The runbook's last resort: two of three zones are gone, every partition has one replica
-# left, and min.insync.replicas=2 refuses what producers send. Lowering it lets them go
-# on, on one copy, until the zones are back. no_lost_acks is not claimed: the last copy
-# might die as well. Here it does not, and nothing is lost.
+# The runbook's last resort. Two of three zones are down, every partition has one replica left, and
+# min.insync.replicas=2 rejects all writes. Lowering it lets producers continue on one copy until the zones return.
+# no_lost_acks does not apply, because the last copy could fail too. Here it does not, and nothing is lost.
 name: lowered-min-isr
-description: Two zones are down, and an operator lowers min.insync.replicas to let producers go on.
+description: Two zones are down, and an operator lowers min.insync.replicas so that producers can continue.
 seed: 1
 runs: 100
 duration: 4m

@@ -1,7 +1,7 @@
-# Both followers of orders/0 stand still until they leave the in-sync set; the leader
-# acknowledges alone and then loses power with its unsynced records.
+# Both followers of orders/0 are paused until they leave the ISR. The leader acknowledges alone, then loses power and
+# its unsynced records.
 name: min-isr-1
-description: "A trap: acks=all with min.insync.replicas=1 waits for everybody, and everybody may be the leader alone."
+description: "A trap: acks=all waits for the whole ISR, and with min.insync.replicas=1 that can be the leader alone."
 seed: 1
 runs: 100
 duration: 180s
@@ -19,7 +19,7 @@ cluster:
 
 topics:
   orders:
-    partitions: 12 # of each file a power loss takes a random part, of some nothing
+    partitions: 12 # a power loss takes a random part of each file, and nothing of some
     replication.factor: 3
     config: { min.insync.replicas: 1 }
 

@@ -1,5 +1,5 @@
 name: name-service
-description: The name service of a zone gives no answer for a minute, in which a broker gets another address.
+description: DNS in one zone stops responding for a minute, during which a broker gets a new address.
 seed: 1
 runs: 100
 duration: 4m
@@ -31,7 +31,7 @@ workload:
       topic: orders
       config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000 }
 timeline:
-  # Connections that stand do not ask for names, so that nothing happens until one breaks.
+  # Open connections need no DNS, so nothing happens until one breaks.
   - { at: 1m, for: 1m, fault: dns, target: { zone: a }, fail: true }
   - { at: 1m20s, fault: dns, target: { node: broker-2 }, change_ip: true }
 expect:

@@ -19,7 +19,7 @@ workload:
     - { name: app, topic: events, executor: constant-arrival-rate, rate: 20/s, message_size: 10KiB }
 
 timeline:
-  # The cure is wait_for: in_sync, as a readiness probe or a disruption budget that looks at the ISR has it.
+  # The cure is wait_for: in_sync, which models a readiness probe or disruption budget that checks the ISR.
   - { at: 10s, operator: rolling_restart, down_for: 30s, wait_for: ready }
 
 expect:

@@ -1,5 +1,5 @@
 name: noisy-neighbour
-description: A tenant would write and read ten times what its quotas allow. The shop beside it hardly notices, not even when a broker dies.
+description: A tenant tries to write and read ten times its quota. The shop beside it hardly notices, even when a broker dies.
 seed: 1
 runs: 100
 duration: 2m

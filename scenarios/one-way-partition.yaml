@@ -1,7 +1,6 @@
-# A leader in zone c still sends but hears nothing, heartbeats included; the
-# controller hears it and gets no acknowledgement through.
+# A leader in zone c can send but receives nothing. The controller gets its heartbeats, but the responses never arrive.
 name: one-way-partition
-description: "Packets to zone c are lost, packets from it arrive: half the cluster believes it is well."
+description: Packets to zone c are lost while packets from it arrive, so half the cluster believes it is healthy.
 seed: 1
 runs: 100
 duration: 170s
@@ -53,12 +52,11 @@ expect:
     in_sync_replicas: { reach: 100%, within: 90s }
     consumer_lag: { reach: baseline, within: 90s }
     produce_latency: { reach: baseline, within: 20s }
-  # At the heal the clients that were cut off are dialling. TCP repeats a SYN after 1, 3,
-  # 7 and 15 s, and a client ends an attempt after socket.connection.setup.timeout.ms: 10 s,
-  # doubled with each failure to 30 s. So the next SYN is up to 15 s away, for Java's
-  # clients as for these, and what one producer of three is meant to send until then is
-  # 5 % of all: it is the recovery, whose end after_heal asserts, and no p99 can hold over it.
+  # When the partition heals, the clients that were cut off are still connecting. TCP repeats a SYN after 1, 3, 7 and 15
+  # s, and a client abandons an attempt after socket.connection.setup.timeout.ms (10 s, doubling to 30 s). So the next
+  # SYN can be 15 s away, as with Java clients. The records delayed until then are 5 % of the total, too many for a p99
+  # limit. They belong to the recovery, which after_heal checks.
   recovery: 20s
   thresholds:
-    produce_latency: ["p99<100ms", "p999<20s"]  # a few records were under way when the fault began
+    produce_latency: ["p99<100ms", "p999<20s"]  # a few records were in flight when the fault began
   minimums: { acked: 12000 }

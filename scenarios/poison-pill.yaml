@@ -1,10 +1,9 @@
-# What one record costs that nobody can deserialize. KafkaConsumer throws at it in every
-# poll, so that an application which does not expect that ends, leaves its partitions to
-# the next one, and comes back for the same record: all partitions of the group suffer.
-# The broker knows nothing of it. The way out is to seek past the record, or to have an
-# operator do that while the group is stopped.
+# What one record costs if consumers cannot deserialize it. KafkaConsumer throws at it in every poll. An application
+# that does not expect this exits, restarts and hits the same record, and each rebalance disturbs all partitions of the
+# group. The broker sees nothing wrong. The cure is to seek past the record, or to reset the offset while the group is
+# stopped.
 name: poison-pill
-description: Nobody can deserialize a record. One group skips it, the other crashes again and again until an operator takes it past.
+description: A record cannot be deserialized. One group skips it; the other crashes repeatedly until an operator moves its offset.
 seed: 1
 runs: 100
 duration: 3m

@@ -1,7 +1,7 @@
-# What a broker has written and not synced outlives its process, but not its machine. A
-# start must not take it for stable: this broker loses power a few seconds after one.
+# Unsynced writes survive a process restart but not a power loss, so a starting broker must not treat them as durable.
+# This broker loses power a few seconds after each start.
 name: power-after-restart
-description: A broker is stopped in order, and later killed; each time it comes back and loses power before the kernel has written anything.
+description: A broker is shut down cleanly and later killed; each time it restarts and loses power before the kernel has flushed its writes.
 seed: 1
 runs: 100
 duration: 2m

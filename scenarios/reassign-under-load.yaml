@@ -1,5 +1,5 @@
 name: reassign-under-load
-description: Partitions move to other brokers, in another order and to more replicas under load, one move is cancelled, and a source and a target are killed midway.
+description: Partitions are moved, reordered and given more replicas under load; one move is cancelled, and a source and a target are killed midway.
 seed: 12
 runs: 100
 duration: 4m
@@ -30,7 +30,7 @@ workload:
     - { name: billing, group: billing, count: 3, topic: orders, config: { auto.offset.reset: earliest } }
 
 timeline:
-  # Two in one zone: no placement has put them there, whatever the seed.
+  # Two replicas in one zone: the initial placement never does that, so this is a move for every seed.
   - { at: 30s, operator: reassign, partition: orders/0, to: { nodes: [broker-1, broker-3, broker-4] } }
   - { at: 30s, operator: reassign, partition: orders/1, to: { nodes: [broker-2, broker-5, broker-6] } }
   # A replica of every second partition dies in the middle of the next moves.
@@ -42,7 +42,7 @@ timeline:
   - { at: 130s, operator: reassign, partition: orders/2, to: { nodes: [broker-1, broker-4, broker-5, broker-6] } }
   - { at: 140s, operator: reassign, partition: orders/2, to: { nodes: [broker-5, broker-1] } }
   - { at: 150s, operator: move_leader, partition: orders/2, to: { follower_of: orders/2 } }
-  # A move that cannot end is cancelled.
+  # A move that cannot finish is cancelled.
   - { at: 170s, for: 40s, fault: kill, target: { node: broker-4 } }
   - { at: 180s, operator: reassign, partition: orders/2, to: { nodes: [broker-4, broker-1, broker-2] } }
   - { at: 190s, operator: reassign, partition: orders/2 }

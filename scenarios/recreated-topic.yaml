@@ -1,7 +1,7 @@
-# What teams do who want other partitions or a clean start: delete the topic and create it again, while its clients
-# run. It is another topic of the same name (KIP-516). Nobody may take one for the other.
+# A topic is deleted and created again while its clients run. The result is a different topic with the same name
+# (KIP-516), and no broker may confuse the two.
 name: recreated-topic
-description: A topic is deleted under load and created again under its name, with more partitions, while a broker is down that still has the old one.
+description: A topic is deleted under load and recreated with more partitions, while a broker that still has the old one is down.
 seed: 1
 runs: 100
 duration: 150s
@@ -51,15 +51,15 @@ workload:
       config: { auto.offset.reset: earliest, group.protocol: consumer }
 
 timeline:
-  # The broker comes back with the log and the metadata of a topic that is no more.
+  # The broker returns with the log and metadata of the deleted topic.
   - { at: 30s, for: 30s, fault: kill, target: { node: broker-3 } }
-  # Its producers hear of it late, and go on writing to the topic that they know.
+  # Producers learn of the change late and keep writing to the topic that they know.
   - { at: 44s, for: 3s, fault: hold_rpc, api: Metadata, from: { clients: feed }, to: brokers }
   - { at: 45s, operator: recreate_topic, topic: prices, partitions: 4 }
-  # Who leads the new topic dies, and who comes next must have all of it.
+  # The new topic's leader dies, and its successor must have all of its records.
   - { at: 80s, for: 15s, fault: kill, target: { leader_of: prices/0 } }
-  # A consumer that was committing when the topic went does so for the new one, and with the old one's leader epoch.
-  # Java's then reads nothing of the partition until its leader has changed as often and the consumer asks for metadata.
+  # A consumer that was committing during the deletion commits to the new topic with the old topic's leader epoch. A
+  # Java consumer then reads nothing until the partition reaches that epoch and the consumer refreshes its metadata.
   - { at: 105s, operator: rolling_restart }
 
 expect:

@@ -32,7 +32,7 @@ workload:
 timeline:
   - { at: 1m, for: 20s, fault: kill, target: { node: broker-2 } }
   - { at: 1m10s, operator: restore_backup, target: { node: broker-2 }, age: 30s }
-  # What it lacks it must have fetched before it may lead.
+  # The broker must fetch what it lacks before it may lead.
   - { at: 3m30s, for: 20s, fault: kill, target: { node: broker-1 } }
   - { at: 6m, for: 20s, fault: kill, target: { node: broker-3 } }
 expect:

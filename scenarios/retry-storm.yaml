@@ -1,9 +1,7 @@
-# An outage does not end when its cause does: whatever was to be sent meanwhile comes at once, over
-# links that have little to spare. With Kafka's request.timeout.ms of 30 s it is over after half a
-# minute. Who sets 1 s, to notice a dead broker sooner, takes every answer that is late for a lost one:
-# the same records are sent again and leave less room for others. That takes half as long again, with
-# an interface of 8Mbit three times as long, and with 7Mbit the brokers' heartbeats come too late as
-# well: leaders move to and fro, and delivery.timeout.ms throws records away.
+# An outage outlasts its cause: the backlog arrives all at once, over links with little spare capacity. A short
+# request.timeout.ms, set to detect dead brokers sooner, makes it worse: producers treat late responses as lost and send
+# the same records again. On still slower interfaces the brokers' heartbeats are late too, leadership flaps, and records
+# expire after delivery.timeout.ms.
 name: retry-storm
 description: Thirty producers are cut off for twenty seconds and come back all at once, over links with little to spare.
 seed: 1

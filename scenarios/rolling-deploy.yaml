@@ -1,12 +1,11 @@
-# What a storm of rebalances costs the readers of a topic, by the way in which their groups rebalance. Twelve
-# consumers of each group are replaced in three waves, each of which is away for five seconds; then the broker dies
-# that coordinates them all; then the first wave hangs for longer than max.poll.interval.ms.
-# eager: whenever somebody leaves or joins, all of them let go of everything for a moment.
-# cooperative: who keeps a partition goes on reading it; one that moves waits for a second round.
-# static: nobody moves anything within session.timeout.ms, and what a wave had stands still.
-# consumer: the coordinator deals the partitions (KIP-848); one that moves waits for two heartbeats at most.
+# What rebalances cost under each rebalance protocol. The twelve consumers of each group are replaced in three waves of
+# five seconds each. Then the groups' coordinator dies. Then the first wave hangs for longer than max.poll.interval.ms.
+# eager: every join or leave makes all members revoke all partitions.
+# cooperative: members keep reading the partitions that they keep; a partition that moves waits for a second round.
+# static: nothing moves within session.timeout.ms, so the partitions of a wave stall.
+# consumer: the coordinator assigns partitions (KIP-848); one that moves waits for at most two heartbeats.
 name: rolling-deploy
-description: Four groups of consumers are replaced wave by wave, lose their coordinator and hang, each with another way to rebalance.
+description: Four groups, each with a different rebalance protocol, are redeployed in waves, lose their coordinator and hang.
 seed: 1
 runs: 100
 duration: 150s
@@ -135,9 +134,9 @@ expect:
   after_heal:
     stable_groups: { reach: 100%, within: 60s }
   thresholds:
-    group_unavailability: { per_group: "max<11s" }       # two heartbeats of five
-    fetch_unavailability: { per_partition: "max<20s" }   # whoever hangs does so for fifteen
+    group_unavailability: { per_group: "max<11s" }       # two heartbeats of 5 s
+    fetch_unavailability: { per_partition: "max<20s" }   # the first wave hangs for 15 s
     paused_partition_time: { per_group: "max<5m" }
-    rebalances: { count: "<=45" }                        # none of them of static
+    rebalances: { count: "<=45" }                        # none of them in the static group
     duplicate_ratio: "<=4%"
     produce_latency: ["p99<50ms"]

@@ -47,8 +47,8 @@ timeline:
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind]
   during_fault:
-    # A controlled shutdown hands leaders over; clients need one refresh of their
-    # metadata, after retry.backoff.ms of 100 ms and again while that is old.
+    # A controlled shutdown moves leadership. Clients then need a metadata refresh after retry.backoff.ms (100 ms), and
+    # another if the first was stale.
     produce_unavailability: { per_partition: "max<=2s" }
     under_min_isr_time: "max==0s"
     produce_errors: { count: "==0" }

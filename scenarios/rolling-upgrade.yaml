@@ -1,7 +1,6 @@
-# What an upgrade of Kafka looks like to those who use the cluster: it begins as one of 3.9, all nodes get the software of
-# 4.4 one by one, a broker dies while the cluster is mixed, and then features get the levels of 4.4. Producers go over to
-# transaction.version 2 when they hear of it, which is when they connect anew; consumers go over to KIP-848 when
-# they are deployed with it. In the end transactions go back, as somebody would who fears for them.
+# A Kafka upgrade as clients see it. The cluster starts on 3.9, its nodes move to 4.4 one at a time, a broker dies while
+# versions are mixed, and then the features are raised to 4.4. Producers switch to transaction.version 2 when they
+# reconnect, and consumers switch to KIP-848 when they are redeployed. Finally transaction.version is downgraded again.
 name: rolling-upgrade
 description: A cluster is upgraded from Kafka 3.9 to 4.4 under load, first its nodes one by one, then its features.
 seed: 1

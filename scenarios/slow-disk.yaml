@@ -1,4 +1,4 @@
-# A gray failure: nothing is down, so nothing is fenced. The damage must stay with the partitions that the broker holds.
+# A gray failure: nothing is down, so nothing is fenced. Only the partitions on this broker may suffer.
 name: slow-disk
 description: One broker answers heartbeats, but each disk operation takes 200 ms longer.
 seed: 1

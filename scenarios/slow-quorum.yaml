@@ -1,5 +1,5 @@
-# A gray failure of the metadata quorum: each of its writes takes a second and a half with its sync, and a checkpoint
-# longer than a follower waits for its leader. Failovers must take a little longer and not for ever.
+# A gray failure of the metadata quorum. Each synced write takes 1.5 s, and a checkpoint takes longer than a follower
+# waits for its leader. Failovers may be slower, but must finish.
 name: slow-quorum
 description: Each disk operation of all controllers takes 0.7 s longer, while two brokers and a controller die.
 seed: 1

@@ -1,5 +1,5 @@
 name: stretch-three
-description: Three zones hold a copy and a voter each, and one of them burns.
+description: Three zones hold one replica and one voter each, and one zone is lost.
 seed: 1
 runs: 100
 duration: 5m

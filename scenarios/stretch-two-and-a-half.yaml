@@ -1,5 +1,5 @@
 name: stretch-two-and-a-half
-description: Two zones hold the data, four copies of it and two in each, a third holds only a voter; one of the two burns.
+description: Two zones hold two replicas each, a third holds only a voter, and one of the data zones is lost.
 seed: 1
 runs: 100
 duration: 5m
@@ -13,7 +13,7 @@ cluster:
     same_zone: { latency: 300us, jitter: 100us }
     cross_zone: { latency: 3ms, jitter: 1ms }
 topics:
-  # Three in-sync replicas are one more than a zone holds: what is acknowledged is in both.
+  # Three in-sync replicas are more than one zone holds, so every acknowledged record is in both zones.
   orders: { partitions: 6, replication.factor: 4, config: { min.insync.replicas: 3 } }
 workload:
   producers:

@@ -1,5 +1,5 @@
 name: stretch-two
-description: Two zones hold four copies, two in each, and the one with two of the three voters burns.
+description: Two zones hold two replicas each, and the zone with two of the three voters is lost.
 seed: 1
 runs: 100
 duration: 5m
@@ -13,7 +13,7 @@ cluster:
     same_zone: { latency: 300us, jitter: 100us }
     cross_zone: { latency: 3ms, jitter: 1ms }
 topics:
-  # Three in-sync replicas are one more than a zone holds: what is acknowledged is in both.
+  # Three in-sync replicas are more than one zone holds, so every acknowledged record is in both zones.
   orders: { partitions: 6, replication.factor: 4, config: { min.insync.replicas: 3 } }
 workload:
   producers:

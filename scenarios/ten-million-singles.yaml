@@ -1,9 +1,7 @@
-# As billion.yaml, but 10^7 records and every record in a batch of its own: here the
-# cost is the events, not the bytes. Retention is by size, so that the disks
-# and with them the memory of the run stay bounded. The reader of every record is the
-# auditor, which every run has.
+# Like billion.yaml, but with 10^7 records, each in its own batch: the cost here is events, not bytes. Retention by size
+# bounds the disks and therefore the memory of the run. The checker's own consumer reads every record.
 name: ten-million-singles
-description: Ten million batches of one record with replication factor 3, one node killed on the way, every record checked.
+description: Ten million single-record batches with replication factor 3, one node killed midway, every record checked.
 seed: 1
 runs: 1
 duration: 4h

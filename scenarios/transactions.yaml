@@ -1,10 +1,9 @@
-# What a zone's failure does to transactions: their coordinators, the leaders of what they
-# write and some of their producers go with it. A transaction that is open then is finished
-# by the coordinator's successor, or aborted once transaction.timeout.ms has passed; until
-# then read_committed readers wait at its first record. With 20 s instead of the default of
-# 60 s some producers are fenced while they look for their new coordinator.
+# A zone failure takes out transaction coordinators, partition leaders and some producers. The next coordinator
+# completes an open transaction, or aborts it after transaction.timeout.ms. Until then read_committed consumers wait at
+# its first record. With a time-out of 20 s instead of the default 60 s, some producers are fenced while they look for
+# their new coordinator.
 name: transactions
-description: A zone loses its power under transactional load that is read with read_committed, then comes back.
+description: A zone loses power under a transactional load that is read with read_committed, then returns.
 seed: 1
 runs: 100
 duration: 5m
@@ -44,9 +43,9 @@ timeline:
 expect:
   safety: [read_committed, no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind, all_read]
   during_fault:
-    # A producer waits while its coordinator is dead: dialling it takes 10 s ± 20 %.
+    # A producer waits while its coordinator is dead: a connection attempt takes 10 s ± 20 %.
     produce_unavailability: { per_partition: "max<=30s" }
-    # Besides, readers wait for transactions that nobody ends before their time-out.
+    # Consumers also wait for abandoned transactions to time out.
     fetch_unavailability: { per_partition: "max<=45s" }
     produce_errors: { count: "==0" }
   after_heal:

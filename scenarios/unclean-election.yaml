@@ -1,7 +1,7 @@
-# Two brokers are away and fall behind; the last in-sync one dies before they
-# return. Choosing availability means choosing this loss.
+# Two brokers are down and fall behind, and the last in-sync replica dies before they return. Choosing availability
+# means accepting this loss.
 name: unclean-election
-description: "A trap: with unclean election on, a replica that missed records becomes leader and they are gone."
+description: "A trap: with unclean elections enabled, a replica that missed records becomes leader, and those records are lost."
 seed: 1
 runs: 100
 duration: 4m

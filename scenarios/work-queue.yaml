@@ -1,10 +1,9 @@
-# A queue of jobs, which a share group (KIP-932) works on: there are more workers than partitions, and each job goes to one
-# that has time. A job takes a while; one in fifty fails and is tried again. Some nobody can do: they end in a dead-letter
-# queue (KIP-1191), where somebody may look into them. A zone loses its power and with it a third of the brokers, which
-# know who has which job. Later a worker crashes: others are given its jobs at once, since its sessions end with its
-# connections.
+# A share group (KIP-932) works on a queue of jobs, with more workers than partitions. One job in fifty fails and is
+# retried. Jobs that always fail go to a dead-letter queue (KIP-1191). A zone loses power, and with it the brokers that
+# track a third of the job locks. Later a worker crashes; its jobs are redelivered at once, because its sessions end
+# with its connections.
 name: work-queue
-description: Slow workers share the jobs of a queue while a zone loses its power and a worker crashes.
+description: Slow workers share a queue of jobs while a zone loses power and a worker crashes.
 seed: 1
 runs: 100
 duration: 5m
@@ -68,4 +67,4 @@ expect:
   thresholds:
     e2e_latency: "p99<500ms"
     produce_errors: "==0"
-    duplicate_ratio: "<=5%"                    # the jobs that are tried again
+    duplicate_ratio: "<=5%"                    # the jobs that are retried

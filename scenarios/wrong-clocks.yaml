@@ -1,7 +1,7 @@
-# Kafka asks for no right clocks: leases, sessions and elections run on monotonic time, and timestamps decide what expires,
-# not what is acknowledged. Clocks that gain or lose half a second in each are worse than any machine has.
+# Kafka does not need correct clocks. Sessions and elections use monotonic time, and timestamps only decide what
+# expires. A drift of half a second per second is far worse than any real machine's.
 name: wrong-clocks
-description: Clocks jump, flip to and fro, run fast and run slow while brokers and the active controller die.
+description: Clocks jump, oscillate, run fast and run slow while brokers and the active controller die.
 seed: 1
 runs: 100
 duration: 190s

@@ -1,7 +1,6 @@
-# The outage is only the preparation: what is checked is the catch-up traffic and
-# the moving back of leaders, which is where drills have gone wrong.
+# The outage is only the setup. This scenario checks the catch-up traffic and the return of leadership.
 name: zone-failback
-description: Zone b is lost and returns with its disks cold; the return must not hurt a second time.
+description: Zone b is lost and returns with cold disks; its return must not cause a second outage.
 seed: 1
 runs: 100
 duration: 4m

@@ -1,6 +1,4 @@
-# zone-failure.yaml at a tenth of its load and with a shorter outage: the cluster, the
-# clients, the fault and what is expected are the same, a seed costs a fraction, and so
-# hundreds of seeds can be run where the other takes minutes for each.
+# zone-failure.yaml with a tenth of the load and a shorter outage, so that hundreds of seeds are affordable.
 name: zone-failure-quick
 description: Zone b loses power for a minute under a light acks=all load, then comes back.
 seed: 42
@@ -13,8 +11,8 @@ cluster:
   controllers: { per_zone: 1 }
   brokers:
     per_zone: 2
-    # min.insync.replicas is for __consumer_offsets: with the default of 1 a power
-    # loss may take committed offsets, and no_offset_rewind could not be claimed.
+    # min.insync.replicas here is for __consumer_offsets. With the default of 1 a power loss could lose committed
+    # offsets, and no_offset_rewind would not apply.
     config: { unclean.leader.election.enable: false, broker.session.timeout.ms: 9000, min.insync.replicas: 2 }
   network:
     same_zone:  { latency: 300us, jitter: 100us }

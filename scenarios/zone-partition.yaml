@@ -1,7 +1,7 @@
-# The minority must stall or fail, never acknowledge: a leader in zone a cannot
-# shrink its in-sync set, because the controller is on the other side.
+# The minority side must stall or fail, never acknowledge. A leader in zone a cannot shrink its ISR, because the
+# controller is on the other side.
 name: zone-partition
-description: Zone a is cut off from b and c for ninety seconds while every process lives on.
+description: Zone a is cut off from b and c for ninety seconds while every process keeps running.
 seed: 1
 runs: 100
 duration: 190s
@@ -51,12 +51,11 @@ expect:
     in_sync_replicas: { reach: 100%, within: 90s }
     consumer_lag: { reach: baseline, within: 90s }
     produce_latency: { reach: baseline, within: 20s }
-  # At the heal the clients that were cut off are dialling. TCP repeats a SYN after 1, 3,
-  # 7 and 15 s, and a client ends an attempt after socket.connection.setup.timeout.ms: 10 s,
-  # doubled with each failure to 30 s. So the next SYN is up to 15 s away, for Java's
-  # clients as for these, and what one producer of three is meant to send until then is
-  # 5 % of all: it is the recovery, whose end after_heal asserts, and no p99 can hold over it.
+  # When the partition heals, the clients that were cut off are still connecting. TCP repeats a SYN after 1, 3, 7 and 15
+  # s, and a client abandons an attempt after socket.connection.setup.timeout.ms (10 s, doubling to 30 s). So the next
+  # SYN can be 15 s away, as with Java clients. The records delayed until then are 5 % of the total, too many for a p99
+  # limit. They belong to the recovery, which after_heal checks.
   recovery: 20s
   thresholds:
-    produce_latency: ["p99<100ms", "p999<20s"]  # a few records were under way when the fault began
+    produce_latency: ["p99<100ms", "p999<20s"]  # a few records were in flight when the fault began
   minimums: { acked: 15000, elections: 1 }

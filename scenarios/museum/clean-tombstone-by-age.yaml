@@ -1,6 +1,7 @@
-# A reader of the whole log stands still between values and their tombstones, while both are compacted at last.
+# A consumer of the whole log is paused between values and their tombstones, while both are compacted for the first
+# time.
 name: clean-tombstone-by-age
-description: A reader is given a value, and the tombstone behind it goes with the first compaction, because it is old.
+description: A consumer reads a value, and the first compaction removes its tombstone because of its age.
 seed: 1
 runs: 10
 duration: 150s
@@ -26,7 +27,7 @@ topics:
       min.insync.replicas: 2
       cleanup.policy: compact
       min.cleanable.dirty.ratio: 1
-      max.compaction.lag.ms: 45000  # so that all is compacted at 45 s, at 90 s, at 135 s
+      max.compaction.lag.ms: 45000  # compaction runs at 45 s, 90 s and 135 s
       segment.ms: 1000
       delete.retention.ms: 60000
 

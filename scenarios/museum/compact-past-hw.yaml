@@ -1,7 +1,6 @@
-# The followers of one broker hear nothing from it, and what acks=1 lets it write replaces
-# what all of them have.
+# One broker's followers cannot fetch from it, and its acks=1 writes supersede records that every replica has.
 name: compact-past-hw
-description: A leader compacts away what is committed for what nobody else has.
+description: A leader compacts committed records away in favor of records that only it has.
 seed: 1
 runs: 10
 duration: 60s

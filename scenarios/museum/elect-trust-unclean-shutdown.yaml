@@ -1,7 +1,7 @@
 # Brokers 1 and 2 are cut off one after the other, so that broker 3 is alone in the ISR
 # when it loses power. The other two have everything that was acknowledged.
 name: elect-trust-unclean-shutdown
-description: The last member of the ISR loses its unsynced writes and leads all the same.
+description: The last ISR member loses its unsynced writes and is elected anyway.
 seed: 1
 runs: 10
 duration: 60s

@@ -1,6 +1,6 @@
-# The consumer stands still for longer than its session, in the middle of its work.
+# The consumer is paused in the middle of its work, for longer than its session.
 name: group-accept-stale-generation
-description: A consumer that stood still and was thrown out commits what it had read, over its successor.
+description: A consumer that was paused and removed from its group overwrites its successor's commit.
 seed: 1
 runs: 10
 duration: 40s

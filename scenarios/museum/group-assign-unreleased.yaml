@@ -1,5 +1,4 @@
-# Nobody is out of order: a group grows by a member, which is told of its part before the others
-# have heard that it is not theirs any more.
+# There is no fault. A new member gets its partitions before their owners have revoked them.
 name: group-assign-unreleased
 description: A consumer joins its group and reads partitions that others still read.
 seed: 1

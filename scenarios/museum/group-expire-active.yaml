@@ -1,7 +1,7 @@
-# Nobody writes to orders any more, and its group commits nothing new for longer than
-# offsets.retention.minutes. Then a member is deployed anew, and reads from where it may begin.
+# No producer writes to orders any more, so its group commits nothing new for longer than offsets.retention.minutes.
+# Then a member is redeployed and falls back to auto.offset.reset.
 name: group-expire-active
-description: Offsets of a group that is at work expire, and the next owner reads everything again.
+description: An active group's offsets expire, and the next owner reads everything again.
 seed: 1
 runs: 10
 duration: 120s

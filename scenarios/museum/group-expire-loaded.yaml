@@ -1,7 +1,7 @@
-# An application is stopped while the brokers are upgraded, so that each coordinator has its group's
-# offsets from a log and not from a member. A minute later it goes on where it was, or should.
+# An application is stopped while the brokers are upgraded, so each coordinator loads the group's offsets from its log.
+# A minute later the application should resume where it stopped.
 name: group-expire-loaded
-description: Brokers are upgraded while a group is stopped, and forget what it had committed days too early.
+description: Brokers are upgraded while a group is stopped, and its offsets expire days too early.
 seed: 1
 runs: 10
 duration: 90s

@@ -1,6 +1,6 @@
 # The coordinator dies, and its successor replays half of what was committed.
 name: group-load-stops-early
-description: A coordinator that takes over knows half of the committed offsets.
+description: A new coordinator loads only half of the committed offsets.
 seed: 1
 runs: 10
 duration: 75s

@@ -1,7 +1,6 @@
-# With acks=1 the leader takes records alone. They may be lost, which is predicted, but
-# nobody may have seen them.
+# With acks=1 the leader accepts records alone. They may be lost, as predicted, but no consumer may have seen them.
 name: hw-advance-below-min-isr
-description: Consumers are shown what a single broker has, and which is gone when its power is.
+description: Consumers receive records that only one broker has, and that are lost when it loses power.
 seed: 1
 runs: 10
 duration: 60s

@@ -1,6 +1,6 @@
-# Acknowledgements are lost with their connections; the producer sends again.
+# Acknowledgements are lost with their connections, and the producer retries.
 name: idem-no-sequence-check
-description: A leader appends whatever an idempotent producer sends again.
+description: A leader appends an idempotent producer's retries a second time.
 seed: 1
 runs: 10
 duration: 40s

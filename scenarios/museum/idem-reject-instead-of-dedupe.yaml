@@ -1,7 +1,7 @@
-# Acknowledgements are lost with their connections; the producer sends again, is told
-# that it is out of sequence, begins a new epoch, and the record is there twice.
+# Acknowledgements are lost with their connections. The producer retries, gets an out-of-sequence error, starts a new
+# epoch, and the record is stored twice.
 name: idem-reject-instead-of-dedupe
-description: A leader refuses a repeated batch instead of acknowledging it once more.
+description: A leader rejects a retried batch instead of acknowledging it again.
 seed: 1
 runs: 10
 duration: 40s

@@ -1,7 +1,6 @@
-# Acknowledgements are lost with their connections, and when the producer sends
-# again, another broker leads, which has never heard of it.
+# Acknowledgements are lost with their connections. The producer's retry goes to a new leader that has no state for it.
 name: idem-state-not-replicated
-description: A new leader does not know what its predecessor took from a producer.
+description: A new leader lacks the producer state of its predecessor.
 seed: 1
 runs: 10
 duration: 60s

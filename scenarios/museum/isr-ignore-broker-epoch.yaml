@@ -1,7 +1,7 @@
-# The proposal is made before broker 3 loses power, and reaches the controller after it is
-# back; until then its fetches are held, so that nobody notices what it lacks.
+# The ISR change is proposed before broker 3 loses power and reaches the controller after it is back. Its fetches are
+# held until then, so the leader does not notice what it lacks.
 name: isr-ignore-broker-epoch
-description: A broker that lost its tail returns to the ISR on the strength of a fetch from before.
+description: A broker that lost its tail rejoins the ISR on the strength of a fetch from before its restart.
 seed: 1
 runs: 10
 duration: 60s

@@ -1,6 +1,6 @@
 # The shrunk ISR never reaches the controller, which elects from the old one.
 name: isr-shrink-optimistic
-description: A leader forgets a slow follower before the controller knows, and acknowledges without it.
+description: A leader drops a slow follower before the controller has recorded that, and acknowledges without it.
 seed: 1
 runs: 10
 duration: 60s

@@ -1,7 +1,7 @@
-# The storm is over while broker-2 is down. The metadata that it gets when it comes back
-# gives it none of the storm's topics, whose logs are on its disk.
+# The storm ends while broker-2 is down. When it returns, the metadata has none of the topics whose logs are on its
+# disk.
 name: log-keep-strays
-description: A broker that was down while topics were deleted keeps their logs for ever.
+description: A broker that was down while topics were deleted never deletes their logs.
 seed: 1
 runs: 3
 duration: 40s

@@ -1,7 +1,7 @@
-# Controllers and brokers are upgraded, and each broker asks for new producer ids as it comes back. Producers
-# that begin afterwards must not be taken for those that have been writing all the time.
+# Controllers and brokers are upgraded, and each broker requests new producer ids when it returns. New producers must
+# not be mistaken for those that were writing all along.
 name: producer-ids-twice
-description: A controller that has been upgraded gives producer ids again with which others write.
+description: An upgraded controller allocates producer ids that are still in use.
 seed: 1
 runs: 10
 duration: 90s

@@ -1,8 +1,7 @@
-# Brokers reach every controller, but the controllers lose each other, one after the
-# other. Whoever still believes in its leadership has the brokers' heartbeats and can
-# commit nothing, while those that elect another hear of no broker.
+# Brokers reach every controller, but the controllers lose contact with each other one by one. The old leader gets the
+# brokers' heartbeats but can commit nothing, while the newly elected one gets no heartbeats.
 name: raft-no-check-quorum
-description: A controller that its voters do not hear any more keeps the brokers to itself.
+description: A controller that has lost its quorum stays active and keeps the brokers.
 seed: 1
 runs: 10
 duration: 180s

@@ -1,6 +1,6 @@
 # All controllers lose power while the ISR of every partition changes.
 name: raft-no-flush
-description: A controller counts as written what is only in its page cache.
+description: A controller treats data in its page cache as durable.
 seed: 1
 runs: 10
 duration: 60s

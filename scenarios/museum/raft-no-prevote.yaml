@@ -1,7 +1,6 @@
-# Each controller is cut off in turn. Only when that is the leader has there to be an
-# election, and every one of them leads for a while at most once.
+# Each controller is cut off in turn. An election is needed only when that controller is the leader.
 name: raft-no-prevote
-description: A controller that comes back from isolation unseats a leader that is well.
+description: A controller that returns from isolation unseats a healthy leader.
 seed: 1
 runs: 10
 duration: 60s

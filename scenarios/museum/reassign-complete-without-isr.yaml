@@ -1,5 +1,5 @@
-# The links of brokers 4 and 6 are too slow to catch up; broker 2 is alone when its power
-# goes, and the old replicas, which have everything, have been dismissed.
+# The links of brokers 4 and 6 are too slow to catch up. Broker 2 is alone in the ISR when it loses power, and the old
+# replicas, which had everything, have been removed.
 name: reassign-complete-without-isr
 description: A reassignment ends when one of three new replicas has caught up.
 seed: 1

@@ -1,7 +1,7 @@
 # Broker 1 knows the high watermark one fetch late. It becomes a follower of broker 3,
 # cannot fetch from it, and is all that is left when broker 3 dies a second later.
 name: repl-truncate-to-hw
-description: A new follower cuts its log to its own high watermark, and leads before it has fetched again.
+description: A new follower truncates to its own high watermark, and becomes leader before it has fetched again.
 seed: 1
 runs: 10
 duration: 60s

@@ -1,7 +1,7 @@
 # Each broker appends what the other has not: first broker 1, which is then cut off, then broker 2,
 # which is cut off as broker 1 comes back and leads again.
 name: repl-truncate-to-leader-end
-description: A follower keeps what it had appended as a leader, at offsets where its new leader has older records.
+description: A follower keeps records that it appended as leader, at offsets where the new leader has older records.
 seed: 1
 runs: 10
 duration: 70s

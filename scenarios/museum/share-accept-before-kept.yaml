@@ -1,6 +1,6 @@
-# What the leader has the share coordinator keep is on its way for a while when the leader dies.
+# The leader dies while its writes to the share coordinator are still in flight.
 name: share-accept-before-kept
-description: A leader that dies has confirmed jobs as done which the next one gives to others again.
+description: A leader confirms jobs as done and dies, and the next leader delivers them again.
 seed: 2
 runs: 10
 duration: 40s

@@ -1,6 +1,6 @@
-# Connections are lost while markers are on their way: transactions end every 20 ms, so not at full seconds.
+# Connections are reset while markers are in flight. Transactions end every 20 ms, so the resets avoid full seconds.
 name: txn-marker-not-retried
-description: A transaction stays prepared for ever, and its partitions hold back what comes after it.
+description: A transaction stays prepared forever, and its partitions hold back all later records.
 seed: 5
 runs: 20
 duration: 60s

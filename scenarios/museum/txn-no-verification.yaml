@@ -1,8 +1,7 @@
-# A producer's request is held up until its transaction has been aborted, and its successor
-# is under way. What arrives then belongs to no transaction that anybody would end. With
-# transaction.version 2 its epoch would tell.
+# A producer's request is delayed until its transaction has been aborted and the next has begun. The late batch belongs
+# to no transaction that will ever end. With transaction.version 2 its epoch would reveal that.
 name: txn-no-verification
-description: A leader appends the batches of a transaction without asking whether it is still open.
+description: A leader appends transactional batches without verifying that the transaction is still open.
 seed: 1
 runs: 10
 duration: 60s

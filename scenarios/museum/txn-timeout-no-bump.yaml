@@ -1,5 +1,5 @@
-# Transactions take a little longer than their producers said, who write to partitions that
-# they have not written to before when the first half has been aborted.
+# Transactions run slightly longer than their time-out. After the first half has been aborted, the producers write to
+# new partitions.
 name: txn-timeout-no-bump
 description: Producers commit the second half of a transaction whose first half has been aborted.
 seed: 1

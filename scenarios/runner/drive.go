@@ -20,11 +20,12 @@ func (r *run) drive() {
 		return
 	}
 	if !r.Admin.Ready() {
-		why := fmt.Sprintf("the topics were not ready %s after the cluster had been started", scenarios.WarmUp)
+		why := fmt.Sprintf("the topics were not ready %s after the cluster started", scenarios.WarmUp)
 		if problem := r.unhealthy(); problem != "" {
 			why += " (" + problem + ")"
 		}
-		r.evidence.NotStarted = why + ": its network and disks are too slow or too small to begin with; a fault of the timeline can make them so later"
+		r.evidence.NotStarted = why + ": the network or disks are too slow or too small for it to start; use a fault in the " +
+			"timeline to degrade them later"
 		return
 	}
 	if !r.await(func() bool { return r.loadSent() && r.faults.Done() }, history.Origin.Add(s.Duration)) {
@@ -123,9 +124,9 @@ func (r *run) checkLoadFinished() {
 			continue
 		}
 		if number >= len(r.Producers) && !r.allCopied() {
-			r.doubt(reports.LoadUnfinished, fmt.Sprintf("a group was still copying %s after everything had settled", drainMax))
+			r.doubt(reports.LoadUnfinished, fmt.Sprintf("a group was still copying %s after the load and the faults had ended", drainMax))
 		} else {
-			r.doubt(reports.BatchesUndecided, fmt.Sprintf("producers still had undecided batches %s after everything had settled", drainMax))
+			r.doubt(reports.BatchesUndecided, fmt.Sprintf("producers still had batches without an outcome %s after the load and the faults had ended", drainMax))
 		}
 		break
 	}
@@ -139,7 +140,7 @@ func (r *run) checkLoadFinished() {
 			number++
 		}
 		if unsent > 0 {
-			r.doubt(reports.LoadUnfinished, fmt.Sprintf("%s had sent %d of its %d records when the duration was over", entry.Name, entry.Records-unsent, entry.Records))
+			r.doubt(reports.LoadUnfinished, fmt.Sprintf("%s had sent only %d of its %d records by the end of the duration", entry.Name, entry.Records-unsent, entry.Records))
 		}
 	}
 }

@@ -305,7 +305,7 @@ func TestFaultsLast(t *testing.T) {
 				t.Error("it is over before its end")
 			}
 			if r.faults.Effects(r.faults.Begun[1]) == 0 {
-				t.Error("it is said to have met nothing")
+				t.Error("it is said to have had no effect")
 			}
 		})
 	}
@@ -315,31 +315,31 @@ func TestFaultsLast(t *testing.T) {
 func TestFaultsThatDoNothing(t *testing.T) {
 	for name, c := range map[string]struct{ timeline, want string }{
 		"nobody to hold": {"{ at: 5s, for: 30s, fault: kill, target: controllers }, { at: 20s, for: 5s, fault: hold_rpc, api: BrokerHeartbeat, from: one, to: active_controller }",
-			"hold_rpc at 20s did nothing: active_controller was nobody"},
+			"hold_rpc at 20s was skipped: active_controller matched no node"},
 		"a slow disk of nobody": {"{ at: 5s, fault: kill, target: { leader_of: orders/0 } }, { at: 6s, for: 5s, fault: disk, target: { nodes: [broker-1, broker-2, broker-3] }, error: 0.0001% }",
-			"disk at 6s met nothing: the disk of broker-1, broker-2, broker-3 had nothing to do that it could hit"},
-		"a link that nobody uses": {"{ at: 5s, for: 1us, fault: link, between: [[broker-1], [broker-2]], latency: 1s }", "link at 5s met nothing: no packet came its way"},
-		"a cut that nobody sees":  {"{ at: 5s, for: 1us, fault: partition, between: [[broker-1], [broker-2]] }", "partition at 5s met nothing: no packet came its way"},
+			"disk at 6s had no effect: the disk of broker-1, broker-2, broker-3 did no I/O that the fault could affect"},
+		"a link that nobody uses": {"{ at: 5s, for: 1us, fault: link, between: [[broker-1], [broker-2]], latency: 1s }", "link at 5s had no effect: no packet took that path"},
+		"a cut that nobody sees":  {"{ at: 5s, for: 1us, fault: partition, between: [[broker-1], [broker-2]] }", "partition at 5s had no effect: no packet took that path"},
 		"a lookup that nobody needs": {"{ at: 5s, for: 1s, fault: dns, target: { node: broker-1 }, fail: true }",
-			"dns at 5s met nothing: broker-1 looked up no name"},
+			"dns at 5s had no effect: broker-1 made no DNS lookup"},
 		"nothing to hold": {"{ at: 5s, for: 1s, fault: hold_rpc, api: AlterPartition, from: { node: broker-1 }, to: active_controller }",
 			"only 0 faults were injected, the scenario asks for 1"},
 		"killed already": {"{ at: 5s, for: 5s, fault: kill, target: { nodes: [broker-1, broker-2, broker-3] } }, { at: 6s, for: 1s, fault: pause, target: one }",
-			"pause at 6s met nothing: broker-"},
+			"pause at 6s had no effect: broker-"},
 		"no connections": {"{ at: 5s, for: 5s, fault: kill, target: { nodes: [broker-1, broker-2, broker-3] } }, { at: 6s, fault: reset_connections, target: one }",
 			"had no connection"},
 		"two restarts": {"{ at: 5s, operator: rolling_restart }, { at: 6s, operator: rolling_restart }",
-			"rolling_restart at 6s did nothing: another rolling restart was still under way"},
+			"rolling_restart at 6s was skipped: another rolling restart was still in progress"},
 		"nothing to cancel": {"{ at: 2s, operator: reassign, partition: orders/0 }",
-			"the cluster refused what an operator wanted of orders [0]: NO_REASSIGNMENT_IN_PROGRESS"},
+			"the cluster rejected the operator's change to orders [0]: NO_REASSIGNMENT_IN_PROGRESS"},
 		"moved already": {"{ at: 2s, operator: move_leader, partition: orders/0, to: { leader_of: orders/0 } }",
-			"move_leader at 2s did nothing: orders/0 was already as it asks"},
+			"move_leader at 2s was skipped: orders/0 already had the requested assignment"},
 		"never moved": {"{ at: 2s, fault: kill, target: { node: broker-1 } }, { at: 15s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-1] } }",
-			"reassign of orders/0 to [2 1] was not complete at the end"},
+			"reassign of orders/0 to [2 1] had not completed by the end of the run"},
 		"nobody to take over": {"{ at: 2s, operator: add_brokers, zones: [a] }, { at: 10s, fault: kill, target: { node: broker-4 } }, { at: 12s, operator: decommission, target: { node: broker-1 } }",
-			"decommission of broker-1: it still held"},
+			"decommission of broker-1: the broker still held"},
 		"never back": {"{ at: 2s, fault: kill, target: { node: broker-1 } }, { at: 5s, operator: rolling_restart, target: { node: broker-1 } }",
-			"the rolling restart of broker-1 was still waiting for broker-1 at the end"},
+			"the rolling restart of broker-1 was still waiting for broker-1 at the end of the run"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -368,9 +368,9 @@ func TestFaultsRead(t *testing.T) {
 	s.Cluster.Network.DNSCache = 0 // or nobody looks up a name while the name service is silent
 	want := []string{
 		"partition a ← b, c ()", "link a ↔ b (latency +20ms, loss 1.5%, 10 Mbit/s)", "clock broker-1 (bump -5m0s)", "clock broker-1 (drift 50µs/s)",
-		"hold_rpc AlterPartition leader_of orders/0 → active_controller (met nothing)", "zone_outage zone b (kill)",
-		"dns writer-1 to writer-12 (lookups get no answer)", "dns broker-1 (another address)", "stress broker-2 (cpu 80%)",
-		"kill reader-2 (for good)",
+		"hold_rpc AlterPartition leader_of orders/0 → active_controller (no effect)", "zone_outage zone b (kill)",
+		"dns writer-1 to writer-12 (lookups get no response)", "dns broker-1 (new address)", "stress broker-2 (cpu 80%)",
+		"kill reader-2 (permanent)",
 	}
 	res := runSeed(t, s, 1)
 	for i, f := range res.Faults {

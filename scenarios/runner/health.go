@@ -36,7 +36,7 @@ func (r *run) unhealthy() string {
 		return fmt.Sprintf("%d replicas are not in sync", outOfSync)
 	}
 	if left := r.faults.StormLeftovers(); left != "" {
-		return "of an admin_storm, " + left
+		return "an admin_storm is unfinished: " + left
 	}
 	return r.OverdueRetention()
 }

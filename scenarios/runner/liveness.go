@@ -38,10 +38,10 @@ func (r *run) awaitLiveness() {
 		case problem == "" && behind == "" && len(r.faults.Unfinished()) == 0:
 			return
 		case behind != "" && now.Sub(moved) >= patience:
-			r.fail(reports.NoProgress, fmt.Sprintf("%s, and got nothing new for %s after everything had settled%s", behind, patience, r.explainRepeats(group)))
+			r.fail(reports.NoProgress, fmt.Sprintf("%s, and received nothing new for %s after the load and the faults had ended%s", behind, patience, r.explainRepeats(group)))
 			return
 		case problem != "" && now >= deadline:
-			r.fail(reports.NoProgress, fmt.Sprintf("%s, %s after everything had settled", problem, drainMax))
+			r.fail(reports.NoProgress, fmt.Sprintf("%s, %s after the load and the faults had ended", problem, drainMax))
 			return
 		case now >= deadline && (behind == "" || moved > began && group.Redelivered == 0 || now >= groupDeadline):
 			return // slow, but making progress
@@ -74,15 +74,15 @@ func (r *run) explainRepeats(g *history.Group) string {
 	if g.Repeats == 0 {
 		return ""
 	}
-	text := fmt.Sprintf(": it was given %d records again that it had been given before", g.Repeats)
+	text := fmt.Sprintf(": %d records were redelivered to it instead", g.Repeats)
 	for _, reader := range g.Members {
 		c := r.History.Readers[reader].Consumer
-		late, limit, most := "is out of the group before it can commit", "max.poll.interval.ms", c.Settings.MaxPollIntervalMillis
+		late, limit, most := "is removed from the group before it can commit", "max.poll.interval.ms", c.Settings.MaxPollIntervalMillis
 		if g.Share {
-			late, limit, most = "acknowledges records when its locks are over", "share.record.lock.duration.ms", r.Scenario.ShareGroup(g.Name).RecordLockDurationMillis
+			late, limit, most = "acknowledges records after their locks expire", "share.record.lock.duration.ms", r.Scenario.ShareGroup(g.Name).RecordLockDurationMillis
 		}
 		if took := time.Duration(c.Settings.MaxPollRecords) * c.ProcessingTime; !c.Renew && took > time.Duration(most)*time.Millisecond {
-			return text + fmt.Sprintf(", since %s %s: max.poll.records=%d take it up to %s, and %s is %d", c.Name, late, c.Settings.MaxPollRecords, took, limit, most)
+			return text + fmt.Sprintf(", because %s %s: processing max.poll.records=%d takes up to %s, and %s is %d", c.Name, late, c.Settings.MaxPollRecords, took, limit, most)
 		}
 	}
 	return text
@@ -148,7 +148,7 @@ func (r *run) behindIn(g *history.Group, p lin.Partition) string {
 	}
 	if g.Share {
 		if left := h.Unfinished(g, p, end); left > 0 && !r.permanentlyUnavailable() {
-			return fmt.Sprintf("group %s has %d records of %s to be done with, which ends at %d", g.Name, left, name, end)
+			return fmt.Sprintf("group %s has %d unfinished records in %s, which ends at offset %d", g.Name, left, name, end)
 		}
 		return ""
 	}
@@ -166,11 +166,11 @@ func (r *run) behindIn(g *history.Group, p lin.Partition) string {
 	case at >= end, leader == nil && r.permanentlyHurt():
 		return ""
 	case r.Pills.At(p, at):
-		why = ", and its consumers crash at the poison_pill there until somebody takes it past that"
+		why = ", and its consumers crash at the poison_pill there until the offset is moved past it"
 	case x.CarriedTo() == at && at > 0:
-		why = ", and its consumers wait there for a leader epoch of the deleted topic of that name, as Java's do"
+		why = ", and its consumers wait there for a leader epoch of the deleted topic with the same name, as Java consumers do"
 	}
-	return fmt.Sprintf("group %s stands at offset %d of %s, which has records up to %d%s", g.Name, at, name, end, why)
+	return fmt.Sprintf("group %s is at offset %d of %s, which has records up to %d%s", g.Name, at, name, end, why)
 }
 
 // position is the offset at which a group's consumers continue in a partition; -1 if none of them reads it.
@@ -187,7 +187,7 @@ func (r *run) position(g *history.Group, p lin.Partition) int64 {
 func (r *run) checkBootstrap() {
 	for _, g := range r.History.Groups {
 		if r.lostBootstrap(g) {
-			r.fail(reports.BootstrapLost, fmt.Sprintf("group %s has lost the cluster: every broker that its bootstrap.servers name has been decommissioned", g.Name))
+			r.fail(reports.BootstrapLost, fmt.Sprintf("group %s cannot find the cluster: every broker in its bootstrap.servers has been decommissioned", g.Name))
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 // the property the same error is a violation.
 func TestConfiguredToStop(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
-		{"auto.offset.reset: earliest", "auto.offset.reset: none", "reader-1 stopped, as it is configured to: auto.offset.reset is none"},
+		{"auto.offset.reset: earliest", "auto.offset.reset: none", "reader-1 stopped because of its configuration: auto.offset.reset is none"},
 		{"brokers: { per_zone: 1, config: {", "brokers: { per_zone: 1, config: { group.max.size: 1,",
-			"stopped, as it is configured to: group.max.size is 1, and group readers has 2 consumers"},
+			"stopped because of its configuration: group.max.size is 1, and group readers has 2 consumers"},
 	} {
 		t.Run(c.to, func(t *testing.T) {
 			t.Parallel()

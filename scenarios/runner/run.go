@@ -130,7 +130,8 @@ func (r *run) outcome() *Outcome {
 	if r.MetadataLost() {
 		e.RootCauses = append(e.RootCauses, reports.Reason{
 			Kind: reports.MetadataLost,
-			Text: "committed metadata is gone: most controllers have lost their disks, or were given older copies, and no configuration survives that",
+			Text: "committed metadata is lost: a majority of the controllers lost their disks or were restored from older " +
+				"backups, which no configuration survives",
 		})
 	}
 	return &Outcome{Result: res, Files: verdict.Decide(e, res), Checkpoints: trace.Checkpoints()}

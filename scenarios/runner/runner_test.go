@@ -214,7 +214,7 @@ func TestStuckGroupFails(t *testing.T) {
 		"config: { min.insync.replicas: 2, group.initial.rebalance.delay.ms: 3600000 } }\ntopics", 1)
 	for _, begins := range []string{"earliest", "latest"} {
 		res := runSeed(t, loadText(t, strings.Replace(text, "earliest", begins, 1), safe, "[]", "{}"), 1)
-		if res.Verdict != reports.Fail || len(res.Reasons) == 0 || !strings.Contains(res.Reasons[0], "group readers stands at offset 0") {
+		if res.Verdict != reports.Fail || len(res.Reasons) == 0 || !strings.Contains(res.Reasons[0], "group readers is at offset 0") {
 			t.Errorf("%s: verdict %s: %v", begins, res.Verdict, res.Reasons)
 		}
 	}

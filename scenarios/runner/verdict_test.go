@@ -192,7 +192,7 @@ var flaws = []struct {
 	}, reports.Inconclusive, "porcupine could not decide"},
 	{"a partition was not read to its end", "", func(r *run) {
 		r.History.Checkers.Log.Invoke(lin.Partition{Topic: 0, Index: 99}, lin.NewBatchID(99, 1), 1, true, r.History.Event())
-	}, reports.Inconclusive, "orders-99 was not drained"},
+	}, reports.Inconclusive, "orders-99 could not be verified: the final read did not finish"},
 	{"nobody was looked at from inside", "", func(r *run) {
 		r.Invariants = r.NewInvariants()
 	},
@@ -267,7 +267,7 @@ func TestLostMetadataIsNamed(t *testing.T) {
   { at: 30s, for: 5s, fault: power_loss, target: { nodes: [controller-1, controller-2] } },
   { at: 32s, `+how+`, target: { nodes: [controller-1, controller-2] } }]`, "{}")
 		res := runSeed(t, s, 1)
-		if res.Verdict != reports.Fail || !strings.HasPrefix(strings.Join(res.Reasons, "\n"), "committed metadata is gone") {
+		if res.Verdict != reports.Fail || !strings.HasPrefix(strings.Join(res.Reasons, "\n"), "committed metadata is lost") {
 			t.Error(reports.Text(res, false))
 		}
 	}

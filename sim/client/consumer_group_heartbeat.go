@@ -44,11 +44,11 @@ func (c *Consumer) beat() {
 		return
 	}
 	if c.inShareGroup() && to.version(kmsg.ShareGroupHeartbeat) < 0 {
-		c.fatal(codeUnsupportedVersion, "the cluster does not know share groups")
+		c.fatal(codeUnsupportedVersion, "the cluster does not support share groups")
 		return
 	}
 	if !c.inShareGroup() && to.version(kmsg.ConsumerGroupHeartbeat) < 0 {
-		c.fatal(codeUnsupportedVersion, "the cluster does not know group.protocol=consumer; set it to classic until it is upgraded")
+		c.fatal(codeUnsupportedVersion, "the cluster does not support group.protocol=consumer; use classic until it is upgraded")
 		return
 	}
 	interval := millis(g.pulse.interval)

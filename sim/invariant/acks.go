@@ -44,7 +44,7 @@ func (c *Checker) Acked(p Partition, base int64, count int32, acksAll bool, at c
 // the end is not known for sure.
 func (c *Checker) ackCommitted(l *ledger, end int64) {
 	if end > l.committed && !l.unsure {
-		c.violated(ruleAckCommitted, l, "offsets up to %d are acked with acks=all, committed is %d", end, l.committed)
+		c.violated(ruleAckCommitted, l, "offsets up to %d were acknowledged with acks=all, but only %d is committed", end, l.committed)
 	}
 }
 
@@ -71,7 +71,7 @@ func (c *Checker) ackReplicated(l *ledger, end int64, acksAll bool) {
 		}
 	}
 	if has < need {
-		c.violated(ruleAckReplicated, l, "offsets up to %d are acked (acks=all: %t) and on %d replicas, %d are needed", end, acksAll, has, need)
+		c.violated(ruleAckReplicated, l, "offsets up to %d were acknowledged (acks=all: %t) and are on %d replicas, but %d are required", end, acksAll, has, need)
 	}
 }
 
@@ -80,7 +80,7 @@ func (c *Checker) ackReplicated(l *ledger, end int64, acksAll bool) {
 // to wait for its request.timeout.ms. awaited is the lowest offset that somebody waits for.
 func (c *Checker) waits(r *replica, v *view, awaited int64) {
 	if v.role != partition.Leader || awaited <= v.hw {
-		c.violated(ruleAckDue, r.ledger, "%s %s: high watermark %d, and a produce waits for %d", v.role, r.node.Name, v.hw, awaited)
+		c.violated(ruleAckDue, r.ledger, "%s %s: the high watermark is %d, but a produce request still waits for %d", v.role, r.node.Name, v.hw, awaited)
 	}
 }
 
@@ -101,6 +101,6 @@ func (c *Checker) GroupCommitted(p Partition, offset int64, at clock.Instant) {
 // invent offsets, and not after an unclean election.
 func (c *Checker) groupOffset(l *ledger, offset int64) {
 	if offset > l.committed && !l.unsure {
-		c.violated(ruleGroupOffset, l, "offset %d is committed by a group, the partition is committed up to %d", offset, l.committed)
+		c.violated(ruleGroupOffset, l, "a group committed offset %d, but the partition is committed only up to %d", offset, l.committed)
 	}
 }

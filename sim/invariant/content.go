@@ -115,7 +115,7 @@ func (c *Checker) wroteBatches(n *nodeState, l *ledger, b []byte) {
 	for len(b) > 0 {
 		batch, rest := record.Split(b)
 		if batch == nil {
-			c.violated(ruleOneContent, l, "%s writes what is no batch: %v", n.Name, record.WhyNone(b))
+			c.violated(ruleOneContent, l, "%s writes data that is not a batch: %v", n.Name, record.WhyNone(b))
 			return
 		}
 		header := batch[:record.HeaderBytes]

@@ -111,7 +111,7 @@ func (c *Checker) brokerImage(n *nodeState, image *meta.Image) {
 	c.sameImage(n, image)
 	// Controllers are seen before any broker can hear of what they applied.
 	if !c.quorumVoid && image.Offset > c.newest.Offset {
-		c.violated(ruleCommittedMetadata, nil, "%s acts upon offset %d, no controller has applied more than %d",
+		c.violated(ruleCommittedMetadata, nil, "%s applied metadata offset %d, but no controller has applied more than %d",
 			n.Name, image.Offset, c.newest.Offset)
 	}
 	if c.cfg.Images != nil {

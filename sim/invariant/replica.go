@@ -179,7 +179,7 @@ func (c *Checker) meet(n *nodeState, p *partition.Partition) *replica {
 // where the former one was deleted while the broker was down (KIP-516).
 func (c *Checker) ownLog(r *replica, topic, log meta.TopicID) {
 	if log != topic {
-		c.violated(ruleOwnLog, r.ledger, "%s has taken the log of topic %v for the one of %v", r.node.Name, log, topic)
+		c.violated(ruleOwnLog, r.ledger, "%s uses the log of topic %v for topic %v", r.node.Name, log, topic)
 	}
 }
 
@@ -355,7 +355,7 @@ func (c *Checker) termMonotone(l *ledger, n *nodeState, old, v *view) {
 // consumers would be denied what they have been shown.
 func (c *Checker) markTakenOver(l *ledger, n *nodeState, old, v *view) {
 	if v.hw < old.hw && v.end >= old.hw {
-		c.violated(ruleHighWatermarkFalls, l, "leader %s begins leader epoch %d with the high watermark %d, and knew of %d",
+		c.violated(ruleHighWatermarkFalls, l, "leader %s begins leader epoch %d with high watermark %d, although it knew %d",
 			n.Name, v.leaderEpoch, v.hw, old.hw)
 	}
 }

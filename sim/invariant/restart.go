@@ -95,12 +95,13 @@ func (c *Checker) survives(r *replica, how death, v restored) {
 	}
 	switch {
 	case v.end < least:
-		c.violated(ruleSurvives, l, "%s recovers its log up to %d, and had %s it up to %d", n.Name, v.end, what, least)
+		c.violated(ruleSurvives, l, "%s recovered its log up to %d, but had %s it up to %d", n.Name, v.end, what, least)
 	case how.clean && (v.end != was.appendEnd || v.start < was.start || v.hw < was.hw):
-		c.violated(ruleSurvives, l, "%s has closed its log in order from %d to %d, committed up to %d, and opens it from %d to %d, committed up to %d",
+		c.violated(ruleSurvives, l, "%s closed its log cleanly with offsets %d to %d, committed up to %d, but reopened it "+
+			"with %d to %d, committed up to %d",
 			n.Name, was.start, was.appendEnd, was.hw, v.start, v.end, v.hw)
 	case r.left.known && v.end == was.end && v.end == was.appendEnd && (how.clean || v.start == 0 && !l.compact) && v.producers != r.left.producers:
-		c.violated(ruleProducers, l, "%s recovers its log up to %d, where it had been, and knows its producers by other sequences", n.Name, v.end)
+		c.violated(ruleProducers, l, "%s recovered its log to the same end offset %d, but with different producer sequences", n.Name, v.end)
 	}
 	r.left = remembrance{}
 }
@@ -110,7 +111,7 @@ func (c *Checker) survives(r *replica, how death, v restored) {
 func (c *Checker) cutBack(r *replica, v *view, producers []log.Producer) {
 	for i := range producers {
 		if p := &producers[i]; p.LastOffset >= v.appendEnd {
-			c.violated(ruleProducers, r.ledger, "%s has truncated its log to %d, and knows a batch of producer %d at %d",
+			c.violated(ruleProducers, r.ledger, "%s truncated its log to %d, but still tracks a batch of producer %d at %d",
 				r.node.Name, v.appendEnd, p.ID, p.LastOffset)
 			return
 		}

@@ -250,7 +250,7 @@ func (c *Checker) sameContents(l *ledger, sides []contentSide) (batches int64) {
 		}
 		c.checks++
 		if at := firstDifference(first, s.stored); at >= 0 {
-			c.violated(ruleSameContents, l, "%s and %s differ at the %d. batch from offset %d, below the high watermark %d",
+			c.violated(ruleSameContents, l, "%s and %s differ in batch %d counted from offset %d, below the high watermark %d",
 				sides[0].name, s.name, at+1, low, mark)
 		}
 	}
@@ -386,7 +386,7 @@ func (c *Checker) sameNewest(l *ledger, sides []contentSide) (batches int64) {
 				if r.offset < sides[i].start || ok && own.offset > r.offset || own == r || r.tombstone && (!ok || resurrects) || (!ok || r.producer >= 0) && resurrects {
 					continue
 				}
-				c.violated(ruleSameContents, l, "%s holds at offset %d the newest record of a key below %d, %s does not",
+				c.violated(ruleSameContents, l, "%s has a key's newest record at offset %d (checked below %d), but %s does not",
 					sides[k].name, r.offset, mark, sides[i].name)
 				break
 			}

@@ -132,7 +132,7 @@ func (c *Checker) sameProducers(l *ledger, a, b replicaSide) {
 		return
 	}
 	if producersOf(a.log.Producers()) != producersOf(b.log.Producers()) {
-		c.violated(ruleProducers, l, "%s and %s have the same records up to %d, and know their producers by other sequences or transactions",
+		c.violated(ruleProducers, l, "%s and %s have the same records up to %d, but different producer sequences or transactions",
 			a.name, b.name, end)
 	}
 }

@@ -118,7 +118,8 @@ func (a adminObserver) Reset(m *client.Commit, code int16) {
 		return
 	}
 	if b := c.predictor.of(p).misdated(m); b != nil {
-		c.History.Found(history.WrongTimeOffset, p, m.Offset, fmt.Sprintf("group %s was to go on at the first record from %s on, and the batch at offset %d is of %s",
+		c.History.Found(history.WrongTimeOffset, p, m.Offset, fmt.Sprintf("group %s was reset to the first record at or after %s, but "+
+			"the batch at offset %d is from %s",
 			g.Name, m.Since.Sub(history.Origin), b.base, b.due.Sub(history.Origin)))
 	}
 }

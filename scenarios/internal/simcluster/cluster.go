@@ -71,7 +71,7 @@ type Options struct {
 func (c *Cluster) Start(o Options) error {
 	topology := c.Topology(c.Scenario)
 	if err := topology.Validate(); err != nil {
-		return fmt.Errorf("%s: the network cannot be built: %w", c.Scenario.File, err)
+		return fmt.Errorf("%s: cannot build the network: %w", c.Scenario.File, err)
 	}
 	cfg := sim.Config{
 		Seed: o.Seed, Topology: topology, Start: startOfTime, TraceTo: o.TraceTo,

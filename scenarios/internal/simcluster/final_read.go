@@ -200,8 +200,8 @@ func (f *FinalRead) whyUnread(p lin.Partition) (reports.ReasonKind, string) {
 	case leader == nil:
 		return reports.PartitionUnavailable, "it has no leader"
 	case leader.Log().HighWatermark() < leader.Log().AppendEnd() && c.UnderMinISR(p):
-		return reports.PartitionUnavailable, fmt.Sprintf("fewer than min.insync.replicas are in sync, so that the high watermark stays at %d of %d", leader.Log().HighWatermark(), leader.Log().AppendEnd())
+		return reports.PartitionUnavailable, fmt.Sprintf("the ISR is below min.insync.replicas, so the high watermark is stuck at %d of %d", leader.Log().HighWatermark(), leader.Log().AppendEnd())
 	}
 	read := &f.Partitions[p.Topic][p.Index]
-	return reports.FinalReadStalled, fmt.Sprintf("the auditor stands at %d of %d, an end that it asked for %s before", read.Position, read.End, verdict.Round(c.World.Now().Sub(read.requested)))
+	return reports.FinalReadStalled, fmt.Sprintf("the final read is at offset %d of %d, an end offset that it requested %s earlier", read.Position, read.End, verdict.Round(c.World.Now().Sub(read.requested)))
 }

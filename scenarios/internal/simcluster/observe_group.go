@@ -79,7 +79,7 @@ func (o *Observer) Stopped(reader int32, code int16, reason string) {
 		o.refusals = append(o.refusals, refusal{reader: reader, why: why})
 		return
 	}
-	h.Found(history.ConsumerStopped, lin.Partition{Topic: -1}, -1, fmt.Sprintf("%s gave up with error %d: %s", h.ReaderName(reader), code, reason))
+	h.Found(history.ConsumerStopped, lin.Partition{Topic: -1}, -1, fmt.Sprintf("%s failed with error %d: %s", h.ReaderName(reader), code, reason))
 }
 
 func commitOf(m *client.Commit) history.Commit {

@@ -23,7 +23,7 @@ func (c *Cluster) preload(cfg *sim.Config) error {
 	}
 	cluster.Bootstrap = c.bootstrap(&c.Hosts[cluster.Admin])
 	if err := logs.Install(c.World, &cluster); err != nil {
-		return fmt.Errorf("%s: the topics cannot get their history: %w", c.Scenario.File, err)
+		return fmt.Errorf("%s: cannot preload the topics' history: %w", c.Scenario.File, err)
 	}
 	c.predictor.preloaded = logs
 	for t := range c.Scenario.Topics {

@@ -22,7 +22,7 @@ type refusal struct {
 func (o *Observer) Refusals() (out []reports.Reason) {
 	for _, r := range o.refusals {
 		out = append(out, reports.Reason{
-			Kind: reports.ConsumerStopped, Text: fmt.Sprintf("%s stopped, as it is configured to: %s", o.history.ReaderName(r.reader), r.why),
+			Kind: reports.ConsumerStopped, Text: fmt.Sprintf("%s stopped because of its configuration: %s", o.history.ReaderName(r.reader), r.why),
 		})
 	}
 	return out
@@ -53,7 +53,7 @@ func (o *Observer) RefusedBy(reader int32, code int16) string {
 	}
 	switch {
 	case code == kerr.OffsetOutOfRange.Code && own.AutoOffsetReset == clientconfig.ResetNone:
-		return "auto.offset.reset is none, and there was no committed offset to go on from"
+		return "auto.offset.reset is none, and there was no committed offset to resume from"
 	case code == kerr.GroupMaxSizeReached.Code && int64(len(g.Members)) > most:
 		return fmt.Sprintf("%s is %d, and group %s has %d consumers", property, most, g.Name, len(g.Members))
 	case code == kerr.InconsistentGroupProtocol.Code && !slices.ContainsFunc(own.Assignors.All(), common):

@@ -123,7 +123,7 @@ func (c *Cluster) OverdueRetention() string {
 				last = max(last, kept.acked[i].due)
 			}
 			if late := c.World.Now().Sub(last.Add(x.Longest).Add(begins).Add(checks).Add(10 * time.Second)); late > 0 {
-				return fmt.Sprintf("%s has %d records still that were to be deleted %s ago (retention.ms)",
+				return fmt.Sprintf("%s still has %d records that should have been deleted %s ago (retention.ms)",
 					history.PartitionName(c.History.Topics[t].Name, int32(p)), leader.Log().EndOffset()-leader.StartOffset(), late.Round(time.Second))
 			}
 		}

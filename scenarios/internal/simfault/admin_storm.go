@@ -68,7 +68,7 @@ func (s *storm) leftovers(in *Injector) (left string) {
 	over, _, _ := in.Admin.Calm(s.number)
 	for i := range s.Names {
 		if in.Image().Topic(s.Name(i)) != nil {
-			left = s.Name(i) + " was still there"
+			left = s.Name(i) + " still existed"
 			if over {
 				in.Admin.Leftover(s.number, i)
 				in.World.Wake(in.AdminHost)
@@ -79,7 +79,7 @@ func (s *storm) leftovers(in *Injector) (left string) {
 	case left != "":
 		return left
 	case !over:
-		return "not all of its topics were known to be gone"
+		return "some of its topics were not confirmed deleted"
 	}
 	for _, h := range in.Brokers {
 		if in.World.State(h) != sim.Running {
@@ -87,13 +87,13 @@ func (s *storm) leftovers(in *Injector) (left string) {
 		}
 		in.World.Disk(h).Walk(func(file disk.FileInfo) {
 			if strings.Contains("/"+file.Path, "/"+s.Prefix+"-") {
-				left = fmt.Sprintf("%s had %s on its disk, of a topic that has been deleted", in.Hosts[h].Name, file.Path)
+				left = fmt.Sprintf("%s still had %s on disk, which belongs to a deleted topic", in.Hosts[h].Name, file.Path)
 			}
 		})
 		if n := in.Node(h); left == "" && n != nil && n.Partitions() != nil {
 			for _, p := range n.Partitions().Partitions() {
 				if strings.HasPrefix(p.Key().Topic, s.Prefix+"-") {
-					left = fmt.Sprintf("%s held a replica of %s, which has been deleted", in.Hosts[h].Name, p.Key().Topic)
+					left = fmt.Sprintf("%s still held a replica of %s, which was deleted", in.Hosts[h].Name, p.Key().Topic)
 				}
 			}
 		}

@@ -23,7 +23,7 @@ func addPartitions(in *Injector, f *Fault) {
 	in.noteChange(f)
 	in.request(&request{
 		fault: f, complete: func() bool { return in.PartitionNamed(e.Topic, int32(e.Partitions)-1) != nil && in.HasLeaders(e.Topic) },
-		unfinished: fmt.Sprintf("add_partitions: %s did not have %d partitions with a leader each at the end", e.Topic, e.Partitions),
+		unfinished: fmt.Sprintf("add_partitions: %s did not have %d partitions with leaders by the end of the run", e.Topic, e.Partitions),
 	}, client.Operation{Kind: client.AddPartitions, Topic: e.Topic, Count: int32(e.Partitions)})
 }
 
@@ -37,7 +37,7 @@ func (in *Injector) alter(r *request, operation client.Operation) {
 func alterConfig(in *Injector, f *Fault) {
 	e := f.Event
 	in.alter(&request{
-		fault: f, subject: "config of " + e.Topic, unfinished: fmt.Sprintf("alter_config: the controllers did not have it for %s at the end", e.Topic),
+		fault: f, subject: "config of " + e.Topic, unfinished: fmt.Sprintf("alter_config: the controllers had not applied the change to %s by the end of the run", e.Topic),
 		complete: func() bool {
 			return !slices.ContainsFunc(e.Config, func(kv scenarios.KV) bool { return !slices.Contains(in.Image().TopicConfig(e.Topic), kv) })
 		},
@@ -48,7 +48,7 @@ func alterQuota(in *Injector, f *Fault) {
 	q := &f.Event.Quota
 	in.alter(&request{
 		fault: f, subject: "quota of " + q.Client, complete: func() bool { return hasQuota(in.Image(), q) },
-		unfinished: fmt.Sprintf("alter_quota: the controllers did not have %s at the end", q),
+		unfinished: fmt.Sprintf("alter_quota: the controllers had not applied %s by the end of the run", q),
 	}, simcluster.QuotaOperation(q))
 }
 

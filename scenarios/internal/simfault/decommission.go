@@ -170,7 +170,7 @@ func (d *departure) successor(image *meta.Image, p *meta.Partition, load map[int
 func (d *departure) unfinished(in *Injector) string {
 	name := in.Hosts[d.host].Name
 	if left := simcluster.ReplicaCounts(in.Image())[d.id]; left > 0 {
-		return fmt.Sprintf("decommission of %s: it still held %d replicas at the end", name, left)
+		return fmt.Sprintf("decommission of %s: the broker still held %d replicas at the end of the run", name, left)
 	}
-	return fmt.Sprintf("decommission of %s: it was not unregistered at the end", name)
+	return fmt.Sprintf("decommission of %s: the broker was still registered at the end of the run", name)
 }

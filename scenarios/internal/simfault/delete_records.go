@@ -27,6 +27,6 @@ func deleteRecords(in *Injector, f *Fault) {
 	in.History.DeletionRequested(history.At(int32(in.Scenario.TopicIndex(topic)), index), e.Offset)
 	in.request(&request{
 		fault: f, subject: recordsSubject(topic, index),
-		unfinished: fmt.Sprintf("delete_records: not every replica of %s/%d had deleted them at the end", topic, index),
+		unfinished: fmt.Sprintf("delete_records: some replicas of %s/%d still had the records at the end of the run", topic, index),
 	}, client.Operation{Kind: client.DeleteRecords, Topic: topic, Partitions: []int32{index}, Offset: e.Offset})
 }

@@ -27,11 +27,11 @@ func init() {
 		whyNoEffect: func(in *Injector, f *Fault) string {
 			switch hosts := in.listed(f.Hosts); {
 			case f.Event.Damages():
-				return "no segment of " + hosts + " had anything in it"
+				return "no segment of " + hosts + " contained data"
 			case f.Event.Lose:
-				return "nothing was on the disk of " + hosts
+				return "there was no data on the disk of " + hosts
 			default:
-				return "the disk of " + hosts + " had nothing to do that it could hit"
+				return "the disk of " + hosts + " did no I/O that the fault could affect"
 			}
 		},
 		details: func(e *scenarios.Event) []string {
@@ -53,7 +53,7 @@ func disturbDisks(in *Injector, f *Fault) {
 		if e.Truncate > 0 {
 			if c, ok := w.Disk(h).TruncateFile("*.log", int64(e.Truncate)); ok {
 				in.damaged(f, h)
-				f.Notes = append(f.Notes, fmt.Sprintf("%s: %s cut to %d B", w.Name(h), c.Path, c.Offset))
+				f.Notes = append(f.Notes, fmt.Sprintf("%s: %s truncated to %d B", w.Name(h), c.Path, c.Offset))
 			}
 		}
 		if e.Lose {

@@ -36,10 +36,10 @@ func init() {
 			if f.Event.ChangeIP {
 				return noConnections(in, f)
 			}
-			return in.listed(f.Hosts) + " looked up no name"
+			return in.listed(f.Hosts) + " made no DNS lookup"
 		},
 		details: func(e *scenarios.Event) []string {
-			return options{}.add(e.ChangeIP, "another address").add(e.Fail, "lookups get no answer")
+			return options{}.add(e.ChangeIP, "new address").add(e.Fail, "lookups get no response")
 		},
 	})
 }

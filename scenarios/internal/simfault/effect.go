@@ -53,12 +53,12 @@ func (in *Injector) CheckEffects() {
 			why = f.verb.whyNoEffect(in, f)
 		}
 		in.Missed = append(in.Missed, reports.Reason{
-			Kind: reports.NoEffect, Verb: e.Verb(), Text: fmt.Sprintf("%s at %s met nothing: %s", e.Verb(), f.From.Sub(history.Origin), why),
+			Kind: reports.NoEffect, Verb: e.Verb(), Text: fmt.Sprintf("%s at %s had no effect: %s", e.Verb(), f.From.Sub(history.Origin), why),
 		})
 	}
 }
 
-func (in *Injector) didNotRun(f *Fault) string { return in.listed(f.Hosts) + " did not run" }
+func (in *Injector) didNotRun(f *Fault) string { return in.listed(f.Hosts) + " was not running" }
 
 // Injected counts the faults and the operator's actions that have begun and had an effect.
 func (in *Injector) Injected() (faults, actions int) {

@@ -31,7 +31,7 @@ func hold(in *Injector, f *Fault) {
 	var ends [2][]netsim.HostID
 	for i, target := range []*scenarios.Target{&e.From, &e.To} {
 		if ends[i] = in.resolve(target, true); len(ends[i]) == 0 {
-			in.skip(f, reports.TargetMissing, target.Text+" was nobody")
+			in.skip(f, reports.TargetMissing, target.Text+" matched no node")
 			f.noEffect = true
 		}
 	}

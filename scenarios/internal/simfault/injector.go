@@ -151,7 +151,7 @@ func (in *Injector) now() clock.Instant { return max(in.World.Now(), in.actedAt)
 func (in *Injector) begin(f *Fault) {
 	e := f.Event
 	if f.Hosts = in.resolve(&e.Target, e.HitsClients()); len(f.Hosts) == 0 && e.Target.Kind != scenarios.TargetNone {
-		in.skip(f, reports.TargetMissing, "the target "+e.Target.Text+" was nobody")
+		in.skip(f, reports.TargetMissing, "the target "+e.Target.Text+" matched no node")
 		return
 	}
 	if f.verb.operate != nil {
@@ -197,7 +197,7 @@ func (in *Injector) end(f *Fault) {
 // skip records that an event did nothing.
 func (in *Injector) skip(f *Fault, kind reports.ReasonKind, why string) {
 	verb := f.Event.Verb()
-	in.Missed = append(in.Missed, reports.Reason{Kind: kind, Verb: verb, Text: fmt.Sprintf("%s at %s did nothing: %s", verb, in.now().Sub(history.Origin), why)})
+	in.Missed = append(in.Missed, reports.Reason{Kind: kind, Verb: verb, Text: fmt.Sprintf("%s at %s was skipped: %s", verb, in.now().Sub(history.Origin), why)})
 }
 
 // active yields the events that have hit a host and are not over, in the order in which they began.

@@ -95,11 +95,11 @@ func (in *Injector) Unfinished() (out []reports.Reason) {
 		add(in.roll.fault, in.roll.unfinished(in))
 	}
 	for _, r := range in.restarts {
-		add(r.fault, fmt.Sprintf("the restart of %s was not over at the end", in.listed(r.fault.Hosts)))
+		add(r.fault, fmt.Sprintf("the restart of %s had not finished by the end of the run", in.listed(r.fault.Hosts)))
 	}
 	o := &in.operations
 	for _, f := range o.arrivals {
-		add(f, fmt.Sprintf("add_brokers: not all of the %d brokers served at the end", len(f.Hosts)))
+		add(f, fmt.Sprintf("add_brokers: some of the %d brokers were not serving at the end of the run", len(f.Hosts)))
 	}
 	for _, d := range o.departures {
 		add(d.fault, d.unfinished(in))
@@ -108,7 +108,7 @@ func (in *Injector) Unfinished() (out []reports.Reason) {
 		add(r.fault, r.unfinished())
 	}
 	for _, s := range o.storms {
-		add(s.fault, "admin_storm: at the end "+s.leftovers(in))
+		add(s.fault, "admin_storm: at the end of the run "+s.leftovers(in))
 	}
 	for _, r := range o.requests {
 		add(r.fault, r.unfinished)
@@ -144,12 +144,12 @@ func (in *Injector) Operated(o *client.Operation, code int16) {
 	case client.UpdateFeatures:
 		what = o.Levels.String()
 	}
-	in.refused("the cluster refused what an operator wanted of "+what, code)
+	in.refused("the cluster rejected the operator's change to "+what, code)
 }
 
 // Refused implements simcluster.Operator.
 func (in *Injector) Refused(topic string, code int16) {
-	in.refused("the cluster would not create or delete "+topic, code)
+	in.refused("the cluster refused to create or delete "+topic, code)
 }
 
 func (in *Injector) refused(text string, code int16) {

@@ -28,7 +28,7 @@ func packetsCut(in *Injector, f *Fault) int64 {
 	return in.World.Network().CutMet(netsim.CutID(f.index))
 }
 
-func noPackets(*Injector, *Fault) string { return "no packet came its way" }
+func noPackets(*Injector, *Fault) string { return "no packet took that path" }
 
 // sides names the two sets that a fault lies between. The arrow points where its packets would go.
 func sides(_ *Injector, f *Fault) string {

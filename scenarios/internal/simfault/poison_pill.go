@@ -16,7 +16,7 @@ func init() {
 			}
 			return 0
 		},
-		whyNoEffect: func(*Injector, *Fault) string { return "no consumer came to it" },
+		whyNoEffect: func(*Injector, *Fault) string { return "no consumer reached the record" },
 		subject:     func(_ *Injector, f *Fault) string { return f.Event.Partition },
 	})
 }
@@ -26,7 +26,7 @@ func poison(in *Injector, f *Fault) {
 	topic, index, _ := scenarios.ParsePartition(f.Event.Partition)
 	leader := in.LeaderNamed(topic, index)
 	if leader == nil {
-		in.skip(f, reports.TargetMissing, "the leader of "+f.Event.Partition+" was nobody")
+		in.skip(f, reports.TargetMissing, "the leader of "+f.Event.Partition+" was not available")
 		f.noEffect = true
 		return
 	}

@@ -48,7 +48,7 @@ type move struct {
 func (in *Injector) reassign(f *Fault, leaderOnly bool) {
 	e := f.Event
 	if f.Hosts = in.resolve(&e.To, false); len(f.Hosts) == 0 && e.To.Kind != scenarios.TargetNone {
-		in.skip(f, reports.TargetMissing, "the broker "+e.To.Text+" was nobody")
+		in.skip(f, reports.TargetMissing, "the broker "+e.To.Text+" matched no node")
 		return
 	}
 	in.World.Note(e.Verb() + " " + e.Partition + " " + in.names(f.Hosts))
@@ -63,7 +63,7 @@ func (in *Injector) reassign(f *Fault, leaderOnly bool) {
 	}
 	in.request(&request{
 		fault: f, subject: subject, move: m, complete: func() bool { return m.complete(in) },
-		unfinished: fmt.Sprintf("%s of %s/%d to %v was not complete at the end", e.Verb(), m.topic, m.index, m.to),
+		unfinished: fmt.Sprintf("%s of %s/%d to %v had not completed by the end of the run", e.Verb(), m.topic, m.index, m.to),
 	}, client.Operation{Kind: client.Reassign, Topic: m.topic, Partitions: []int32{m.index}, Replicas: m.to})
 	if leaderOnly {
 		in.Admin.Do(client.Operation{Kind: client.ElectPreferred, Topic: m.topic, Partitions: []int32{m.index}})
@@ -87,13 +87,13 @@ func (in *Injector) planMove(f *Fault, leaderOnly bool) *move {
 	if leaderOnly {
 		stay := without(p.Replicas, p.RemovingReplicas)
 		if !slices.Contains(stay, m.to[0]) {
-			in.skip(f, reports.NoEffect, fmt.Sprintf("%s was no replica of %s", in.World.Name(f.Hosts[0]), e.Partition))
+			in.skip(f, reports.NoEffect, fmt.Sprintf("%s was not a replica of %s", in.World.Name(f.Hosts[0]), e.Partition))
 			return nil
 		}
 		m.to = slices.Concat(m.to[:1], without(stay, m.to[:1]))
 	}
 	if m.to != nil && m.complete(in) {
-		in.skip(f, reports.NoEffect, e.Partition+" was already as it asks")
+		in.skip(f, reports.NoEffect, e.Partition+" already had the requested assignment")
 		return nil
 	}
 	return m

@@ -51,7 +51,7 @@ func (r *recreation) advance(in *Injector) bool {
 
 func (r *recreation) unfinished() string {
 	if r.goneAt == 0 {
-		return fmt.Sprintf("recreate_topic: %s was still there at the end", r.topic.Name)
+		return fmt.Sprintf("recreate_topic: %s had not been deleted by the end of the run", r.topic.Name)
 	}
-	return fmt.Sprintf("recreate_topic: %s was not there again at the end, with a leader of each partition", r.topic.Name)
+	return fmt.Sprintf("recreate_topic: %s had not been recreated, with a leader for each partition, by the end of the run", r.topic.Name)
 }

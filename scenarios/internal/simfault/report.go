@@ -22,12 +22,12 @@ func (in *Injector) Report() (out []reports.Fault) {
 			details = f.verb.details(f.Event)
 		}
 		if f.noEffect {
-			details = append(details, "met nothing")
+			details = append(details, "no effect")
 		} else {
 			details = append(details, f.Notes...)
 		}
 		if f.To == clock.Never && f.Event.Fault != "" {
-			details = append(details, "for good")
+			details = append(details, "permanent")
 		}
 		fault := reports.Fault{
 			Name: f.Event.Verb(), Target: in.subject(f), Detail: strings.Join(details, ", "),

@@ -26,6 +26,7 @@ func resetOffsets(in *Injector, f *Fault) {
 	}
 	in.request(&request{
 		fault: f, subject: offsetsSubject(e.Group),
-		unfinished: fmt.Sprintf("reset_offsets: the coordinator of %s had not taken the new offsets at the end; it does so only while nobody is in the group", e.Group),
+		unfinished: fmt.Sprintf("reset_offsets: the coordinator of %s had not accepted the new offsets by the end of the run; "+
+			"it accepts them only while the group is empty", e.Group),
 	}, operation)
 }

@@ -162,14 +162,14 @@ type rollingRestart struct {
 // startRoll starts a rolling restart of the fault's hosts. A change of software replaces one that is in progress.
 func (in *Injector) startRoll(f *Fault, software *config.Release) {
 	if in.roll != nil && (in.roll.software == nil || software == nil) {
-		in.skip(f, reports.EventSkipped, "another rolling restart was still under way")
+		in.skip(f, reports.EventSkipped, "another rolling restart was still in progress")
 		return
 	}
 	if in.roll != nil {
 		in.roll.fault.To, in.roll = in.now(), nil
 	}
 	if len(f.Hosts) == 0 {
-		in.skip(f, reports.EventSkipped, "every node had this software")
+		in.skip(f, reports.EventSkipped, "every node already ran this version")
 		return
 	}
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
@@ -213,5 +213,5 @@ func (r *rollingRestart) recovered(in *Injector) bool {
 
 func (r *rollingRestart) unfinished(in *Injector) string {
 	hosts := r.fault.Hosts
-	return fmt.Sprintf("the rolling restart of %s was still waiting for %s at the end", in.listed(hosts), in.Hosts[hosts[max(0, r.index)]].Name)
+	return fmt.Sprintf("the rolling restart of %s was still waiting for %s at the end of the run", in.listed(hosts), in.Hosts[hosts[max(0, r.index)]].Name)
 }

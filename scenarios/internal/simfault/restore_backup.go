@@ -35,7 +35,7 @@ func restoreBackups(in *Injector, f *Fault) {
 	for _, h := range f.Hosts {
 		i := slices.IndexFunc(f.backups, func(b backup) bool { return b.host == h })
 		if i < 0 {
-			in.skip(f, reports.EventSkipped, in.World.Name(h)+" was not there when the copy was to be taken")
+			in.skip(f, reports.EventSkipped, in.World.Name(h)+" did not exist when the backup was due")
 			continue
 		}
 		in.World.RestoreDisk(h, f.backups[i].copy)

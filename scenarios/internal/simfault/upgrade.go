@@ -25,7 +25,7 @@ func (in *Injector) changeRelease(f *Fault, downgrade bool) {
 		return
 	}
 	in.alter(&request{
-		fault: f, subject: "features", unfinished: fmt.Sprintf("%s: the controllers did not have %s at the end", e.Verb(), e.Levels),
+		fault: f, subject: "features", unfinished: fmt.Sprintf("%s: the controllers had not applied %s by the end of the run", e.Verb(), e.Levels),
 		complete: func() bool {
 			return !slices.ContainsFunc(e.Levels, func(l config.FeatureLevel) bool { return in.Image().FeatureLevel(l.Name) != l.Level })
 		},
