@@ -36,7 +36,7 @@ func (cfg *Config) CheckSecurity() error {
 			continue
 		}
 		if len(cfg.Security.Sasl) != len(cfg.Listeners.All) || cfg.Security.Secret == [32]byte{} {
-			return fmt.Errorf("listener %s is %s: there are no settings for SASL, or no secret", l.Name, l.Protocol)
+			return fmt.Errorf("listener %s is %s, but SASL is not configured or has no secret", l.Name, l.Protocol)
 		}
 		if l.Port == 0 { // of other nodes
 			continue

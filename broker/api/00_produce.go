@@ -22,7 +22,7 @@ func (d *Data) Produce(c *step.Context, r *conn.Request) {
 	req := &d.produce
 	req.Version = r.Version
 	if r.Version < wire.ProduceVersionMin {
-		c.Logf(edge.Warn, "closing connection of %s: Produce version %d is of magic 0 or 1", r.Peer, r.Version)
+		c.Logf(edge.Warn, "closing connection of %s: Produce version %d uses record format v0 or v1", r.Peer, r.Version)
 		d.responder.Disconnect(c, r.ID)
 		return
 	}

@@ -20,6 +20,6 @@ func (s *Server) saslHandshake(c *step.Context, r *conn.Request) {
 func (s *Server) saslAuthenticate(c *step.Context, r *conn.Request) {
 	resp := kmsg.NewPtrSASLAuthenticateResponse()
 	resp.ErrorCode = errcode.IllegalSaslState
-	resp.ErrorMessage = kmsg.StringPtr("the listener asks for no SASL authentication")
+	resp.ErrorMessage = kmsg.StringPtr("the listener does not use SASL authentication")
 	s.responder.Respond(c, r.ID, resp)
 }

@@ -88,7 +88,7 @@ func (s *Server) configEntries(r *conn.Request, asked *kmsg.DescribeConfigsReque
 		}
 		return config.DescribeClientMetrics(s.image.Config(meta.ResourceClientMetrics, asked.ResourceName), asked.ConfigNames), 0, ""
 	default:
-		return nil, errcode.InvalidRequest, "only topics, groups, brokers and clients' metrics can be described"
+		return nil, errcode.InvalidRequest, "only topics, groups, brokers and client metrics can be described"
 	}
 }
 

@@ -42,7 +42,7 @@ func (s *Server) refusesConfig(kind kmsg.ConfigResourceType, name string, refuse
 // alterLogger answers as Kafka does when its logging has no levels that could be changed: a node
 // has one, which it was started with, and so no loggers.
 func (s *Server) alterLogger(r *conn.Request, name string) refusedConfig {
-	out := refusedConfig{kmsg.ConfigResourceTypeBrokerLogger, name, errcode.InvalidConfig, "this broker has no loggers: its log level is that of its start"}
+	out := refusedConfig{kmsg.ConfigResourceTypeBrokerLogger, name, errcode.InvalidConfig, "this broker has no loggers: its log level is set at startup"}
 	switch {
 	case !s.gate.MayCluster(r.Session, acl.AlterConfigs):
 		out.code, out.message = errcode.ClusterAuthorizationFailed, kerr.ClusterAuthorizationFailed.Description
@@ -97,7 +97,7 @@ func (s *Server) alteredReply(c *step.Context, f *forward, body []byte) {
 	resp := kmsg.ResponseForKey(f.key)
 	resp.SetVersion(f.version)
 	if err := resp.ReadFrom(body); err != nil {
-		c.Logf(edge.Error, "the controller's answer to %s: %v", kmsg.NameForKey(f.key), err)
+		c.Logf(edge.Error, "the controller's response to %s: %v", kmsg.NameForKey(f.key), err)
 		s.responder.Disconnect(c, f.request)
 		return
 	}

@@ -60,7 +60,7 @@ func newQuotaFilter(req *kmsg.DescribeClientQuotasRequest) (f quotaFilter, wrong
 		case c.MatchType < kmsg.QuotasMatchTypeExact || c.MatchType > kmsg.QuotasMatchTypeAny:
 			return f, kerr.InvalidRequest, fmt.Sprintf("Unknown match type %d", c.MatchType)
 		case (c.Match != nil) != (c.MatchType == kmsg.QuotasMatchTypeExact):
-			return f, kerr.InvalidRequest, "A name to match goes with the match type EXACT, and only with that."
+			return f, kerr.InvalidRequest, "A name is required for the match type EXACT, and not allowed for others."
 		}
 		wanted.Given = true
 		if c.Match != nil {
@@ -69,7 +69,7 @@ func newQuotaFilter(req *kmsg.DescribeClientQuotasRequest) (f quotaFilter, wrong
 		f.any.Part(c.EntityType).Given = c.MatchType == kmsg.QuotasMatchTypeAny
 	}
 	if f.wanted.IP.Given && (f.wanted.User.Given || f.wanted.ClientID.Given) {
-		return f, kerr.InvalidRequest, "An IP address has no quota together with a user or a client id."
+		return f, kerr.InvalidRequest, "An IP quota cannot be combined with a user or a client id."
 	}
 	return f, nil, ""
 }

@@ -50,7 +50,7 @@ func (s *Server) forward(c *step.Context, r *conn.Request) {
 
 func (s *Server) forwardBody(c *step.Context, r *conn.Request, body []byte, refused []refusedConfig) {
 	if len(s.forwards) >= maxForwards {
-		conn.Refuse(s.responder, c, r, "%d requests are being forwarded already", maxForwards)
+		conn.Refuse(s.responder, c, r, "%d requests are already being forwarded", maxForwards)
 		return
 	}
 	s.nextToken++
@@ -144,7 +144,7 @@ func (f *forward) open(r *caller.Reply) (body []byte, err error) {
 		return nil, fmt.Errorf("malformed envelope: %w", err)
 	}
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-		return nil, fmt.Errorf("the envelope is refused: %w", err)
+		return nil, fmt.Errorf("the envelope was rejected: %w", err)
 	}
 	_, body, err = wire.ParseResponseHeader(resp.ResponseData, f.key, f.version)
 	return body, err

@@ -237,13 +237,14 @@ func (s *Server) Handle(c *step.Context, r *conn.Request) {
 	}
 	switch strange := r.Version < k.Min || r.Version > k.Max; {
 	case k.handle == nil:
-		conn.Refuse(s.responder, c, r, "API key %d is not served", r.Key)
+		conn.Refuse(s.responder, c, r, "API key %d is not supported", r.Key)
 	case strange && r.Key == int16(kmsg.ApiVersions):
 		s.apiVersionsUnsupported(c, r)
 	case strange:
 		conn.Refuse(s.responder, c, r, "%s version %d is not in %d..%d", kmsg.NameForKey(r.Key), r.Version, k.Min, k.Max)
 	case r.Key != wire.KeyProduce && len(r.Body) > s.structureBytesMax:
-		conn.Refuse(s.responder, c, r, "%s has %d bytes, at most %d are decoded: ask for less at a time, or raise queued.max.request.bytes to %d times that",
+		conn.Refuse(s.responder, c, r, "%s has %d bytes and the limit is %d: send smaller requests, or raise "+
+			"queued.max.request.bytes to %d times that size",
 			kmsg.NameForKey(r.Key), len(r.Body), s.structureBytesMax, wire.StructureExpansionMax)
 	default:
 		k.handle(s, c, r)

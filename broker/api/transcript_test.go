@@ -155,7 +155,7 @@ func (d *desk) run(t *testing.T, data *datadriven.TestData) string {
 			}
 			d.server.Timer(d.context(), id)
 		}
-	case "reply": // the controller's answer to the last call
+	case "reply": // the controller's response to the last call
 		call := d.calls[len(d.calls)-1]
 		resp := kmsg.ResponseForKey(call.Key)
 		resp.SetVersion(call.Version)

@@ -133,7 +133,7 @@ func (a *Authenticator) Admits(c *step.Context, r *conn.Request) bool {
 	case s.Admitted && c.Now < s.ExpiresAt:
 		return true
 	case s.Admitted:
-		c.Logf(edge.Info, "closing connection of %s at %s: the session has ended and was not renewed", s.Principal, r.Peer)
+		c.Logf(edge.Info, "closing connection of %s at %s: the session expired without re-authentication", s.Principal, r.Peer)
 	case p.state == handshake && kmsg.Key(r.Key) == kmsg.ApiVersions && len(r.Body) <= int(p.listener.Sasl.ReceiveBytesMax):
 		return true
 	default:
@@ -153,7 +153,7 @@ func (a *Authenticator) prove(c *step.Context, p *peer, r *conn.Request) {
 		key == kmsg.SASLAuthenticate && (r.Version < 0 || r.Version > authenticateVersionMax),
 		len(r.Body) > int(p.listener.Sasl.ReceiveBytesMax), read(req, r) != nil,
 		(p.state == tokens) != (key == kmsg.SASLAuthenticate) && p.state != admitted:
-		c.Logf(edge.Info, "closing connection of %s: %s version %d is malformed, or out of place in an exchange", r.Peer, kmsg.NameForKey(r.Key), r.Version)
+		c.Logf(edge.Info, "closing connection of %s: %s version %d is malformed or out of order in the SASL exchange", r.Peer, kmsg.NameForKey(r.Key), r.Version)
 		a.conns.Disconnect(c, r.ID)
 		return
 	}

@@ -22,7 +22,7 @@ type Login struct {
 // is the one that names the mechanism.
 func NewLogin(listener, property string, mechanism sasl.Mechanism, s *config.Sasl, nonces *security.Nonces) (*Login, error) {
 	if mechanism == "" {
-		return nil, fmt.Errorf("listener %s is SASL: %s must say how this node authenticates itself there", listener, property)
+		return nil, fmt.Errorf("listener %s is SASL: %s must name the mechanism that this node uses on it", listener, property)
 	}
 	if mechanism == sasl.OAuthBearer {
 		if s.Token.Value == "" {

@@ -78,7 +78,7 @@ func (k *Caller) exchanged(c *step.Context, l *link, p *sentCall, body []byte) {
 	}
 	switch {
 	case err != nil:
-		c.Logf(edge.Error, "node %d does not let this one in: %v", l.to, err)
+		c.Logf(edge.Error, "node %d rejected this node's authentication: %v", l.to, err)
 		c.Out.Close = append(c.Out.Close, l.conn)
 		k.lost(c, l, Disconnected)
 	case done:
@@ -102,17 +102,17 @@ func exchangeAnswer(p *sentCall, body []byte) (answer []byte, lifetime time.Dura
 		resp := kmsg.NewPtrSASLHandshakeResponse()
 		resp.SetVersion(p.version)
 		if err := resp.ReadFrom(body); err != nil {
-			return nil, 0, fmt.Errorf("malformed answer to the handshake: %w", err)
+			return nil, 0, fmt.Errorf("malformed handshake response: %w", err)
 		}
 		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-			return nil, 0, fmt.Errorf("%w; it speaks %q", err, resp.SupportedMechanisms)
+			return nil, 0, fmt.Errorf("%w; it supports %q", err, resp.SupportedMechanisms)
 		}
 		return nil, 0, nil
 	}
 	resp := kmsg.NewPtrSASLAuthenticateResponse()
 	resp.SetVersion(p.version)
 	if err := resp.ReadFrom(body); err != nil {
-		return nil, 0, fmt.Errorf("malformed answer to a token: %w", err)
+		return nil, 0, fmt.Errorf("malformed SASL response: %w", err)
 	}
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		if resp.ErrorMessage != nil {

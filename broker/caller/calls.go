@@ -32,7 +32,7 @@ const (
 	connectTimeout = 10 * time.Second
 )
 
-var errUnasked = errors.New("a response that nobody asked for")
+var errUnasked = errors.New("unexpected response")
 
 // Address is where a node listens for other nodes.
 type Address struct {

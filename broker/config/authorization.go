@@ -57,9 +57,9 @@ func (p *Principals) Parse(text string) error {
 func authorizationRows() []Row[Broker] {
 	return []Row[Broker]{
 		{Property{Name: "allow.everyone.if.no.acl.found", Type: TypeBoolean, Default: "false",
-			Doc: "Whether a resource that no ACL is about is open to everybody, once there is an authorizer."}, func(b *Broker) any { return &b.Authorization.AllowEveryone }},
+			Doc: "With an authorizer, whether all principals may access a resource that has no ACL."}, func(b *Broker) any { return &b.Authorization.AllowEveryone }},
 		{Property{Name: "authorizer.class.name", Type: TypeString, Null: true, Valid: authorizerNames[1:],
-			Doc: "Who decides what a principal may do. Once it is set, everything is denied that no ACL allows, but to super.users."}, func(b *Broker) any { return OneOf(&b.Authorization.Authorizer, authorizerNames[:]) }},
+			Doc: "The authorizer. Once it is set, everything that no ACL allows is denied, except to super.users."}, func(b *Broker) any { return OneOf(&b.Authorization.Authorizer, authorizerNames[:]) }},
 		{Property{Name: "super.users", Type: TypeString, Default: "",
 			Doc: "Principals that may do everything, separated by semicolons: User:admin;User:broker. Brokers and controllers must be among them, or have CLUSTER_ACTION on the cluster."}, func(b *Broker) any { return &b.Authorization.SuperUsers }},
 	}

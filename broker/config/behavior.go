@@ -34,16 +34,18 @@ func behaviorRows() []Row[Broker] {
 	const simulated = " -1 leaves it to the operating system. Only a simulation with the apache-kafka behavior applies it."
 	return []Row[Broker]{
 		{Property{Name: BehaviorProperty, Type: TypeString, Default: BehaviorWindtunnel.String(), Valid: behaviorNames[:],
-			Doc: "Whose rule the node follows where Apache Kafka and Windtunnel differ; see fidelity.md. A scenario sets it with cluster.behavior. Not one of Kafka's."},
+			Doc: "Which rules the node follows where Apache Kafka and Windtunnel differ; see fidelity.md. A scenario sets it " +
+				"with cluster.behavior. Not a Kafka property."},
 			func(b *Broker) any { return OneOf(&b.Behavior, behaviorNames[:]) }},
 		{Property{Name: "initial.broker.registration.timeout.ms", Type: TypeInt, Default: "60000", Min: 1,
-			Doc: "How long a starting broker tries to register before it exits. Only the apache-kafka behavior applies it; ours keeps trying."},
+			Doc: "How long a starting broker tries to register before it exits. Only the apache-kafka behavior applies it; the " +
+				"windtunnel behavior keeps trying."},
 			func(b *Broker) any { return &b.InitialRegistrationTimeoutMillis }},
 		{Property{Name: "num.network.threads", Type: TypeInt, Default: "3", Min: 1, Max: networkThreadsMax,
 			Doc: "How many threads serve a broker's connections; a fetch that misses the page cache blocks its thread. Only a simulation with the apache-kafka behavior applies it."},
 			func(b *Broker) any { return &b.NetworkThreads }},
 		{Property{Name: "num.recovery.threads.per.data.dir", Type: TypeInt, Default: "2", Min: 1,
-			Doc: "How many logs a starting broker recovers at a time. Only the apache-kafka behavior applies it; ours recovers eight."},
+			Doc: "How many logs a starting broker recovers at a time. Only the apache-kafka behavior applies it; the windtunnel behavior recovers eight."},
 			func(b *Broker) any { return &b.RecoveryThreads }},
 		{Property{Name: "num.replica.fetchers", Type: TypeInt, Default: "1", Min: 1, Max: ReplicaFetchersMax,
 			Doc: "How many connections a follower opens to each leader, with one fetch in flight on each."},

@@ -10,10 +10,11 @@ import (
 // clientMetricsTable has what a subscription to metrics of clients says (KIP-714). It is kept and
 // shown: no client is asked for metrics.
 var clientMetricsTable = NewTable("property of client metrics", []Row[clientMatch]{
-	{Property{Name: "interval.ms", Type: TypeInt, Default: "300000", Min: 100, Max: 3_600_000, Doc: "How often clients are to push their metrics."}, nil},
-	{Property{Name: "match", Type: TypeList, Doc: "Which clients are meant: a list of selector=pattern, such as client_id=app.*; without it all."},
+	{Property{Name: "interval.ms", Type: TypeInt, Default: "300000", Min: 100, Max: 3_600_000, Doc: "How often clients push their metrics."}, nil},
+	{Property{Name: "match", Type: TypeList, Doc: "The clients that it applies to, as a list of selector=pattern such as " +
+		"client_id=app.*; the default is all."},
 		func(m *clientMatch) any { return m }},
-	{Property{Name: "metrics", Type: TypeList, Doc: "What the names of the metrics begin with; * for all of them."}, nil},
+	{Property{Name: "metrics", Type: TypeList, Doc: "Prefixes of the metric names; * for all."}, nil},
 })
 
 // clientMatch is a list of what is asked of clients.

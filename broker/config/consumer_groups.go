@@ -25,13 +25,15 @@ func (g *ConsumerGroups) Downgrades() bool {
 func consumerGroupRows() []Row[Broker] {
 	return append(membershipRows("consumer", func(g *Groups) *Membership { return &g.ConsumerGroups.Membership }),
 		Row[Broker]{Property{Name: "group.consumer.assignors", Type: TypeList, Default: "uniform,range", Valid: []string{"uniform", "range"},
-			Doc: "The assignors that members of consumer groups may ask for; the first is for groups whose members do not."},
+			Doc: "The assignors that members of consumer groups may request; the first is the default."},
 			func(b *Broker) any { return &b.ConsumerGroups.Assignors }},
 		Row[Broker]{Property{Name: "group.consumer.migration.policy", Type: TypeString, Default: "bidirectional", Valid: migrationPolicies[:],
-			Doc: "Which groups of consumers are migrated while they have members: classic ones when a member joins that speaks the consumer protocol (upgrade), consumer groups when the last such member has gone (downgrade), both or none."},
+			Doc: "Which online migrations are allowed: classic to consumer when a consumer-protocol member joins (upgrade), back " +
+				"when the last such member leaves (downgrade), both or neither."},
 			func(b *Broker) any { return &b.ConsumerGroups.MigrationPolicy }},
 		groupRow("consumer.max.size", "2147483647", 1, "The most members in one consumer group.",
 			func(g *Groups) any { return &g.ConsumerGroups.SizeMax }),
-		groupRow("consumer.regex.refresh.interval.ms", "600000", 10_000, "How long the topics of a consumer group's regular expressions stay as they are although no new topic has come, so that rights that have changed count.",
+		groupRow("consumer.regex.refresh.interval.ms", "600000", 10_000, "How often a consumer group's regular expressions are "+
+			"resolved again even without new topics, so that ACL changes take effect.",
 			func(g *Groups) any { return &g.ConsumerGroups.RegexRefreshIntervalMillis }))
 }

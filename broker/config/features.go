@@ -154,7 +154,7 @@ func Supports(features []Feature, wanted FeatureLevel) string {
 	i := slices.IndexFunc(features, func(f Feature) bool { return f.Name == wanted.Name })
 	switch {
 	case i < 0:
-		return "does not know " + wanted.Name
+		return "does not support " + wanted.Name
 	case wanted.Level < features[i].Min || wanted.Level > features[i].Max:
 		return fmt.Sprintf("supports levels %d to %d", features[i].Min, features[i].Max)
 	}
@@ -173,7 +173,7 @@ func (l FeatureLevels) Refuse(wanted FeatureLevel, down bool, next FeatureLevels
 	case wanted.Name == MetadataVersion:
 		for _, v := range slices.Backward(metadataChanges) {
 			if wanted.Level < v && v <= now {
-				return fmt.Sprintf("it is at %d, and there is no way back behind %d, with which the metadata changed", now, v)
+				return fmt.Sprintf("it is at %d, and cannot go below %d, which changed the metadata format", now, v)
 			}
 		}
 		return ""
@@ -212,7 +212,7 @@ func ParseFeatureLevel(kv KV) (FeatureLevel, error) {
 		for _, f := range features {
 			names = append(names, f.Name)
 		}
-		return FeatureLevel{}, fmt.Errorf("%q is no feature; there are %s", kv.Name, strings.Join(names, ", "))
+		return FeatureLevel{}, fmt.Errorf("%q is not a feature; the features are %s", kv.Name, strings.Join(names, ", "))
 	}
 	f := &features[i]
 	n, err := strconv.ParseInt(kv.Value, 10, 16)

@@ -56,11 +56,11 @@ func ownRow(name, value string, least int64, doc string, field func(*Groups) any
 
 func membershipGroupRows(kind string, of func(*Groups) *Membership) []Row[Groups] {
 	return []Row[Groups]{
-		ownRow(kind+".assignment.interval.ms", "1000", 0, "How long at least the group keeps an assignment before it is given the next.",
+		ownRow(kind+".assignment.interval.ms", "1000", 0, "The shortest time between two assignments of the group.",
 			func(g *Groups) any { return &of(g).AssignmentIntervalMillis }),
-		ownRow(kind+".heartbeat.interval.ms", "5000", 1, "How often members of the group are told to send heartbeats.",
+		ownRow(kind+".heartbeat.interval.ms", "5000", 1, "The heartbeat interval of the group's members.",
 			func(g *Groups) any { return &of(g).HeartbeatIntervalMillis }),
-		ownRow(kind+".session.timeout.ms", "45000", 1, "How long a member of the group may be silent before it is put out.",
+		ownRow(kind+".session.timeout.ms", "45000", 1, "How long a member of the group may go without a heartbeat before it is removed.",
 			func(g *Groups) any { return &of(g).SessionTimeoutMillis }),
 	}
 }
@@ -151,23 +151,23 @@ func membershipRows(kind string, of func(*Groups) *Membership) []Row[Broker] {
 		return groupRow(kind+"."+name, value, least, doc, func(g *Groups) any { return field(of(g)) })
 	}
 	return []Row[Broker]{
-		row("assignment.interval.ms", "1000", 0, "How long at least a "+kind+" group keeps an assignment before it is given the next.",
+		row("assignment.interval.ms", "1000", 0, "The shortest time between two assignments of a "+kind+" group.",
 			func(m *Membership) any { return &m.AssignmentIntervalMillis }),
-		row("min.assignment.interval.ms", "0", 0, "The shortest assignment interval of a single group.",
+		row("min.assignment.interval.ms", "0", 0, "The shortest assignment interval that a group may set.",
 			func(m *Membership) any { return &m.MinAssignmentIntervalMillis }),
-		row("max.assignment.interval.ms", "15000", 0, "The longest assignment interval of a single group.",
+		row("max.assignment.interval.ms", "15000", 0, "The longest assignment interval that a group may set.",
 			func(m *Membership) any { return &m.MaxAssignmentIntervalMillis }),
-		row("heartbeat.interval.ms", "5000", 1, "How often members of "+kind+" groups are told to send heartbeats.",
+		row("heartbeat.interval.ms", "5000", 1, "The heartbeat interval of members of "+kind+" groups.",
 			func(m *Membership) any { return &m.HeartbeatIntervalMillis }),
-		row("min.heartbeat.interval.ms", "5000", 1, "The shortest heartbeat interval of a single group.",
+		row("min.heartbeat.interval.ms", "5000", 1, "The shortest heartbeat interval that a group may set.",
 			func(m *Membership) any { return &m.MinHeartbeatIntervalMillis }),
-		row("max.heartbeat.interval.ms", "15000", 1, "The longest heartbeat interval of a single group.",
+		row("max.heartbeat.interval.ms", "15000", 1, "The longest heartbeat interval that a group may set.",
 			func(m *Membership) any { return &m.MaxHeartbeatIntervalMillis }),
-		row("session.timeout.ms", "45000", 1, "How long a member of a "+kind+" group may be silent before it is put out.",
+		row("session.timeout.ms", "45000", 1, "How long a member of a "+kind+" group may go without a heartbeat before it is removed.",
 			func(m *Membership) any { return &m.SessionTimeoutMillis }),
-		row("min.session.timeout.ms", "45000", 1, "The shortest session timeout of a single group.",
+		row("min.session.timeout.ms", "45000", 1, "The shortest session timeout that a group may set.",
 			func(m *Membership) any { return &m.MinSessionTimeoutMillis }),
-		row("max.session.timeout.ms", "60000", 1, "The longest session timeout of a single group.",
+		row("max.session.timeout.ms", "60000", 1, "The longest session timeout that a group may set.",
 			func(m *Membership) any { return &m.MaxSessionTimeoutMillis }),
 	}
 }

@@ -16,11 +16,11 @@ func LevelRows[T any](levels func(*T) *record.Levels) []Row[T] {
 	}
 	return []Row[T]{
 		row(record.Gzip, "-1", -1, record.GzipLevelMax, func(t *T) any { return (*gzipLevel)(&levels(t).Gzip) },
-			"How hard gzip tries: 1 is fastest, 9 smallest, -1 the codec's default."),
+			"The gzip level: 1 is fastest, 9 smallest, -1 the codec's default."),
 		row(record.Lz4, "9", record.Lz4LevelMin, record.Lz4LevelMax, func(t *T) any { return &levels(t).Lz4 },
-			"How hard lz4 tries: 9 is its fast compressor, every other level searches longer, 10 and 11 more than 1 to 8, and 12 to 17 most."),
+			"The lz4 level. 9 uses the fast compressor. 1 to 8, 10 to 11, and 12 to 17 search increasingly harder."),
 		row(record.Zstd, "3", record.ZstdLevelMin, record.ZstdLevelMax, func(t *T) any { return &levels(t).Zstd },
-			"How hard zstd tries: below 3, from 3, from 6 or from 10 on; levels within one of the four are alike."),
+			"The zstd level. There are four steps: below 3, 3 to 5, 6 to 9, and 10 or more."),
 	}
 }
 

@@ -20,7 +20,7 @@ func shareCoordinatorRows() []Row[Broker] {
 	}
 	return []Row[Broker]{
 		row(Property{Name: "cold.partition.snapshot.interval.ms", Type: TypeInt, Default: "300000", Min: 1,
-			Doc: "How old the snapshot of a share-partition becomes that nobody changes; another one lets what lies before it be deleted."},
+			Doc: "How often an idle share-partition gets a new snapshot, so that older records can be deleted."},
 			func(s *ShareCoordinator) any { return &s.ColdIntervalMillis }),
 		row(Property{Name: "snapshot.update.records.per.snapshot", Type: TypeInt, Default: "500", Max: 500,
 			Doc: "How many updates of a share-partition are written between two snapshots."},
@@ -30,13 +30,13 @@ func shareCoordinatorRows() []Row[Broker] {
 		row(Property{Name: "state.topic.num.partitions", Type: TypeInt, Default: "50", Min: 1,
 			Doc: "Partitions of __share_group_state."}, func(s *ShareCoordinator) any { return &s.TopicPartitions }),
 		row(Property{Name: "state.topic.prune.interval.ms", Type: TypeInt, Default: "300000", Min: 1,
-			Doc: "How often what is not needed any more is deleted from __share_group_state."}, func(s *ShareCoordinator) any { return &s.PruneIntervalMillis }),
+			Doc: "How often obsolete records are deleted from __share_group_state."}, func(s *ShareCoordinator) any { return &s.PruneIntervalMillis }),
 		row(Property{Name: "state.topic.replication.factor", Type: TypeShort, Default: "3", Min: 1,
 			Doc: "Replicas of __share_group_state."}, func(s *ShareCoordinator) any { return &s.TopicReplicationFactor }),
 		row(Property{Name: "state.topic.segment.bytes", Type: TypeInt, Default: "104857600", Min: 1 << 20,
-			Doc: "Segment size of __share_group_state; the least is that of other topics, as with offsets.topic.segment.bytes."},
+			Doc: "Segment size of __share_group_state; the minimum is that of any topic."},
 			func(s *ShareCoordinator) any { return &s.TopicSegmentBytes }),
 		row(Property{Name: "write.timeout.ms", Type: TypeInt, Default: "5000", Min: 1,
-			Doc: "How long what is written of a share-partition waits for its replicas before it fails."}, func(s *ShareCoordinator) any { return &s.WriteTimeoutMillis }),
+			Doc: "How long a write of share-partition state waits for its replicas before it fails."}, func(s *ShareCoordinator) any { return &s.WriteTimeoutMillis }),
 	}
 }

@@ -44,8 +44,9 @@ func (k *TagKeys) Parse(text string) error {
 }
 
 const (
-	streamsLagDoc  = "How many records the state of a task may be behind for the application to count it as complete."
-	streamsTagsDoc = "The client tags that members are to have, so that a newer release can spread standby tasks over them; members are told which they lack."
+	streamsLagDoc  = "How many records a task's state may lag and still count as caught up."
+	streamsTagsDoc = "The client tags that members should have for rack-aware standby assignment. Members are notified of " +
+		"missing tags; the assignor does not use them."
 )
 
 // streamsOwnRows are those of a single group.
@@ -54,11 +55,11 @@ func streamsOwnRows() []Row[Groups] {
 	lag.Type = TypeLong
 	return []Row[Groups]{
 		lag,
-		ownRow("streams.initial.rebalance.delay.ms", "3000", 0, "How long the group waits for other members when it gets its first.",
+		ownRow("streams.initial.rebalance.delay.ms", "3000", 0, "How long a new group waits for more members before its first assignment.",
 			func(g *Groups) any { return &g.StreamsGroups.InitialRebalanceDelayMillis }),
-		ownRow("streams.num.standby.replicas", "0", 0, "How many members keep the state of a task besides who works on it.",
+		ownRow("streams.num.standby.replicas", "0", 0, "The number of standby replicas of each task.",
 			func(g *Groups) any { return &g.StreamsGroups.StandbyReplicas }),
-		ownRow("streams.task.offset.interval.ms", "60000", 1, "How often members tell how far they have read the states of tasks.",
+		ownRow("streams.task.offset.interval.ms", "60000", 1, "How often members report their task offsets.",
 			func(g *Groups) any { return &g.StreamsGroups.TaskOffsetIntervalMillis }),
 		{Property{Name: "streams.rack.aware.assignment.tags", Type: TypeList, Synonyms: []Synonym{{"group.streams.rack.aware.assignment.tags", 1}}, Doc: streamsTagsDoc},
 			func(g *Groups) any { return &g.StreamsGroups.RackAwareTags }},
@@ -82,14 +83,14 @@ func streamsBrokerRows() []Row[Broker] {
 			func(b *Broker) any { return &b.StreamsGroups.RackAwareTags }},
 		row("max.size", "2147483647", 1, "The most members in one streams group.",
 			func(g *StreamsGroups) any { return &g.SizeMax }),
-		row("initial.rebalance.delay.ms", "3000", 0, "How long a streams group waits for other members when it gets its first.",
+		row("initial.rebalance.delay.ms", "3000", 0, "How long a new streams group waits for more members before its first assignment.",
 			func(g *StreamsGroups) any { return &g.InitialRebalanceDelayMillis }),
-		row("num.standby.replicas", "0", 0, "How many members of a streams group keep the state of a task besides who works on it.",
+		row("num.standby.replicas", "0", 0, "The number of standby replicas of each task in a streams group.",
 			func(g *StreamsGroups) any { return &g.StandbyReplicas }),
-		row("max.standby.replicas", "2", 0, "The most such members in a single group.",
+		row("max.standby.replicas", "2", 0, "The most standby replicas that a group may set.",
 			func(g *StreamsGroups) any { return &g.MaxStandbyReplicas }),
-		row("task.offset.interval.ms", "60000", 1, "How often members of streams groups tell how far they have read the states of tasks.",
+		row("task.offset.interval.ms", "60000", 1, "How often members of streams groups report their task offsets.",
 			func(g *StreamsGroups) any { return &g.TaskOffsetIntervalMillis }),
-		row("min.task.offset.interval.ms", "15000", 1, "The shortest such interval of a single group.",
+		row("min.task.offset.interval.ms", "15000", 1, "The shortest task offset interval that a group may set.",
 			func(g *StreamsGroups) any { return &g.MinTaskOffsetIntervalMillis }))
 }

@@ -30,7 +30,7 @@ func (t *change) createACLs(req *kmsg.CreateACLsRequest) kmsg.Response {
 		_, twice := added[b]
 		f := t.checkACL(&b)
 		if f == nil && len(t.image.ACLs)+len(records) >= aclsMax {
-			f = fail(kerr.InvalidRequest, "A cluster can have %d ACLs.", aclsMax)
+			f = fail(kerr.InvalidRequest, "A cluster can have at most %d ACLs.", aclsMax)
 		}
 		switch {
 		case f != nil:
@@ -60,7 +60,7 @@ func (t *change) checkACL(b *acl.Binding) *failure {
 		return fail(kerr.UnsupportedVersion, "An ACL for a network needs metadata.version %d.", metadataOfNetworks)
 	}
 	if _, ok := acl.Network(b.Host); !ok {
-		return fail(kerr.InvalidRequest, "Invalid ACL: the host %q is no network, such as 10.0.0.0/8.", b.Host)
+		return fail(kerr.InvalidRequest, "Invalid ACL: the host %q is not a network such as 10.0.0.0/8.", b.Host)
 	}
 	return nil
 }

@@ -146,7 +146,7 @@ func (k *Controller) startTask(c *step.Context, kind uint8, period time.Duration
 func (k *Controller) resign(c *step.Context) {
 	a := k.active
 	k.active = nil
-	c.Logf(edge.Info, "controller: no longer active at term %d, %d requests unanswered", a.term, len(a.pending))
+	c.Logf(edge.Info, "controller: no longer active at term %d, %d requests were pending", a.term, len(a.pending))
 	for i := range a.pending {
 		p := &a.pending[i]
 		k.notController(c, &p.to, p.request)

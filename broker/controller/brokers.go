@@ -71,7 +71,7 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 		// cleanly, and may have lost records that it had acknowledged (KIP-966).
 		// Without a registration there is no telling at all.
 		if old != nil {
-			t.c.Logf(edge.Warn, "controller: broker %d comes back from an unclean shutdown", old.ID)
+			t.c.Logf(edge.Warn, "controller: broker %d registered after an unclean shutdown", old.ID)
 		}
 		if !t.k.cfg.Broker.Bugs.Has(bugs.TrustUncleanShutdown) {
 			t.changePartitions(transition{removed: nobody, unclean: req.BrokerID, added: nobody})
@@ -152,7 +152,7 @@ func (t *change) fence(b *meta.Broker) {
 }
 
 func (t *change) unfence(b *meta.Broker) {
-	t.c.Logf(edge.Info, "controller: broker %d serves, with epoch %d", b.ID, b.Epoch)
+	t.c.Logf(edge.Info, "controller: broker %d is unfenced with epoch %d", b.ID, b.Epoch)
 	t.add(&meta.BrokerRegistrationChangeRecord{BrokerID: b.ID, BrokerEpoch: b.Epoch, Fenced: meta.FencingUnfence})
 	t.changePartitions(transition{removed: nobody, unclean: nobody, added: b.ID})
 }
@@ -162,7 +162,7 @@ func (t *change) unfence(b *meta.Broker) {
 // may at once.
 func (t *change) controlledShutdown(b *meta.Broker, s *session) bool {
 	if !b.InControlledShutdown && t.leads(b.ID) {
-		t.c.Logf(edge.Info, "controller: broker %d wants to stop, its leaderships go to others", b.ID)
+		t.c.Logf(edge.Info, "controller: broker %d began a controlled shutdown; moving its leaderships", b.ID)
 		t.add(&meta.BrokerRegistrationChangeRecord{
 			BrokerID: b.ID, BrokerEpoch: b.Epoch, Fenced: meta.FencingNoChange, InControlledShutdown: true,
 		})
@@ -175,7 +175,7 @@ func (t *change) controlledShutdown(b *meta.Broker, s *session) bool {
 	if t.leads(b.ID) || t.lowestActiveOffset() < s.shutdownOffset {
 		return false
 	}
-	t.c.Logf(edge.Info, "controller: broker %d leads nothing any more and may stop", b.ID)
+	t.c.Logf(edge.Info, "controller: broker %d leads no partitions and may shut down", b.ID)
 	t.fence(b)
 	return true
 }

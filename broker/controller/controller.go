@@ -174,7 +174,8 @@ func (k *Controller) logStranger(c *step.Context, r *conn.Request) {
 		return
 	}
 	k.strangerQuiet = c.Now.Add(strangerLogPause)
-	c.Logf(edge.Warn, "controller: closing connections of %s at %s, who may not take part in the quorum: it needs ClusterAction on the cluster, or a place in super.users",
+	c.Logf(edge.Warn, "controller: closing connections of %s at %s, which is not authorized for the quorum: it needs "+
+		"ClusterAction on the cluster, or an entry in super.users",
 		r.Session.Principal, r.Peer)
 }
 

@@ -165,7 +165,7 @@ func (k *Controller) tokensTimer(c *step.Context) {
 			interval = min(interval, tokensPause)
 			break
 		}
-		c.Logf(edge.Info, "controller: delegation token %s of %s has ended", token.ID, token.Owner)
+		c.Logf(edge.Info, "controller: delegation token %s of %s has expired", token.ID, token.Owner)
 		records = append(records, &meta.RemoveDelegationTokenRecord{ID: token.ID})
 	}
 	t.add(records...)

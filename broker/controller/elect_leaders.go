@@ -101,7 +101,7 @@ func (k *Controller) balanceTimer(c *step.Context) {
 	}
 	k.setTimer(c, timerBalance, interval)
 	if len(t.records) > 0 {
-		c.Logf(edge.Info, "controller: %d leaderships go back to their preferred leaders", len(t.records))
+		c.Logf(edge.Info, "controller: moving %d partitions back to their preferred leaders", len(t.records))
 	}
 	k.propose(t)
 	k.drive(c)

@@ -49,7 +49,7 @@ func (k *Controller) envelope(c *step.Context, r *conn.Request) {
 	}
 	k.gate.SetBindings(k.image.ACLs)
 	if !k.gate.MayCluster(r.Session, acl.ClusterAction) {
-		c.Logf(edge.Warn, "controller: %s at %s may not forward requests of others", r.Session.Principal, r.Peer)
+		c.Logf(edge.Warn, "controller: %s at %s is not authorized to forward requests", r.Session.Principal, r.Peer)
 		k.refuseEnvelope(c, r.ID, kerr.ClusterAuthorizationFailed)
 		return
 	}

@@ -164,7 +164,7 @@ func (s *segment) replay(payload []byte, first bool) error {
 		kind := payload[0]
 		n, used := binary.Uvarint(payload[1:])
 		if used <= 0 || n > uint64(len(payload)-1-used) || i >= itemsPerFrame {
-			return errors.New("items are cut short")
+			return errors.New("items are truncated")
 		}
 		data := payload[1+used : 1+used+int(n)]
 		payload = payload[1+used+int(n):]

@@ -30,7 +30,7 @@ func (k *Controller) receive(c *step.Context, r *conn.Request) {
 	for i := 0; len(body) > 0 && i < raftGroupMax && !k.halted; i++ {
 		n, used := binary.Uvarint(body)
 		if used <= 0 || n > uint64(len(body)-used) {
-			c.Logf(edge.Warn, "metadata log: raft messages from %s are cut short", r.Peer)
+			c.Logf(edge.Warn, "metadata log: raft messages from %s are truncated", r.Peer)
 			break
 		}
 		m := new(pb.Message)
@@ -40,7 +40,7 @@ func (k *Controller) receive(c *step.Context, r *conn.Request) {
 			err = errUnacceptable
 		}
 		if err != nil {
-			c.Logf(edge.Warn, "metadata log: a raft message of type %s from node %d to node %d by %s is refused: %v",
+			c.Logf(edge.Warn, "metadata log: rejected a raft message of type %s from node %d to node %d, sent by %s: %v",
 				m.GetType(), nodeID(m.GetFrom()), nodeID(m.GetTo()), r.Peer, err)
 			continue
 		}
@@ -106,8 +106,8 @@ func (k *Controller) meetAnother(c *step.Context, m *pb.Message) {
 
 // outvoted ends a node that has committed what a leader lacks.
 func (k *Controller) outvoted(c *step.Context, index uint64, leader *pb.Message) {
-	k.halt(c, "metadata log: offset %d was committed here, and node %d leads without it: has an older copy of a disk, or an empty one, "+
-		"been put in the place of other controllers'? To go on without what was lost, remove %s of this node", index, nodeID(leader.GetFrom()), Dir)
+	k.halt(c, "metadata log: offset %d was committed here, but node %d leads without it: were other controllers' disks "+
+		"emptied or restored from older backups? To continue without the lost metadata, remove %s on this node", index, nodeID(leader.GetFrom()), Dir)
 }
 
 func (k *Controller) stepMessage(c *step.Context, m *pb.Message) {
@@ -179,7 +179,7 @@ func (k *Controller) contradicts(m *pb.Message) (index uint64, found bool) {
 func (k *Controller) protest(c *step.Context, m *pb.Message) {
 	if !k.quorum.protested {
 		k.quorum.protested = true
-		c.Logf(edge.Warn, "metadata log: the leader knows us to have offset %d, we have %d: the disk was replaced",
+		c.Logf(edge.Warn, "metadata log: the leader expects this node to have offset %d, but it has %d: the disk was replaced",
 			m.GetCommit(), k.lastIndex())
 	}
 	k.send(c, []*pb.Message{{

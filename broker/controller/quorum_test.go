@@ -404,7 +404,7 @@ func TestCommittedAndLost(t *testing.T) {
 		}
 		w.boot(knows.index)
 		w.run(5 * time.Second)
-		if !strings.Contains(knows.halted, "an older copy") || w.active() == nil {
+		if !strings.Contains(knows.halted, "older backups") || w.active() == nil {
 			t.Fatalf("seed %d: halted %q\n%s", seed, knows.halted, w.notes.String())
 		}
 		knows.halted, knows.disk = "", newToyDisk() // as it says
@@ -445,7 +445,7 @@ func TestTwoDisksLost(t *testing.T) {
 			w.run(5 * time.Second)
 		}
 		for starts := range int32(3) {
-			if n := w.active(); !strings.Contains(knows.halted, "an older copy of a disk, or an empty one") || n == nil || n == knows {
+			if n := w.active(); !strings.Contains(knows.halted, "emptied or restored from older backups") || n == nil || n == knows {
 				t.Fatalf("seed %d: away %v, %d entries, started again %d times: halted %q", seed, away, entries, starts, knows.halted)
 			}
 			for id := range int32(entries + 4) {

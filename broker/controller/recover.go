@@ -93,7 +93,7 @@ func (k *Controller) readNewest(c *step.Context) {
 func (k *Controller) skip(c *step.Context, why string) {
 	v := k.journal.recover
 	if len(v.segments) > 0 {
-		c.Logf(edge.Warn, "metadata log: %s is incomplete (%s): the roll to it was cut short", v.newest, why)
+		c.Logf(edge.Warn, "metadata log: %s is incomplete (%s): the segment roll was interrupted", v.newest, why)
 		k.readNewest(c)
 		return
 	}

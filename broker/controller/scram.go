@@ -42,7 +42,7 @@ func (t *change) alterUserScramCredentials(req *kmsg.AlterUserSCRAMCredentialsRe
 	for i := range req.Upsertions {
 		u := &req.Upsertions[i]
 		if a.failures[u.Name] == nil && len(t.image.ScramUsers)+len(records) >= scramUsersMax {
-			a.fail(u.Name, fail(kerr.UnacceptableCredential, "A cluster can have %d credentials.", scramUsersMax))
+			a.fail(u.Name, fail(kerr.UnacceptableCredential, "A cluster can have at most %d credentials.", scramUsersMax))
 		}
 		if a.failures[u.Name] == nil {
 			m := sasl.ScramMechanism(u.Mechanism)

@@ -269,7 +269,7 @@ func (m *Manager) joinReplacing(c *step.Context, g *group, mb *member, id string
 	m.update(c, mb, j)
 	mb.fresh = false
 	m.heardFrom(c, g, mb)
-	c.Logf(edge.Info, "group %s: static member %s comes back as %s", g.id, *mb.instance, id)
+	c.Logf(edge.Info, "group %s: static member %s rejoined as %s", g.id, *mb.instance, id)
 	switch {
 	case g.state == Stable && g.electProtocol() == g.protocolName():
 		// Nothing changes but the id, which must not be forgotten: otherwise the

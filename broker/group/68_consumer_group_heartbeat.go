@@ -75,7 +75,7 @@ func (m *Manager) refuseHeartbeat(r *conn.Request, req *kmsg.ConsumerGroupHeartb
 	joins, leaves := req.MemberEpoch == modern.JoinEpoch, req.MemberEpoch == modern.LeaveEpoch
 	switch {
 	case m.image.FeatureLevel(groupVersion) == 0:
-		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + groupVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not enabled " + groupVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.Group):
 		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	case slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }):

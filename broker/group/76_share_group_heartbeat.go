@@ -61,7 +61,7 @@ func (m *Manager) ShareGroupHeartbeat(c *step.Context, r *conn.Request) {
 func (m *Manager) refuseShareHeartbeat(r *conn.Request, req *kmsg.ShareGroupHeartbeatRequest) *modern.Error {
 	switch {
 	case m.image.FeatureLevel(config.ShareVersion) == 0:
-		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + config.ShareVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not enabled " + config.ShareVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.GroupID):
 		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	case slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !m.mayTopic(r, acl.Describe, topic) }):

@@ -69,7 +69,7 @@ func (m *Manager) refuseStreamsHeartbeat(r *conn.Request, req *kmsg.StreamsGroup
 	joins := req.MemberEpoch == modern.JoinEpoch
 	switch {
 	case m.image.FeatureLevel(config.StreamsVersion) == 0:
-		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not agreed on " + config.StreamsVersion + " 1 yet."}
+		return &modern.Error{Code: errcode.UnsupportedVersion, Message: "The cluster has not enabled " + config.StreamsVersion + " 1 yet."}
 	case !m.mayGroup(r, acl.Read, req.Group):
 		return &modern.Error{Code: errcode.GroupAuthorizationFailed}
 	}

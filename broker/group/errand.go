@@ -136,7 +136,7 @@ func (m *Manager) takeResults(c *step.Context) {
 		}
 		delete(m.errands, r.Token.B)
 		if failed, why := e.failed(); why != nil {
-			c.Logf(edge.Warn, "group %s: a share coordinator has refused %d of %d partitions: error %d: %s", e.id, len(failed), len(e.partitions), why.ErrorCode, why.Message)
+			c.Logf(edge.Warn, "group %s: a share coordinator rejected %d of %d partitions: error %d: %s", e.id, len(failed), len(e.partitions), why.ErrorCode, why.Message)
 		}
 		if e.group == nil {
 			e.answer(m, c, e, nil)

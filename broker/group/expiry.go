@@ -68,7 +68,7 @@ func (m *Manager) expireGroup(c *step.Context, s *shard, g *group) {
 	}
 	switch {
 	case m.records.Len() > 0:
-		c.Logf(edge.Info, "group %s: %d offsets expire, %d stay", g.id, len(partitions)-left, left)
+		c.Logf(edge.Info, "group %s: %d offsets expired, %d remain", g.id, len(partitions)-left, left)
 		m.write(c, s, g, op{kind: opExpire})
 	case g.empty() && stored == nil && g.writes == 0:
 		m.forget(c, g) // the log has never heard of it

@@ -84,7 +84,7 @@ func (m *Manager) migrated(c *step.Context, g *group) {
 	switch {
 	case stored == nil:
 	case stored.consumer != nil && g.state != Empty: // if only for somebody who had been handed out an id
-		c.Logf(edge.Info, "group %s: it is a consumer group now", g.id)
+		c.Logf(edge.Info, "group %s: converted to a consumer group", g.id)
 		for len(g.members) > 0 {
 			mb := g.members[0]
 			m.answerJoinError(c, &mb.join, mb.id, errcode.RebalanceInProgress)
@@ -100,7 +100,7 @@ func (m *Manager) migrated(c *step.Context, g *group) {
 			m.attend(c, g, mb.ID)
 		}
 	case stored.consumer == nil && stored.metadata != nil && len(stored.metadata.Members) > 0 && len(g.members) == 0:
-		c.Logf(edge.Info, "group %s: it is a classic group now", g.id)
+		c.Logf(edge.Info, "group %s: converted to a classic group", g.id)
 		m.sendAway(c, g, &modern.Error{Code: errcode.CoordinatorNotAvailable})
 		m.endPresences(c, g)
 		g.modern = nil

@@ -226,7 +226,7 @@ func (m *Manager) handle(c *step.Context, g *group, of draft, w *heartbeat) (kms
 	draft, env := of.consumer, m.env(c, g, w.session)
 	if p := w.late; p != nil {
 		if mb := draft.Member(p.id); mb != nil && m.isLate(c, p, slices.Equal(p.revoking, mb.Revoking)) {
-			c.Logf(edge.Info, "group %s: member %s is put out: it was silent, or did not give its partitions back in time", g.id, p.id)
+			c.Logf(edge.Info, "group %s: removed member %s: its session expired, or it did not revoke its partitions in time", g.id, p.id)
 			draft.Remove(env, mb)
 		}
 		return nil, nil

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var errShortKey = errors.New("record key is cut off")
+var errShortKey = errors.New("record key is truncated")
 
 // metadataVersion is the version of GroupMetadataValue that Kafka has written
 // since 2.3.

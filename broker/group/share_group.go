@@ -32,7 +32,7 @@ func (m *Manager) handleShare(c *step.Context, g *group, draft *share.Draft, w *
 	switch {
 	case w.late != nil:
 		if mb := draft.Member(w.late.id); mb != nil && m.isLate(c, w.late, true) {
-			c.Logf(edge.Info, "group %s: member %s is put out: it was silent", g.id, mb.ID)
+			c.Logf(edge.Info, "group %s: removed member %s: its session expired", g.id, mb.ID)
 			draft.Remove(env, mb)
 		}
 		return nil, nil

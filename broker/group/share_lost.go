@@ -90,7 +90,7 @@ func (survey) answer(m *Manager, c *step.Context, e *errand, err *modern.Error) 
 		}
 	}
 	if len(lost) > 0 {
-		c.Logf(edge.Warn, "group %s: the share coordinators have lost the states of %d partitions, which begin anew", e.id, len(lost))
+		c.Logf(edge.Warn, "group %s: the share coordinators lost the state of %d partitions; reinitializing them", e.id, len(lost))
 		m.ask(c, &errand{id: e.id, group: e.group, partitions: lost, task: restoration{epoch: known.StateEpoch()}})
 	}
 }

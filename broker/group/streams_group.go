@@ -38,7 +38,7 @@ func (m *Manager) handleStreams(c *step.Context, g *group, draft *streams.Draft,
 	switch {
 	case w.late != nil:
 		if mb := draft.Member(w.late.id); mb != nil && m.isLate(c, w.late, slices.Equal(w.late.tasks, mb.Revoking)) {
-			c.Logf(edge.Info, "group %s: member %s is put out: it was silent, or did not give its tasks back in time", g.id, mb.ID)
+			c.Logf(edge.Info, "group %s: removed member %s: its session expired, or it did not revoke its tasks in time", g.id, mb.ID)
 			draft.Remove(live, mb)
 		}
 		return nil, nil

@@ -27,8 +27,8 @@ func newDoors(l Limits) *doors { return &doors{limits: l, byIP: make(map[string]
 
 // The properties that keep somebody out.
 var (
-	errConnections      = errors.New("as many connections are open as max.connections or ulimit -n allow")
-	errConnectionsPerIP = errors.New("as many connections of this address are open as max.connections.per.ip allows")
+	errConnections      = errors.New("the limit of max.connections or ulimit -n is reached")
+	errConnectionsPerIP = errors.New("this address has reached max.connections.per.ip")
 )
 
 // enter counts a connection, unless there are too many beside so many open files.

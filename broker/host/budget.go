@@ -82,7 +82,7 @@ func (h *holder) slow(now time.Time) bool {
 
 var errStopped = errors.New("the node has stopped")
 
-var errShed = errors.New("the frame has held memory for long and others wait for it (queued.max.request.bytes)")
+var errShed = errors.New("the request held memory for too long while others waited for it (queued.max.request.bytes)")
 
 func newBudget(total int64) *budget {
 	reserved := total / reservePart

@@ -43,8 +43,8 @@ const (
 
 var (
 	errPeerClosed = errors.New("closed by the peer")
-	errLength     = errors.New("frame of a length that is not read")
-	errEnded      = errors.New("closed here")
+	errLength     = errors.New("invalid frame length")
+	errEnded      = errors.New("closed by this node")
 )
 
 // connection is one TCP or TLS connection, of either direction.
@@ -196,12 +196,12 @@ func (h *Host) prefix(c *connection, in *bufio.Reader) (int, error) {
 	if n < 0 || int(n) > h.limits.FrameBytes {
 		hint := ""
 		if b[0] == tlsHandshake && b[1] == tlsMajor {
-			hint = "; it is the beginning of TLS, and the listener has none"
+			hint = "; this looks like a TLS handshake, but the listener does not use TLS"
 		}
-		return 0, fmt.Errorf("%w: %d bytes, at most %d are (socket.request.max.bytes)%s", errLength, n, h.limits.FrameBytes, hint)
+		return 0, fmt.Errorf("%w: %d bytes, and the limit is %d (socket.request.max.bytes)%s", errLength, n, h.limits.FrameBytes, hint)
 	}
 	if c.strangerBytes > 0 && int(n) > c.strangerBytes && !h.trusts(c) {
-		return 0, fmt.Errorf("%w: %d bytes before a login, at most %d are (sasl.server.max.receive.size)", errLength, n, c.strangerBytes)
+		return 0, fmt.Errorf("%w: %d bytes before authentication, and the limit is %d (sasl.server.max.receive.size)", errLength, n, c.strangerBytes)
 	}
 	if _, err := in.Discard(prefixBytes); err != nil {
 		return 0, fmt.Errorf("read a frame's length: %w", err)

@@ -315,7 +315,7 @@ func (h *Host) shedReader() bool {
 	if slowest == nil {
 		return false
 	}
-	h.log.Warn("closing a connection: too much waits for all clients, and most for this one", "peer", slowest.peer,
+	h.log.Warn("closing a connection: the buffers for unsent responses are full, and this client has the largest backlog", "peer", slowest.peer,
 		"bytes", most, "max", h.limits.UnreadBytes)
 	slowest.out.abandon()
 	slowest.abort() // its reader tells the machine

@@ -96,7 +96,7 @@ type Host struct {
 var ErrHalted = errors.New("halted")
 
 // ErrForced is the error of a shutdown that did not end by itself.
-var ErrForced = errors.New("shutdown was cut short")
+var ErrForced = errors.New("shutdown was interrupted")
 
 // Open takes the data directory for this process. Nothing is accepted or read
 // before Run.

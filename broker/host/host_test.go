@@ -343,7 +343,7 @@ func TestAnotherProtocolIsLogged(t *testing.T) {
 	if err := r.end(); err != nil {
 		t.Error(err)
 	}
-	if log := r.lines.String(); strings.Count(log, "socket.request.max.bytes") != 2 || strings.Count(log, "beginning of TLS") != 1 {
+	if log := r.lines.String(); strings.Count(log, "socket.request.max.bytes") != 2 || strings.Count(log, "looks like a TLS handshake") != 1 {
 		t.Errorf("the log: %s", log)
 	}
 }

@@ -50,7 +50,7 @@ func (q *quota) take(n int64) error {
 		}
 	}
 	if q.used+n > bytesMax {
-		return fmt.Errorf("windtunnel.log.dirs.max.bytes is %d, and reached: %w", bytesMax, syscall.ENOSPC)
+		return fmt.Errorf("the limit windtunnel.log.dirs.max.bytes=%d is reached: %w", bytesMax, syscall.ENOSPC)
 	}
 	q.used += n
 	return nil

@@ -95,7 +95,7 @@ func (m *Manager) kafkaTimer(c *step.Context, kind uint8) {
 			m.cfg.InitialRegistrationTimeoutMillis)
 	case timerShutdown:
 		m.state = ShuttingDown
-		c.Logf(edge.Warn, "stopping without the controllers' consent: the controlled shutdown has not finished in %v", controlledShutdownMax)
+		c.Logf(edge.Warn, "stopping without the controllers' approval: the controlled shutdown has not finished in %v", controlledShutdownMax)
 	}
 }
 

@@ -268,7 +268,7 @@ func (m *Manager) Reply(c *step.Context, r *caller.Reply) {
 	m.heartbeatAnswered(c, r)
 }
 
-const notActive = "not the active one"
+const notActive = "not the active controller"
 
 // missed notes that a controller is of no use. When none has been for as long as a
 // session lasts, the cluster takes this broker for dead, and the log says why. One that
@@ -282,15 +282,15 @@ func (m *Manager) missed(c *step.Context, id caller.NodeID, why string) {
 	}
 	if m.state == PendingControlledShutdown && !m.followsKafka() {
 		m.state = ShuttingDown
-		c.Logf(edge.Warn, "stopping without the controllers' consent: no active one has answered for %v", silence.Round(time.Second))
+		c.Logf(edge.Warn, "stopping without the controllers' approval: no active controller has responded for %v", silence.Round(time.Second))
 		return
 	}
 	if m.alone {
 		return
 	}
 	m.alone = true
-	c.Logf(edge.Warn, "no active controller has answered for %v (node %d: %s): does a majority of controller.quorum.voters run, "+
-		"and are all of them named here?", silence.Round(time.Second), id, why)
+	c.Logf(edge.Warn, "no active controller has responded for %v (node %d: %s): is a majority of controller.quorum.voters "+
+		"running, and does this node list all of them?", silence.Round(time.Second), id, why)
 }
 
 // found notes the active controller.
@@ -299,7 +299,7 @@ func (m *Manager) found(c *step.Context, id caller.NodeID) {
 	m.heard = c.Now
 	if m.alone {
 		m.alone = false
-		c.Logf(edge.Info, "node %d answers as the active controller", id)
+		c.Logf(edge.Info, "node %d is the active controller", id)
 	}
 }
 
@@ -342,9 +342,9 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 func cure(code int16) string {
 	switch code {
 	case errcode.DuplicateBrokerRegistration:
-		return " Another process has it, or one that was killed is remembered for broker.session.timeout.ms"
+		return " Another process uses it, or the session of a killed one has not expired yet (broker.session.timeout.ms)"
 	case errcode.ClusterAuthorizationFailed:
-		return " The nodes' user needs ClusterAction on the cluster, or a place in super.users"
+		return " The node's user needs ClusterAction on the cluster, or an entry in super.users"
 	}
 	return ""
 }

@@ -110,7 +110,7 @@ func (b *bench) run(t *testing.T, d *datadriven.TestData) string {
 		var seconds int
 		d.ScanArgs(t, "seconds", &seconds)
 		b.context.Now = b.context.Now.Add(time.Duration(seconds) * time.Second)
-	case "registered", "heartbeat": // the controller's answer to what was last asked
+	case "registered", "heartbeat": // the controller's response to what was last asked
 		b.answer(t, d)
 	case "lost": // the connection to the controller
 		b.manager.Reply(b.context, &caller.Reply{Token: b.asked.Token, From: 100, Status: caller.Disconnected})

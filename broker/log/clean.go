@@ -331,7 +331,7 @@ func (x *cleaner) whole(data []byte, first bool) (b record.Batch, done bool, rea
 	case err == record.ErrShort && first && len(data) >= record.LogOverhead:
 		need := batchBytes(data)
 		if need > x.source.size-x.position || need <= x.length { // a read of that length has ended before it
-			return nil, true, "a batch is cut off"
+			return nil, true, "a batch is truncated"
 		}
 		x.length = need
 		return nil, true, ""

@@ -79,7 +79,7 @@ func (l *Log) applyKafkaRules(c *step.Context, h *head, info AppendInfo, err err
 			kind = HazardSnapshot // nothing else forgets one of the last five
 		}
 		l.noteHazard(c, kind, h, "rejecting the retry of a stored batch as out of order")
-		return AppendInfo{}, fmt.Errorf("%w: producer %d sends %d, which is not among the batches remembered", ErrOutOfOrderSequence, h.producer, h.sequence)
+		return AppendInfo{}, fmt.Errorf("%w: producer %d sends %d, which is not among its last batches", ErrOutOfOrderSequence, h.producer, h.sequence)
 	}
 	return info, err
 }

@@ -210,7 +210,7 @@ func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
 	l.state = deleted
 	gone := goneDir(p, c.Random.Uint64(), c.Random.Uint64(), suffix)
 	if l.stray = suffix == strayDirSuffix; l.stray {
-		c.Logf(edge.Warn, "log of %s is of another metadata log than that of the controllers: its directory is now %s", p, gone)
+		c.Logf(edge.Warn, "log of %s belongs to a different metadata log than the controllers': moved its directory to %s", p, gone)
 	}
 	l.op(c, edge.DiskOp{Kind: edge.OpRename, Path: l.dir, NewPath: gone}, tokenPlain)
 	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenDirRenamed)

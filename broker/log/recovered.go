@@ -93,7 +93,7 @@ func (l *Log) recoverDone(c *step.Context) {
 	l.end = l.active().end
 	l.start = max(x.start, l.segments[0].base)
 	if l.start > l.end {
-		c.Logf(edge.Error, "log %s: ends at %d, below its start %d: it starts anew there", l.partition, l.end, l.start)
+		c.Logf(edge.Error, "log %s: ends at %d, below its start %d: restarting the log there", l.partition, l.end, l.start)
 		l.recoverStartOver(c)
 	}
 	l.whole = l.start == 0 // what a snapshot of Kafka's leaves out cannot be told

@@ -60,7 +60,7 @@ func (l *Log) retention(c *step.Context) (deletes bool) {
 		below := s.end <= l.start && n < len(l.segments)-1
 		if !below && !old && !big {
 			if ahead := s.maxTimestamp - int64(c.Wall); del && l.cfg.RetentionMillis >= 0 && ahead > l.cfg.RetentionMillis {
-				c.Logf(edge.Warn, "log %s: segment %d has a timestamp %d ms from now: it and all behind it are kept for as much longer than retention.ms",
+				c.Logf(edge.Warn, "log %s: segment %d has a timestamp %d ms in the future: it and all later segments outlive retention.ms by that much",
 					l.partition, s.base, ahead)
 			}
 			break

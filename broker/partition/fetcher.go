@@ -278,7 +278,7 @@ func (f *fetcher) resetSession() { f.sessionID, f.sessionEpoch = 0, sessionEpoch
 func (m *Manager) fetchFailed(c *step.Context, f *fetcher, why any) {
 	if !f.failing {
 		f.failing = true
-		c.Logf(edge.Warn, "fetching from broker %d, the leader of %d replicas here, fails: %v; trying again", f.leader, len(f.parts), why)
+		c.Logf(edge.Warn, "fetching from broker %d, the leader of %d local replicas, failed: %v; retrying", f.leader, len(f.parts), why)
 	}
 	f.resetSession()
 	f.backoff = c.Now.Add(m.fetchBackoff())

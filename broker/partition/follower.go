@@ -143,7 +143,7 @@ func (m *Manager) appendFetched(c *step.Context, p *Partition, records []edge.Sl
 		m.followerWritten(c, p) // the log may have written at once
 	}
 	if err != nil {
-		c.Logf(edge.Warn, "replica %s: a fetch from broker %d at offset %d brought what cannot be appended: %v",
+		c.Logf(edge.Warn, "replica %s: cannot append the records fetched from broker %d at offset %d: %v",
 			p.key, p.leader, p.fetch.askedAt, err)
 		return false
 	}
@@ -240,7 +240,7 @@ func (m *Manager) truncate(c *step.Context, p *Partition, at int64) {
 
 // restartAt throws the whole log away, epochs included, and begins at an offset.
 func (m *Manager) restartAt(c *step.Context, p *Partition, start int64) {
-	c.Logf(edge.Info, "replica %s: from %d to %d it starts anew at %d", p.key, p.log.StartOffset(), p.log.AppendEnd(), start)
+	c.Logf(edge.Info, "replica %s: discarding offsets %d to %d and restarting the log at %d", p.key, p.log.StartOffset(), p.log.AppendEnd(), start)
 	m.touch(p)
 	p.fetch.truncating = true
 	p.fetch.leaderMark = -1

@@ -75,7 +75,7 @@ func (m *Manager) maybeExpand(c *step.Context, p *Partition, f *follower) {
 	p.pending.isr = append(append(p.pending.isr[:0], p.isr...), f.id)
 	p.pending.kind = expanding
 	m.isrChanges.Expands++
-	c.Logf(edge.Info, "partition %s: in-sync replicas %v become %v", p.key, p.isr, p.pending.isr)
+	c.Logf(edge.Info, "partition %s: ISR changes from %v to %v", p.key, p.isr, p.pending.isr)
 	m.propose(p)
 }
 
@@ -126,7 +126,7 @@ func (m *Manager) maybeShrink(c *step.Context, p *Partition) {
 		if len(isr) < len(p.isr) {
 			p.pending.kind = shrinking
 			m.isrChanges.Shrinks++
-			c.Logf(edge.Warn, "partition %s: in-sync replicas %v become %v: the others have lagged for replica.lag.time.max.ms", p.key, p.isr, isr)
+			c.Logf(edge.Warn, "partition %s: ISR shrinks from %v to %v: followers lagged for replica.lag.time.max.ms", p.key, p.isr, isr)
 			m.propose(p)
 			if m.cfg.Bugs.Has(bugs.ShrinkBeforeCommitted) {
 				p.isr = append(p.isr[:0], isr...)
@@ -222,7 +222,7 @@ func (m *Manager) alterReply(c *step.Context, r *caller.Reply) {
 	if r.Status != caller.OK || resp.ReadFrom(r.Body) != nil || resp.ErrorCode != 0 {
 		// No controller, an old broker epoch and the like: the same again later.
 		if r.Status == caller.OK {
-			c.Logf(edge.Warn, "AlterPartition was refused with error code %d; it will be sent again", resp.ErrorCode)
+			c.Logf(edge.Warn, "AlterPartition failed with error code %d; retrying", resp.ErrorCode)
 		}
 		m.alterAgain(c)
 		return

@@ -241,7 +241,7 @@ func (m *Manager) prepare(c *step.Context, p *Partition, req *Produce, part *Pro
 		return nil, 0, 0, err
 	}
 	if limit := p.cfg.MaxMessageBytes; int64(len(anew)) > limit { // it may have grown
-		return nil, 0, 0, fmt.Errorf("%w: %d bytes when compressed anew, max.message.bytes is %d", record.ErrTooLarge, len(anew), limit)
+		return nil, 0, 0, fmt.Errorf("%w: %d bytes after recompression, max.message.bytes is %d", record.ErrTooLarge, len(anew), limit)
 	}
 	b := c.Buffers.Get(len(anew))
 	copy(b.Bytes(), anew)
@@ -250,10 +250,10 @@ func (m *Manager) prepare(c *step.Context, p *Partition, req *Produce, part *Pro
 }
 
 var (
-	errOneBatch      = &refusal{errcode.InvalidRecord, "a produce request holds exactly one batch for a partition"}
-	errBaseOffset    = &refusal{errcode.InvalidRecord, "the base offset of a produced batch is 0"}
-	errZstd          = &refusal{errcode.UnsupportedCompressionType, "zstd comes with version 7 of Produce"}
-	errTransactional = &refusal{errcode.TransactionalIDAuthorizationFailed, "a transactional batch comes with a transactional id"}
+	errOneBatch      = &refusal{errcode.InvalidRecord, "a produce request must have exactly one batch for each partition"}
+	errBaseOffset    = &refusal{errcode.InvalidRecord, "the base offset of a produced batch must be 0"}
+	errZstd          = &refusal{errcode.UnsupportedCompressionType, "zstd requires Produce version 7 or later"}
+	errTransactional = &refusal{errcode.TransactionalIDAuthorizationFailed, "a transactional batch requires a transactional id"}
 	errTimestampType = &refusal{errcode.InvalidTimestamp, "a producer may not set the timestamp type to LogAppendTime"}
 )
 

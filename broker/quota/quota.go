@@ -75,7 +75,7 @@ func (e *Entity) Check() error {
 	case !e.IP.Given:
 		return nil
 	case e.User.Given || e.ClientID.Given:
-		return errors.New("an IP address has no quota together with a user or a client id")
+		return errors.New("an IP quota cannot be combined with a user or a client id")
 	case e.IP.Text == "":
 		return nil
 	}
@@ -100,12 +100,12 @@ func (q *Quota) Check() error {
 	}
 	switch {
 	case (q.Key == ConnectionCreationRate) != q.IP.Given:
-		return fmt.Errorf("%s is no quota of such an entity", q.Key)
+		return fmt.Errorf("%s is not a quota for this entity type", q.Key)
 	case !(q.Value > 0): //lint:float a comparison is exact; of NaN, too
 		return fmt.Errorf("%s must be greater than 0", q.Key)
 	case most == 0: //lint:float it was set to that
 	case q.Value > most: //lint:float a comparison is exact
-		return fmt.Errorf("%s is at most %.0f", q.Key, most)
+		return fmt.Errorf("%s must be at most %.0f", q.Key, most)
 	case math.Mod(q.Value, 1) > 1e-6: //lint:float the remainder is exact
 		return fmt.Errorf("%s must be a whole number", q.Key)
 	}

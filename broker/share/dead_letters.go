@@ -100,7 +100,7 @@ func (m *Manager) post(c *step.Context, k *part) {
 func (m *Manager) queue(set *config.DeadLetters) (t *meta.Topic, most int, why string) {
 	name := string(set.Topic)
 	if name == "" {
-		return nil, 0, "the group has none any more (errors.deadletterqueue.topic.name)"
+		return nil, 0, "the group no longer has one (errors.deadletterqueue.topic.name)"
 	}
 	t = m.image.Topic(name)
 	if t == nil && !set.AutoCreateTopicsEnable {
@@ -114,7 +114,7 @@ func (m *Manager) queue(set *config.DeadLetters) (t *meta.Topic, most int, why s
 	}
 	cfg, err := config.ParseTopic(m.image.TopicConfig(name), m.cfg.TopicDefaults)
 	if err != nil || !cfg.DeadLetterQueue {
-		return nil, 0, fmt.Sprintf("topic %s does not admit it (errors.deadletterqueue.group.enable)", name)
+		return nil, 0, fmt.Sprintf("topic %s does not allow it (errors.deadletterqueue.group.enable)", name)
 	}
 	return t, int(cfg.MaxMessageBytes), ""
 }
@@ -173,7 +173,7 @@ func (m *Manager) posted(c *step.Context, k *part, last int64, why string) {
 	r := l.runs[0]
 	r.Last, r.State = last, inflight.Archived
 	if why != "" {
-		c.Logf(edge.Error, "group %s: records %d to %d of %v are in no dead-letter queue: %s", k.key.Group, r.First, r.Last, k.replica.Key(), why)
+		c.Logf(edge.Error, "group %s: records %d to %d of %v were not written to a dead-letter queue: %s", k.key.Group, r.First, r.Last, k.replica.Key(), why)
 	}
 	if l.backoff, l.runs[0].First = 0, last+1; last >= l.runs[0].Last {
 		l.runs = slices.Delete(l.runs, 0, 1)

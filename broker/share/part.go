@@ -192,7 +192,7 @@ func (m *Manager) start(c *step.Context, k *part, begin int64, runs []inflight.R
 		return
 	}
 	end := k.replica.EpochStart()
-	c.Logf(edge.Warn, "group %s: %v has lost records up to %d that the group has been given, which goes on with those from %d on", k.key.Group, k.replica.Key(), last, min(begin, end))
+	c.Logf(edge.Warn, "group %s: %v lost records up to %d that the group had received; continuing at %d", k.key.Group, k.replica.Key(), last, min(begin, end))
 	runs = slices.DeleteFunc(runs, func(r inflight.Run) bool { return r.First >= end })
 	for i := range runs {
 		runs[i].Last = min(runs[i].Last, end-1)

@@ -96,7 +96,7 @@ func (m *Manager) expire(c *step.Context, index int32) {
 			m.records.Delete(&kmsg.TxnMetadataKey{TransactionalID: t.id})
 			w.expired = append(w.expired, t.serial)
 		}
-		c.Logf(edge.Info, "%d transactional ids of %s-%d expire", len(batch), meta.TransactionsTopic, index)
+		c.Logf(edge.Info, "expiring %d transactional ids of %s-%d", len(batch), meta.TransactionsTopic, index)
 		m.runtime.Write(c, index, &m.records, w)
 	}
 }

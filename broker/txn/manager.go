@@ -46,8 +46,8 @@ const (
 )
 
 var (
-	errUnknownState = errors.New("a state that no transaction has")
-	errNoPartition  = errors.New("a partition with a negative number")
+	errUnknownState = errors.New("invalid transaction state")
+	errNoPartition  = errors.New("negative partition number")
 )
 
 // Network is how other nodes are asked, and who the active controller is.

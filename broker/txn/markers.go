@@ -192,7 +192,7 @@ func (m *Manager) markersAnswered(c *step.Context, r *caller.Reply) {
 			continue
 		}
 		if answered && !isPassing(code) {
-			c.Logf(edge.Error, "broker %d refuses the marker of %q for %s-%d with code %d; it is sent again", o.broker, t.id, d.at.topic, d.at.partition, code)
+			c.Logf(edge.Error, "broker %d rejected the marker of %q for %s-%d with code %d; retrying", o.broker, t.id, d.at.topic, d.at.partition, code)
 		}
 		m.markers.again = append(m.markers.again, d)
 		m.setMarkersTimer(c)

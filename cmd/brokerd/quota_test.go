@@ -59,7 +59,7 @@ func TestAFullDirectory(t *testing.T) {
 		t.Fatal("a directory of 300,000 bytes took a million")
 	}
 	<-running.Done()
-	if status := p.cmd.ProcessState.ExitCode(); status != 1 || !strings.Contains(p.log.String(), "windtunnel.log.dirs.max.bytes is 300000, and reached: no space left on device") {
+	if status := p.cmd.ProcessState.ExitCode(); status != 1 || !strings.Contains(p.log.String(), "the limit windtunnel.log.dirs.max.bytes=300000 is reached: no space left on device") {
 		t.Errorf("exit status %d, %s", status, p.log)
 	}
 	configure(0)

@@ -488,7 +488,7 @@ func TestBadSecuritySettings(t *testing.T) {
 		{secure(), "sasl.enabled.mechanisms must name at least one"},
 		{secure("sasl.enabled.mechanisms=PLAIN"), "listener.name.clients.plain.sasl.jaas.config must name its users"},
 		{secure("sasl.enabled.mechanisms=GSSAPI"), "Kerberos (GSSAPI) is not implemented"},
-		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers), "sasl.mechanism.inter.broker.protocol must say how this node"},
+		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers), "sasl.mechanism.inter.broker.protocol must name the mechanism"},
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers, "sasl.mechanism.inter.broker.protocol=PLAIN"), "must have a username and a password"},
 		{secure("sasl.enabled.mechanisms=OAUTHBEARER"), "must name the keys of the issuer"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=ftp://example.com/jwks"), "must be file:///path/jwks.json, https://host/path or a data URL"},

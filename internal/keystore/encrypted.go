@@ -62,7 +62,7 @@ type pbkdf2Parameters struct {
 var (
 	errDamaged       = errors.New("it is damaged")
 	errWrongPassword = errors.New("ssl.key.password is wrong") // or it is damaged: nothing tells
-	errOtherScheme   = errors.New("only PBES2 with PBKDF2 and AES is read; openssl pkcs8 -topk8 -in old -out new writes it")
+	errOtherScheme   = errors.New("only PBES2 with PBKDF2 and AES is supported; convert the key with openssl pkcs8 -topk8 -in old -out new")
 )
 
 // sealedKey is an encrypted key with all that it takes, but for the password.
@@ -131,7 +131,7 @@ func (k *sealedKey) open(password string) ([]byte, error) {
 	}
 	key, err := pbkdf2.Key(k.hash, password, k.salt, k.iterations, k.keyBytes)
 	if err != nil {
-		return nil, fmt.Errorf("derive the key's key: %w", err)
+		return nil, fmt.Errorf("derive the encryption key: %w", err)
 	}
 	block, err := aes.NewCipher(key)
 	if err != nil {

@@ -35,10 +35,10 @@ func TestEncryptedKeys(t *testing.T) {
 	for _, c := range []struct{ name, password, want string }{
 		{"aes256.pem", "", "set ssl.key.password, or write the key without one"},
 		{"aes256.pem", "guess", "ssl.key.password is wrong"},
-		{"des3.pem", "hush", "only PBES2 with PBKDF2 and AES is read; openssl pkcs8 -topk8"},
-		{"pkcs12.pem", "hush", "only PBES2 with PBKDF2 and AES is read"},
-		{"scrypt.pem", "hush", "only PBES2 with PBKDF2 and AES is read"},
-		{"legacy.pem", "hush", "only PBES2 with PBKDF2 and AES is read"},
+		{"des3.pem", "hush", "only PBES2 with PBKDF2 and AES is supported; convert the key with openssl pkcs8 -topk8"},
+		{"pkcs12.pem", "hush", "only PBES2 with PBKDF2 and AES is supported"},
+		{"scrypt.pem", "hush", "only PBES2 with PBKDF2 and AES is supported"},
+		{"legacy.pem", "hush", "only PBES2 with PBKDF2 and AES is supported"},
 	} {
 		if _, err := load(t, c.name, c.password); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s with %q: %v\nwant %s", c.name, c.password, err, c.want)

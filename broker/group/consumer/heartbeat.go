@@ -91,7 +91,7 @@ func (d *Draft) admit(env *Env, r *Request) (*Member, *Error) {
 	owned, told := r.owned()
 	switch {
 	case r.Classic != nil && !d.Agrees(r.Classic):
-		return nil, modern.Refuse(kerr.InconsistentGroupProtocol, "Member %s has no protocol in common with the others of group %s that speak the classic one.", r.MemberID, d.ID)
+		return nil, modern.Refuse(kerr.InconsistentGroupProtocol, "Member %s has no protocol in common with the other classic members of group %s.", r.MemberID, d.ID)
 	case m == nil && (r.MemberEpoch != modern.JoinEpoch || len(owned) > 0): // who comes with partitions has been put out, and reads on
 		return nil, modern.UnknownMember(r.MemberID, d.ID)
 	case m == nil && int64(len(d.Members)) >= env.Settings.SizeMax:

@@ -51,7 +51,7 @@ func ReadKey(b []byte) (Key, error) {
 		k.Name = r.String()
 	}
 	if !r.Ok() {
-		return k, fmt.Errorf("key of type %d is cut off", k.Type)
+		return k, fmt.Errorf("key of type %d is truncated", k.Type)
 	}
 	return k, nil
 }

@@ -31,7 +31,7 @@ func newTopology(from *kmsg.StreamsGroupHeartbeatRequestTopology) (*Topology, *m
 	for i := range t.Subtopologies {
 		s := &t.Subtopologies[i]
 		if i > 0 && s.SubtopologyID == t.Subtopologies[i-1].SubtopologyID {
-			return nil, modern.Refuse(kerr.StreamsInvalidTopology, "Subtopology %s is there twice.", s.SubtopologyID)
+			return nil, modern.Refuse(kerr.StreamsInvalidTopology, "Subtopology %s appears twice.", s.SubtopologyID)
 		}
 		if len(s.SourceTopics)+len(s.RepartitionSourceTopics) == 0 {
 			return nil, modern.Refuse(kerr.StreamsInvalidTopology, "No source topics found for subtopology %s", s.SubtopologyID)
@@ -43,7 +43,7 @@ func newTopology(from *kmsg.StreamsGroupHeartbeatRequestTopology) (*Topology, *m
 		}
 		for _, g := range s.CopartitionGroups {
 			if !within(g.SourceTopics, len(s.SourceTopics)) || !within(g.RepartitionSourceTopics, len(s.RepartitionSourceTopics)) {
-				return nil, modern.Refuse(kerr.StreamsInvalidTopology, "A copartition group of subtopology %s has topics that the subtopology has not.", s.SubtopologyID)
+				return nil, modern.Refuse(kerr.StreamsInvalidTopology, "A copartition group of subtopology %s names topics that are not in the subtopology.", s.SubtopologyID)
 			}
 		}
 	}

@@ -104,7 +104,7 @@ func (b *Binding) Check() error {
 	case b.Host == "":
 		return fmt.Errorf("the host must not be empty")
 	case max(len(b.Name), len(b.Principal), len(b.Host)) > nameBytesMax:
-		return fmt.Errorf("names may have %d bytes", nameBytesMax)
+		return fmt.Errorf("names may have at most %d bytes", nameBytesMax)
 	}
 	if kind, name, ok := strings.Cut(b.Principal, ":"); !ok || kind == "" || name == "" {
 		return fmt.Errorf("expected a principal of the form principalType:principalName, got %q", b.Principal)

@@ -101,7 +101,7 @@ func Parse(text string) (*Entry, error) {
 		}
 	}
 	if (e.Username == "") != (e.Password == "") {
-		return nil, fmt.Errorf("options username and password go together")
+		return nil, fmt.Errorf("options username and password must be set together")
 	}
 	return e, nil
 }

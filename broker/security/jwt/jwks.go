@@ -37,7 +37,7 @@ func ParseKeySet(text []byte) (*KeySet, error) {
 		return nil, fmt.Errorf("parse the JWKS: %w", err)
 	}
 	if len(set.Keys) > keysMax {
-		return nil, fmt.Errorf("the JWKS has %d keys, at most %d are read", len(set.Keys), keysMax)
+		return nil, fmt.Errorf("the JWKS has %d keys, and the limit is %d", len(set.Keys), keysMax)
 	}
 	out := &KeySet{}
 	var refused error

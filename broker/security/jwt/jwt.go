@@ -59,7 +59,7 @@ func (s *KeySet) verify(token string) ([]byte, error) {
 	}
 	header := &signed.Signatures[0].Header // the compact form has exactly one
 	if _, critical := header.ExtraHeaders["crit"]; critical {
-		return nil, errors.New("the header names extensions that must be understood")
+		return nil, errors.New("the header names unsupported critical extensions")
 	}
 	for i := range s.keys {
 		key := &s.keys[i]
@@ -70,21 +70,21 @@ func (s *KeySet) verify(token string) ([]byte, error) {
 			return payload, nil
 		}
 	}
-	return nil, errors.New("no key of the JWKS has made the signature")
+	return nil, errors.New("the signature matches no key in the JWKS")
 }
 
 func (v *Validator) check(claims map[string]json.RawMessage, nowMillis int64) (string, int64, error) {
 	now := nowMillis / 1000
 	expires, ok := seconds(claims["exp"])
 	if !ok {
-		return "", 0, errors.New("claim exp is missing or no time")
+		return "", 0, errors.New("claim exp is missing or not a time")
 	}
 	if expires <= now-v.SkewSeconds {
 		return "", 0, fmt.Errorf("the token has expired: exp %d, now %d", expires, now)
 	}
 	issued, ok := seconds(claims["iat"])
 	if !ok {
-		return "", 0, errors.New("claim iat is missing or no time")
+		return "", 0, errors.New("claim iat is missing or not a time")
 	}
 	if issued > expires {
 		return "", 0, errors.New("claim iat is after exp")
@@ -107,12 +107,12 @@ func (v *Validator) check(claims map[string]json.RawMessage, nowMillis int64) (s
 	}
 	if raw := claims[v.ScopeClaim]; raw != nil {
 		if _, ok := texts(raw); !ok {
-			return "", 0, fmt.Errorf("claim %s is neither text nor a list of texts", v.ScopeClaim)
+			return "", 0, fmt.Errorf("claim %s is neither a string nor a list of strings", v.ScopeClaim)
 		}
 	}
 	name, ok := text(claims[v.SubClaim])
 	if name = strings.TrimSpace(name); !ok || name == "" {
-		return "", 0, fmt.Errorf("claim %s, which names the principal, is missing or no text", v.SubClaim)
+		return "", 0, fmt.Errorf("claim %s, which names the principal, is missing or not a string", v.SubClaim)
 	}
 	if expires <= now { // by this clock; it counts for as long as it is let in
 		expires += v.SkewSeconds
@@ -123,7 +123,7 @@ func (v *Validator) check(claims map[string]json.RawMessage, nowMillis int64) (s
 func object(b []byte) (map[string]json.RawMessage, error) {
 	var m map[string]json.RawMessage
 	if err := json.Unmarshal(b, &m); err != nil || m == nil {
-		return nil, errors.New("no JSON object")
+		return nil, errors.New("not a JSON object")
 	}
 	return m, nil
 }

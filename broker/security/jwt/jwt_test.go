@@ -111,7 +111,7 @@ func TestValidate(t *testing.T) {
 		{"another kid", s.sign(t, `{"alg":"RS256","kid":"e"}`, claims), "no key"},
 		{"none", b64([]byte(`{"alg":"none"}`)) + "." + b64([]byte(claims)) + ".", "not accepted"},
 		{"HS256", s.sign(t, `{"alg":"HS256"}`, claims), "not accepted"},
-		{"critical extension", s.sign(t, `{"alg":"ES256","crit":["exp"]}`, claims), "must be understood"},
+		{"critical extension", s.sign(t, `{"alg":"ES256","crit":["exp"]}`, claims), "critical extensions"},
 		{"changed claims", strings.Replace(rsToken, "."+b64([]byte(claims))+".", "."+b64([]byte(with("sub", "root")))+".", 1), "no key"},
 		{"cut short", rsToken[:len(rsToken)-4], "signature"},
 		{"two parts", "a.b", "three parts"},

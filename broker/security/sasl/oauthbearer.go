@@ -52,7 +52,7 @@ func (s *oauthServer) Next(token []byte) ([]byte, error) {
 		return []byte(`{"status":"invalid_token"}`), nil
 	}
 	if as != "" && as != name {
-		return nil, errors.New("OAUTHBEARER: the client wants to act for somebody else")
+		return nil, errors.New("OAUTHBEARER: the authorization id differs from the authenticated user")
 	}
 	s.result = Result{Done: true, Name: name, ExpiresMillis: expires}
 	return nil, nil
@@ -79,7 +79,7 @@ func parseBearer(text string) (as, token string, err error) {
 	}
 	fields, ok := strings.CutSuffix(rest, separator+separator)
 	if !ok {
-		return "", "", errors.New("the message is cut short")
+		return "", "", errors.New("the message is truncated")
 	}
 	for _, field := range strings.Split(fields, separator) {
 		key, value, ok := strings.Cut(field, "=")
@@ -113,7 +113,7 @@ func (k *oauthClient) Next(answer []byte) ([]byte, bool, error) {
 	if len(answer) != 0 {
 		// The server would fail the exchange anyhow; nothing is gained by
 		// acknowledging its challenge first.
-		return nil, false, fmt.Errorf("OAUTHBEARER: the token is refused: %.200q", answer)
+		return nil, false, fmt.Errorf("OAUTHBEARER: the token was rejected: %.200q", answer)
 	}
 	return nil, true, nil
 }
@@ -128,7 +128,7 @@ func CheckBearer(token string) error {
 	}
 	for i := range len(token) {
 		if token[i] <= ' ' || token[i] > '~' {
-			return fmt.Errorf("byte %d is no character of a token; a file holds it and nothing else", i)
+			return fmt.Errorf("byte %d is not valid in a token; the file must contain only the token", i)
 		}
 	}
 	return nil

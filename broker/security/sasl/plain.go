@@ -28,7 +28,7 @@ func (s *plainServer) Next(token []byte) ([]byte, error) {
 	}
 	parts := bytes.Split(token, []byte{0})
 	if len(parts) != 3 {
-		return nil, errors.New("a PLAIN token has three parts")
+		return nil, errors.New("a PLAIN token must have three parts")
 	}
 	as, name, password := string(parts[0]), string(parts[1]), parts[2]
 	if name == "" || len(password) == 0 {
@@ -42,7 +42,7 @@ func (s *plainServer) Next(token []byte) ([]byte, error) {
 		return nil, errCredentials
 	}
 	if as != "" && as != name {
-		return nil, errors.New("the client wants to act for somebody else")
+		return nil, errors.New("the authorization id differs from the authenticated user")
 	}
 	s.result = Result{Done: true, Name: name}
 	return nil, nil

@@ -171,7 +171,7 @@ func (s *scramServer) first(token string) ([]byte, error) {
 		return nil, errCredentials
 	}
 	if first.as != "" && first.as != first.name {
-		return nil, errors.New("the client wants to act for somebody else")
+		return nil, errors.New("the authorization id differs from the authenticated user")
 	}
 	s.credential, s.gs2, s.both = *credential, first.gs2, first.nonce+s.nonce
 	answer := "r=" + s.both + ",s=" + base64.StdEncoding.EncodeToString([]byte(s.credential.Salt)) +
@@ -203,10 +203,10 @@ func (s *scramServer) final(token string) ([]byte, error) {
 	// librdkafka before 2.6.1 puts its own nonce before both once more, and Kafka
 	// looks at the end only. What makes an exchange unlike any other is in it.
 	if !strings.HasSuffix(final.nonce, s.both) {
-		return nil, errors.New("the nonce is another one than that of the first messages")
+		return nil, errors.New("the nonce differs from that of the first messages")
 	}
 	if final.binding != s.gs2 {
-		return nil, errors.New("the channel binding is another one than that of the first message")
+		return nil, errors.New("the channel binding differs from that of the first message")
 	}
 	auth := s.transcript + "," + final.bare
 	m := s.mechanism
@@ -281,7 +281,7 @@ func (k *scramClient) final(answer string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: the server's first message: %w", k.mechanism, err)
 	}
 	if !strings.HasPrefix(first.nonce, k.nonce) || len(first.nonce) == len(k.nonce) {
-		return nil, fmt.Errorf("%s: the server has not added to the nonce", k.mechanism)
+		return nil, fmt.Errorf("%s: the server did not extend the nonce", k.mechanism)
 	}
 	if first.iterations < IterationsMin || first.iterations > IterationsMax {
 		return nil, fmt.Errorf("%s: %d iterations are not in %d .. %d", k.mechanism, first.iterations, IterationsMin, IterationsMax)

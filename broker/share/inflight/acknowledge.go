@@ -34,7 +34,7 @@ var (
 	// ErrNotInFlight is Kafka's INVALID_REQUEST: offsets that nobody can have been given yet.
 	ErrNotInFlight = errors.New("the offsets are past those that have been acquired")
 	// ErrNotAcquired is Kafka's INVALID_RECORD_STATE.
-	ErrNotAcquired = errors.New("the member has not acquired the records, or does not have them any more")
+	ErrNotAcquired = errors.New("the member has not acquired the records, or no longer holds them")
 	// ErrMayNotRenew is INVALID_RECORD_STATE, too.
 	ErrMayNotRenew = errors.New("the group does not renew locks (share.renew.acknowledge.enable)")
 )

@@ -151,7 +151,7 @@ func (p *Persister) do(c *step.Context, x *call) {
 // send puts a call into a request to its coordinator, or into the one after that under way.
 func (p *Persister) send(c *step.Context, x *call) {
 	if c.Now > x.until { // those before it have taken too long, or its coordinator
-		p.decide(c, x, Result{ErrorCode: errcode.RequestTimedOut, Message: "the share coordinator has not answered in time"})
+		p.decide(c, x, Result{ErrorCode: errcode.RequestTimedOut, Message: "the share coordinator did not respond in time"})
 		return
 	}
 	to := x.key.Coordinator(p.image)
@@ -203,11 +203,11 @@ func (p *Persister) Reply(c *step.Context, reply *caller.Reply) bool {
 		a, ok := answers[partition{x.key.Topic, x.key.Partition}]
 		switch {
 		case !ok && reply.Status == caller.TimedOut:
-			a = Result{ErrorCode: errcode.RequestTimedOut, Message: "the coordinator does not answer"}
+			a = Result{ErrorCode: errcode.RequestTimedOut, Message: "the coordinator does not respond"}
 		case !ok && reply.Status != caller.OK:
 			a = Result{ErrorCode: errcode.NetworkException, Message: "the coordinator cannot be reached"}
 		case !ok:
-			a = Result{ErrorCode: errcode.UnknownServerError, Message: "the coordinator says nothing of the share-partition"}
+			a = Result{ErrorCode: errcode.UnknownServerError, Message: "the coordinator's response lacks the share-partition"}
 		}
 		if isPassing(a.ErrorCode) {
 			p.tryAgain(c, x, a.ErrorCode, a.Message)

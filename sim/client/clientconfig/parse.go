@@ -148,7 +148,7 @@ func othersOnly(p GroupProtocol, name string) string {
 	case p == ProtocolConsumer && name == "heartbeat.interval.ms":
 		return "the brokers' group.consumer.heartbeat.interval.ms decides"
 	case p == ProtocolConsumer && name == "partition.assignment.strategy":
-		return "the coordinator deals the partitions; group.remote.assignor says how"
+		return "the coordinator assigns the partitions; set group.remote.assignor"
 	}
 	return ""
 }
@@ -159,10 +159,10 @@ var withoutShare = map[string]string{
 	"enable.auto.commit":            "members acknowledge records and commit no offsets",
 	"group.instance.id":             "it has no static members",
 	"group.protocol":                "it has its own",
-	"group.remote.assignor":         "the coordinator deals the partitions",
+	"group.remote.assignor":         "the coordinator assigns the partitions",
 	"heartbeat.interval.ms":         "the brokers' group.share.heartbeat.interval.ms decides",
 	"isolation.level":               "the group's share.isolation.level decides",
-	"partition.assignment.strategy": "the coordinator deals the partitions",
+	"partition.assignment.strategy": "the coordinator assigns the partitions",
 	"session.timeout.ms":            "the brokers' group.share.session.timeout.ms decides",
 }
 

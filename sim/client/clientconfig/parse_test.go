@@ -113,7 +113,7 @@ func TestConsumerRules(t *testing.T) {
 		{"heartbeat.interval.ms=900 group.protocol=consumer",
 			`consumer property "heartbeat.interval.ms" cannot be set when group.protocol is consumer: the brokers' group.consumer.heartbeat.interval.ms decides`},
 		{"group.protocol=consumer partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor",
-			`consumer property "partition.assignment.strategy" cannot be set when group.protocol is consumer: the coordinator deals the partitions; group.remote.assignor says how`},
+			`consumer property "partition.assignment.strategy" cannot be set when group.protocol is consumer: the coordinator assigns the partitions; set group.remote.assignor`},
 	} {
 		_, err := ParseConsumer(overrides(test.overrides))
 		if diff := cmp.Diff(test.want, text(err)); diff != "" {

@@ -258,7 +258,7 @@ func (a *App) readAgain(r *running, log *slog.Logger) {
 		log.Warn("changed properties take effect at the next restart", "properties", late)
 	}
 	if err != nil {
-		log.Error("reload failed; the previous settings stay active where it did", "cause", err)
+		log.Error("reload failed; the settings that could not be reloaded keep their previous values", "cause", err)
 		return
 	}
 	log.Info("reloaded the settings")

@@ -81,7 +81,7 @@ func (c *partitionCopy) list() (segments []int64, indexes []string, err error) {
 		base, segment := log.IsSegment(e.Name())
 		switch {
 		case strings.HasSuffix(e.Name(), log.SwapSuffix):
-			return nil, nil, fmt.Errorf("%s was being put in place by a compaction: start the source node and shut it down cleanly",
+			return nil, nil, fmt.Errorf("%s was being swapped in by a compaction: start the source node and shut it down cleanly",
 				filepath.Join(c.from, e.Name()))
 		case segment:
 			segments = append(segments, base)
@@ -113,7 +113,7 @@ func (c *partitionCopy) index(name string) error {
 func (c *partitionCopy) segment(base int64) error {
 	name := log.SegmentName(base)
 	if base < c.done.End && !c.clean {
-		return fmt.Errorf("%s was being joined to the segment before by a compaction: start the source node and shut it down cleanly",
+		return fmt.Errorf("%s was being merged with the previous segment by a compaction: start the source node and shut it down cleanly",
 			filepath.Join(c.from, name))
 	}
 	source, err := os.Open(filepath.Join(c.from, name))
@@ -253,7 +253,7 @@ func next(in *bufio.Reader, buffer *[]byte) (record.Batch, error) {
 		return nil, fmt.Errorf("%w: it would have %d bytes", errNoBatch, size)
 	}
 	if *buffer, err = readInto((*buffer)[:0], in, size); err == io.EOF {
-		return nil, fmt.Errorf("%w: %d bytes of %d are there", errNoBatch, len(*buffer), size)
+		return nil, fmt.Errorf("%w: only %d of %d bytes are present", errNoBatch, len(*buffer), size)
 	}
 	return record.Batch(*buffer), err
 }

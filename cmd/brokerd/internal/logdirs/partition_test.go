@@ -174,14 +174,14 @@ func TestCopy(t *testing.T) {
 					s.t.Fatal(err)
 				}
 			},
-			refused: "was being put in place by a compaction",
+			refused: "was being swapped in by a compaction",
 		},
 		"half joined": {
 			make: func(s *source) {
 				s.segment(0, batch(0, false), batch(1, false), batch(2, false))
 				s.segment(1, batch(1, false))
 			},
-			refused: "was being joined to the segment before by a compaction",
+			refused: "was being merged with the previous segment by a compaction",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
