@@ -33,7 +33,7 @@ type Campaign struct {
 func (c *Campaign) Do(ctx context.Context) ([]*Result, error) {
 	if c.Out != "" {
 		if err := os.MkdirAll(c.Out, 0o755); err != nil {
-			return nil, fmt.Errorf("make the folder of --out: %w", err)
+			return nil, fmt.Errorf("create the --out directory: %w", err)
 		}
 	}
 	var results []*Result

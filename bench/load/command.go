@@ -53,7 +53,7 @@ Exit status: 0 every record was sent when it was due and received, 1 one was not
 		SilenceUsage: true, SilenceErrors: true,
 		Args: func(_ *cobra.Command, files []string) error {
 			if len(files) == 0 {
-				return badInput{errors.New("name at least one WORKLOAD.yaml; bench --help says more")}
+				return badInput{errors.New("name at least one WORKLOAD.yaml; see bench --help")}
 			}
 			return nil
 		},
@@ -65,12 +65,12 @@ Exit status: 0 every record was sent when it was due and received, 1 one was not
 	p.StringVar(&f.connection.brokers, "bootstrap-server", "", "`HOST:PORT[,HOST:PORT]` of the one cluster to load")
 	p.StringVar(&f.connection.commandConfig, "command-config", "", "a Java client's .properties `file` with addresses, TLS and login")
 	p.StringVar(&f.driver, "driver", "", "an OpenMessaging Benchmark driver file with the configuration of topics and clients")
-	p.IntVar(&f.repeats, "repeats", 1, "how often each workload is run on each target, in turns")
-	p.DurationVar(&f.duration, "duration", 0, "instead of the workload's testDurationMinutes")
-	p.DurationVar(&f.warmup, "warmup", 0, "instead of the workload's warmupDurationMinutes")
-	p.DurationVar(&f.pause, "pause", 0, "between two runs, for what the last one has left to be done")
-	p.IntVar(&f.rate, "rate", 0, "messages a second instead of the workload's producerRate; 0 is as many as are acknowledged")
-	p.StringVar(&f.out, "out", "", "a folder for the results: JSON of the OpenMessaging Benchmark, HdrHistogram logs, the table")
+	p.IntVar(&f.repeats, "repeats", 1, "how many times each workload runs on each target, interleaved")
+	p.DurationVar(&f.duration, "duration", 0, "overrides the workload's testDurationMinutes")
+	p.DurationVar(&f.warmup, "warmup", 0, "overrides the workload's warmupDurationMinutes")
+	p.DurationVar(&f.pause, "pause", 0, "pause between two runs, so that the cluster can finish background work")
+	p.IntVar(&f.rate, "rate", 0, "messages per second, overriding the workload's producerRate; 0 is as fast as possible")
+	p.StringVar(&f.out, "out", "", "a directory for the results: OpenMessaging Benchmark JSON, HdrHistogram logs and the table")
 	p.BoolVar(&f.quiet, "quiet", false, "print the table only")
 	return cmd
 }
@@ -171,10 +171,10 @@ func (f *flags) campaign(files []string, schemes Scheme, given func(flag string)
 	for _, text := range f.targets {
 		name, address, ok := strings.Cut(text, "=")
 		if !ok || name == "" || address == "" {
-			return nil, fmt.Errorf("--target %s: is not NAME=HOST:PORT", text)
+			return nil, fmt.Errorf("--target %s: expected NAME=HOST:PORT", text)
 		}
 		if seen[name] {
-			return nil, fmt.Errorf("--target %s: there are two of that name", name)
+			return nil, fmt.Errorf("--target %s: the name is used twice", name)
 		}
 		seen[name] = true
 		target, err := f.target(name, address, driver, schemes)

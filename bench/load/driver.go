@@ -173,7 +173,7 @@ func number(low, high int, apply func(int)) func(string) error {
 	return func(v string) error {
 		n, err := strconv.Atoi(v)
 		if err != nil || n < low || n > high {
-			return fmt.Errorf("is no whole number in %d..%d", low, high)
+			return fmt.Errorf("is not a whole number in %d..%d", low, high)
 		}
 		apply(n)
 		return nil
@@ -184,7 +184,7 @@ func choice(words []string, apply func(index int)) func(string) error {
 	return func(v string) error {
 		i := slices.Index(words, strings.ToLower(v))
 		if i < 0 {
-			return fmt.Errorf("is none of %s", strings.Join(words, ", "))
+			return fmt.Errorf("must be one of %s", strings.Join(words, ", "))
 		}
 		apply(i)
 		return nil

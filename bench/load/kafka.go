@@ -121,7 +121,7 @@ func (k *Kafka) Prepare(ctx context.Context, topics []string, partitions int) er
 	}
 	defer cl.Close()
 	if err := k.reach(ctx, cl); err != nil {
-		return fmt.Errorf("no broker of %s answers at %s: %w", k.name, strings.Join(k.seeds, ","), err)
+		return fmt.Errorf("no broker of %s responds at %s: %w", k.name, strings.Join(k.seeds, ","), err)
 	}
 	for some := range slices.Chunk(topics, max(1, partitionsPerRequest/partitions)) {
 		if err := k.create(ctx, cl, some, partitions); err != nil {
@@ -336,7 +336,7 @@ func (c *kafkaConsumer) Ready(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-timer.C:
-		return fmt.Errorf("a consumer was given no partitions by its group within %d s", groupReadySeconds)
+		return fmt.Errorf("a consumer was assigned no partitions within %d s", groupReadySeconds)
 	}
 }
 

@@ -238,7 +238,7 @@ func TestMissingBrokerFailsSoon(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := k.Prepare(t.Context(), []string{"x"}, 1); err == nil || !strings.Contains(err.Error(), "no broker of nobody answers at 127.0.0.1:1") {
+	if err := k.Prepare(t.Context(), []string{"x"}, 1); err == nil || !strings.Contains(err.Error(), "no broker of nobody responds at 127.0.0.1:1") {
 		t.Errorf("%v; want an error that names the address", err)
 	}
 }
@@ -306,7 +306,7 @@ func TestBadInput(t *testing.T) {
 	}{
 		{Driver{ProducerConfig: "lingerms=1"}, "producerConfig: lingerms is not known; did you mean linger.ms?"},
 		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: is none of all, -1, 1, 0"},
-		{Driver{ConsumerConfig: "fetch.min.bytes=0"}, "consumerConfig: fetch.min.bytes=0: is no whole number in 1..1073741824"},
+		{Driver{ConsumerConfig: "fetch.min.bytes=0"}, "consumerConfig: fetch.min.bytes=0: is not a whole number in 1..1073741824"},
 		{Driver{CommonConfig: "security.protocol=TLS"}, "security.protocol=TLS is none of PLAINTEXT"},
 		{Driver{TopicConfig: `a=\user`}, `topicConfig: line 1: \u needs four hexadecimal digits; write a backslash as \\`},
 	} {

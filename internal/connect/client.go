@@ -122,7 +122,7 @@ func parseBrokers(text string) ([]string, error) {
 		host, port, err := net.SplitHostPort(word)
 		if err != nil {
 			if strings.Contains(word, ":") && !strings.HasPrefix(word, "[") && net.ParseIP(word) == nil {
-				return nil, fmt.Errorf("%q is no address; write host:port, and [address]:port for IPv6", word)
+				return nil, fmt.Errorf("%q is not an address; write host:port, or [address]:port for IPv6", word)
 			}
 			host, port = strings.Trim(word, "[]"), defaultPort
 		}
@@ -135,7 +135,7 @@ func parseBrokers(text string) ([]string, error) {
 		out = append(out, net.JoinHostPort(host, port))
 	}
 	if len(out) > brokersMax {
-		return nil, fmt.Errorf("%d addresses are more than %d; a few are enough, the others are learned from them", len(out), brokersMax)
+		return nil, fmt.Errorf("%d addresses exceed the limit of %d; a few are enough to discover the rest", len(out), brokersMax)
 	}
 	return out, nil
 }

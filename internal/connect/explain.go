@@ -72,17 +72,17 @@ func (c *Client) Explain(err error) error {
 	}
 	// franz-go has no error values for these.
 	if strings.Contains(err.Error(), "unknown broker") {
-		return problem.Missing("the broker that was named does not exist or is down; brokerctl cluster health says more")
+		return problem.Missing("that broker does not exist or is down; see brokerctl cluster health")
 	}
 	if strings.Contains(err.Error(), "broker is too old") || strings.Contains(err.Error(), "request key is unknown") {
-		return problem.Refused("the brokers do not know this request: they are older than it, or leave it out")
+		return problem.Refused("the brokers do not support this request")
 	}
 	// A deadline hides why nobody could be reached in that time.
 	if dialErr != nil && (errors.Is(err, context.DeadlineExceeded) || !isConnectionError(err)) {
 		err = dialErr
 	}
 	if c.reached && dialErr == nil && isTimeout(err) {
-		return problem.Unreachable("the cluster has not done it within %s; brokerctl cluster health says what it lacks, or allow more with --timeout", c.Timeout())
+		return problem.Unreachable("the cluster did not complete it within %s; see brokerctl cluster health, or raise --timeout", c.Timeout())
 	}
 	reason, cure := c.diagnose(err)
 	return problem.Unreachable("broker %s: %s; %s", place, reason, cure)
@@ -93,13 +93,13 @@ func (c *Client) Explain(err error) error {
 func (c *Client) loginRefusal(err error) string {
 	switch {
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && c.values.text("sasl-user") == "":
-		return "login refused: the token has ended, is for somebody else, or nobody trusted has signed it"
+		return "login refused: the token has expired, is for another audience, or has no trusted signature"
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
-		return "login refused: wrong user or password, or the mechanism is another (--sasl-mechanism)"
+		return "login refused: wrong user, password or mechanism (--sasl-mechanism)"
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
-		return "login refused: it does not take this mechanism; name another with --sasl-mechanism"
+		return "login refused: this mechanism is not enabled; choose another with --sasl-mechanism"
 	case errors.Is(err, kerr.IllegalSaslState):
-		return "this listener takes no login; leave out the --sasl settings, or name another port"
+		return "this listener does not use SASL; leave out the --sasl settings, or use another port"
 	}
 	return ""
 }
@@ -145,32 +145,32 @@ func (c *Client) diagnose(err error) (reason, cure string) {
 	var operation *net.OpError
 	switch {
 	case errors.As(err, &dns):
-		return "the name " + dns.Name + " is not known", "check it in " + c.values["brokers"].Place + " and among the advertised listeners"
+		return "the name " + dns.Name + " cannot be resolved", "check it in " + c.values["brokers"].Place + " and among the advertised listeners"
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "connection refused", "is the broker running, and is this its address? (" + c.values["brokers"].Place + ")"
 	case errors.Is(err, syscall.ECONNRESET): // brokerd and load balancers end so what they do not serve yet
-		return "it reset the connection", "it may be starting still, or speak something else than Kafka"
+		return "it reset the connection", "it may still be starting, or may not be a Kafka listener"
 	case errors.As(err, &header), errors.As(err, &eof) && strings.Contains(eof.Error(), endOfDial):
-		return "the listener does not speak TLS", "leave out --tls or name the TLS port"
+		return "the listener does not use TLS", "leave out --tls or name the TLS port"
 	case errors.As(err, &unknown) && c.values.text(envTrusted) != "":
 		return "no trusted CA signed its certificate", "is " + envTrusted + " that of this cluster?"
 	case errors.As(err, &unknown):
-		return "its certificate is signed by nobody that is trusted", "name the authority with --tls-ca"
+		return "its certificate is not signed by a trusted CA", "give the CA with --tls-ca"
 	case errors.As(err, &host):
-		return host.Error(), "name a host of the certificate, or --tls-server-name"
+		return host.Error(), "connect to a host name in the certificate, or give --tls-server-name"
 	case errors.As(err, &operation) && operation.Op == alertOperation:
-		return operation.Err.Error(), "a client certificate may be wanted, or another one: --tls-cert and --tls-key"
+		return operation.Err.Error(), "it may require a client certificate, or a different one: --tls-cert and --tls-key"
 	case errors.As(err, &eof) && c.values.wantsTLS():
-		return "it closed the connection at once", "it may want a login (--sasl-user)"
+		return "it closed the connection at once", "it may require a login (--sasl-user)"
 	case errors.As(err, &eof):
-		return "it closed the connection at once", "it may want TLS (--tls) or a login (--sasl-user)"
+		return "it closed the connection at once", "it may require TLS (--tls) or a login (--sasl-user)"
 	case errors.Is(err, io.EOF) && (c.values.text("sasl-user") != "" || c.values.text("sasl-mechanism") != ""):
 		return "it closed the connection during the login", "check user, password and --sasl-mechanism"
 	case isTimeout(err):
 		if c.values.wantsTLS() {
-			return "no answer within " + c.Timeout().String(), "is this a TLS listener, and no firewall between? or allow more with --timeout"
+			return "no response within " + c.Timeout().String(), "check that this is a TLS listener and that no firewall blocks it, or raise --timeout"
 		}
-		return "no answer within " + c.Timeout().String(), "check the address and the firewall, or allow more with --timeout"
+		return "no response within " + c.Timeout().String(), "check the address and the firewall, or raise --timeout"
 	}
-	return err.Error(), "does it speak Kafka, and without TLS or a login?"
+	return err.Error(), "is this a Kafka listener without TLS or SASL?"
 }

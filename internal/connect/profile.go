@@ -41,7 +41,7 @@ func LoadProfiles(configDir func() (string, error)) (*Profiles, error) {
 		return nil, problem.Input("read the profiles: %w", err)
 	}
 	if len(data) > profilesBytesMax {
-		return nil, problem.Input("%s: %d bytes are more than profiles ever have; is this another file?", path, len(data))
+		return nil, problem.Input("%s: %d bytes is too large for a profiles file; is this the right file?", path, len(data))
 	}
 	if err := yaml.UnmarshalWithOptions(data, s, yaml.Strict()); err != nil {
 		return nil, problem.Input("%s: %s; correct it or delete the file", path, firstLine(yaml.FormatError(err, false, false)))

@@ -99,9 +99,9 @@ func TestBadSettings(t *testing.T) {
 		return s
 	}
 	for want, s := range map[string]setup{
-		`:1: security.protcol: unknown property; nearest is "security.protocol"`: file("security.protcol=SSL"),
+		`:1: security.protcol: unknown property; did you mean "security.protocol"?`: file("security.protcol=SSL"),
 		`:1: secuirty.protocol: unknown property`:                                file("secuirty.protocol=SSL"),
-		`nearest is "ssl.keystore.password"`:                                     file("ssl.keystore.pasword=hunter2"),
+		`did you mean "ssl.keystore.password"?`:                                     file("ssl.keystore.pasword=hunter2"),
 		"GSSAPI is not supported":                                                file("security.protocol=SASL_SSL"),
 		`:2: sasl.mechanism: unknown "AWS_MSK_IAM"`:                              file("security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM"),
 		"PLAIN needs sasl.jaas.config":                                           file("security.protocol=SASL_SSL\nsasl.mechanism=PLAIN"),

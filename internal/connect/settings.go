@@ -34,20 +34,22 @@ var mechanisms = []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARE
 
 // Settings lists every setting in the order of the help.
 var Settings = []Setting{
-	{Name: "brokers", Short: "b", Env: "BROKERCTL_BROKERS", Default: "localhost:9092", Doc: "`host:port,...` of some brokers; the others are learned from them"},
+	{Name: "brokers", Short: "b", Env: "BROKERCTL_BROKERS", Default: "localhost:9092", Doc: "`host:port,...` of the bootstrap brokers"},
 	{Name: "command-config", File: true, Env: "BROKERCTL_COMMAND_CONFIG", Doc: "a Java client's .properties `file`, as Kafka's own tools take it: addresses, TLS and login"},
 	{Name: "timeout", Env: "BROKERCTL_TIMEOUT", Default: "10s", Doc: "how long a request may take with all its retries, such as 500ms or 1m (`duration`)"},
-	{Name: "tls", Env: "BROKERCTL_TLS_ENABLED", Bool: true, Doc: "speak TLS; implied by the other --tls settings"},
-	{Name: "tls-ca", File: true, Env: "BROKERCTL_TLS_CA", Doc: "PEM `file` with the authorities to trust instead of the system's"},
+	{Name: "tls", Env: "BROKERCTL_TLS_ENABLED", Bool: true, Doc: "use TLS; implied by the other --tls settings"},
+	{Name: "tls-ca", File: true, Env: "BROKERCTL_TLS_CA", Doc: "PEM `file` with the CAs to trust instead of the system's"},
 	{Name: "tls-cert", File: true, Env: "BROKERCTL_TLS_CERT", Doc: "PEM `file` with the client's certificate, for mutual TLS"},
 	{Name: "tls-key", File: true, Env: "BROKERCTL_TLS_KEY", Doc: "PEM `file` with the key of the client's certificate"},
 	{Name: "tls-server-name", Env: "BROKERCTL_TLS_SERVER_NAME", Doc: "`name` that the broker's certificate must carry instead of the host's"},
-	{Name: "tls-skip-verify", Env: "BROKERCTL_TLS_SKIP_VERIFY", Bool: true, Doc: "accept any certificate; whoever sits between may read and change everything"},
-	{Name: "sasl-mechanism", Env: "BROKERCTL_SASL_MECHANISM", Words: mechanisms, Doc: "`mechanism`: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; with a user and nothing said, SCRAM-SHA-256"},
+	{Name: "tls-skip-verify", Env: "BROKERCTL_TLS_SKIP_VERIFY", Bool: true, Doc: "accept any certificate; an attacker on the path can then read and change everything"},
+	{Name: "sasl-mechanism", Env: "BROKERCTL_SASL_MECHANISM", Words: mechanisms, Doc: "`mechanism`: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or " +
+		"OAUTHBEARER; the default with a user is SCRAM-SHA-256"},
 	{Name: "sasl-user", Env: "BROKERCTL_SASL_USER", Doc: "`name` to log in with"},
-	{Name: "sasl-password", Env: "BROKERCTL_SASL_PASSWORD", Secret: true, Doc: "`password`; others on this machine can read it here, so prefer the variable, a file or a profile"},
+	{Name: "sasl-password", Env: "BROKERCTL_SASL_PASSWORD", Secret: true, Doc: "`password`; other users of this machine can see it, so " +
+		"prefer the variable, a file or a profile"},
 	{Name: "sasl-password-file", File: true, Env: "BROKERCTL_SASL_PASSWORD_FILE", Doc: "`file` whose first line is the password"},
-	{Name: "sasl-delegation-token", Env: "BROKERCTL_SASL_DELEGATION_TOKEN", Bool: true, Doc: "the user is a delegation token, of brokerctl token create, and the password that token's"},
+	{Name: "sasl-delegation-token", Env: "BROKERCTL_SASL_DELEGATION_TOKEN", Bool: true, Doc: "the user and password are those of a delegation token (brokerctl token create)"},
 	{Name: "sasl-token", Env: "BROKERCTL_SASL_TOKEN", Secret: true, Doc: "`token` for OAUTHBEARER"},
 	{Name: "sasl-token-file", File: true, Env: "BROKERCTL_SASL_TOKEN_FILE", Doc: "`file` whose first line is the token for OAUTHBEARER"},
 }
@@ -61,7 +63,7 @@ func Lookup(name string) (Setting, error) {
 		}
 		names[i] = s.Name
 	}
-	return Setting{}, fmt.Errorf("unknown setting %q%s", name, problem.Nearest(name, names, "known are: "+strings.Join(names, ", ")))
+	return Setting{}, fmt.Errorf("unknown setting %q%s", name, problem.Nearest(name, names, "expected one of: "+strings.Join(names, ", ")))
 }
 
 // check says what is wrong with the text of a setting, or nothing.
@@ -73,7 +75,7 @@ func (s Setting) check(text string) error {
 		}
 	case s.Words != nil:
 		if !slices.Contains(s.Words, strings.ToUpper(text)) {
-			return fmt.Errorf("unknown %q; known are: %s", text, strings.Join(s.Words, ", "))
+			return fmt.Errorf("unknown %q; expected one of: %s", text, strings.Join(s.Words, ", "))
 		}
 	case s.Name == "timeout":
 		return checkTimeout(text)

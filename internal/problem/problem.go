@@ -73,16 +73,16 @@ var cures = map[int16]string{
 	kerr.TransactionalIDAuthorizationFailed.Code: "the user has no ACL for it; brokerctl acl create grants one",
 	kerr.DelegationTokenAuthDisabled.Code:        "set delegation.token.secret.key on every broker and controller",
 	kerr.DelegationTokenRequestNotAllowed.Code:   "log in with a password or a certificate",
-	kerr.DelegationTokenAuthorizationFailed.Code: "it takes an ACL with CREATE_TOKENS on the user",
+	kerr.DelegationTokenAuthorizationFailed.Code: "it requires an ACL with CREATE_TOKENS on the user",
 	kerr.SecurityDisabled.Code:                   "the brokers run without an authorizer; set authorizer.class.name",
-	kerr.UnsupportedVersion.Code:                 "the brokers do not know this request",
+	kerr.UnsupportedVersion.Code:                 "the brokers do not support this request",
 	kerr.InvalidReplicationFactor.Code:           "there must be as many live brokers as replicas",
 	kerr.NonEmptyGroup.Code:                      "stop its members first; brokerctl group describe names them",
 	kerr.UnknownMemberID.Code:                    "the group has members that would overwrite it; stop them first",
 	kerr.NotEnoughReplicas.Code:                  "fewer replicas are in sync than min.insync.replicas; brokerctl cluster health says which",
 	kerr.NotEnoughReplicasAfterAppend.Code:       "fewer replicas are in sync than min.insync.replicas; brokerctl cluster health says which",
-	kerr.MessageTooLarge.Code:                    "the topic's max.message.bytes is smaller, or the 1 MB that brokerctl puts into a batch",
-	kerr.InvalidRecord.Code:                      "a compacted topic takes no record without a key (--key)",
+	kerr.MessageTooLarge.Code:                    "the record exceeds the topic's max.message.bytes, or brokerctl's batch limit of 1 MB",
+	kerr.InvalidRecord.Code:                      "a compacted topic requires a key (--key)",
 	kerr.CoordinatorNotAvailable.Code:            "the group's coordinator is moving or __consumer_offsets has no leader; try again",
 	kerr.LeaderNotAvailable.Code:                 "the partition has no leader now; brokerctl cluster health says more",
 	kerr.TopicDeletionDisabled.Code:              "the brokers run with delete.topic.enable=false",
@@ -154,7 +154,7 @@ func Shards(err error) (*kadm.ShardErrors, bool) {
 // else where to look.
 func Nearest(word string, known []string, otherwise string) string {
 	if near := config.Nearest(word, known); near != "" {
-		return fmt.Sprintf("; nearest is %q", near)
+		return fmt.Sprintf("; did you mean %q?", near)
 	}
 	return "; " + otherwise
 }

@@ -12,20 +12,20 @@ import (
 )
 
 func (a *App) aclCommand() *cobra.Command {
-	return group("acl", "List, grant and withdraw access",
+	return group("acl", "List, create and delete ACLs",
 		a.shows(a.aclListCommand(), "acl list", aclList{}),
 		a.shows(a.aclCreateCommand(), "acl create", aclList{}),
 		a.shows(a.aclDeleteCommand(), "acl delete", aclList{}))
 }
 
 type aclRow struct {
-	Principal  string `json:"principal" head:"PRINCIPAL" doc:"who, such as User:alice"`
+	Principal  string `json:"principal" head:"PRINCIPAL" doc:"the principal, such as User:alice"`
 	Permission string `json:"permission" head:"PERMISSION" doc:"ALLOW or DENY"`
-	Operation  string `json:"operation" head:"OPERATION" doc:"Kafka's word, such as READ"`
+	Operation  string `json:"operation" head:"OPERATION" doc:"the operation, such as READ"`
 	Resource   string `json:"resource" head:"RESOURCE" doc:"TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN or USER"`
-	Name       string `json:"name" head:"NAME" doc:"name of the resource, or its beginning"`
+	Name       string `json:"name" head:"NAME" doc:"name of the resource, or its prefix"`
 	Pattern    string `json:"pattern" head:"PATTERN" doc:"LITERAL or PREFIXED"`
-	Host       string `json:"host" head:"HOST" wide:"yes" doc:"from where; * is anywhere"`
+	Host       string `json:"host" head:"HOST" wide:"yes" doc:"the client address; * is any"`
 }
 
 type aclList struct {
@@ -35,7 +35,7 @@ type aclList struct {
 
 func (l aclList) Text(t *show.Text) {
 	if l.Dry {
-		t.Line("nothing was deleted; without --dry-run it would be:")
+		t.Line("dry run; this would be deleted:")
 	}
 	t.Table(l.ACLs, "no ACL")
 }
@@ -61,15 +61,15 @@ func (f *aclFlags) addTo(cmd *cobra.Command, patterns ...string) {
 	set := cmd.Flags()
 	set.SortFlags = false
 	f.pattern = choiceFlag{patterns[0], patterns}
-	set.StringSliceVar(&f.allow, "allow", nil, "`user,...` that may: alice or User:alice, * for everybody")
-	set.StringSliceVar(&f.deny, "deny", nil, "`user,...` that may not, whatever else is allowed")
-	set.StringSliceVar(&f.hosts, "host", nil, "`address,...` from which; without it from anywhere")
+	set.StringSliceVar(&f.allow, "allow", nil, "`user,...` to allow: alice or User:alice, * for all")
+	set.StringSliceVar(&f.deny, "deny", nil, "`user,...` to deny; a denial overrides any permission")
+	set.StringSliceVar(&f.hosts, "host", nil, "client `address,...`; the default is any")
 	set.StringSliceVar(&f.operations, "operation", nil, "`word,...`: read, write, create, delete, alter, describe, describe-configs, alter-configs, cluster-action, idempotent-write or all")
 	set.StringSliceVar(&f.topics, "topic", nil, "`name,...` of topics; * for all")
 	set.StringSliceVar(&f.groups, "group", nil, "`name,...` of groups; * for all")
 	set.StringSliceVar(&f.ids, "transactional-id", nil, "`name,...` of transactional ids; * for all")
 	set.BoolVar(&f.cluster, "cluster", false, "the cluster itself")
-	set.Var(&f.pattern, "pattern", "how names are meant: prefixed means all that begin so")
+	set.Var(&f.pattern, "pattern", "how names match: prefixed matches every name that starts with them")
 	completeFlag(cmd, "operation", words(aclOperations...))
 	completeFlag(cmd, "pattern", words(patterns...))
 }
@@ -129,7 +129,7 @@ func (a *App) aclListCommand() *cobra.Command {
 	var f aclFlags
 	var b *kadm.ACLBuilder
 	cmd := &cobra.Command{
-		Use: "list", Short: "List ACLs, all or those that the flags describe", Args: exactly(),
+		Use: "list", Short: "List all ACLs, or those that match the flags", Args: exactly(),
 		RunE: a.prepared(func([]string) (err error) {
 			b, err = f.builder(true)
 			return err
@@ -172,12 +172,12 @@ func (a *App) aclCreateCommand() *cobra.Command {
 	var f aclFlags
 	var b *kadm.ACLBuilder
 	cmd := &cobra.Command{
-		Use: "create", Short: "Grant or forbid access", Args: exactly(),
-		Long:    "Grant or forbid: every user with every operation on every resource that is named.",
+		Use: "create", Short: "Allow or deny access", Args: exactly(),
+		Long:    "Create one ACL for each combination of the given users, operations and resources.",
 		Example: "  brokerctl acl create --allow alice --operation read,describe --topic orders --group billing\n  brokerctl acl create --allow app --operation all --topic app- --pattern prefixed",
 		RunE: a.prepared(func([]string) (err error) {
 			if len(f.allow)+len(f.deny) == 0 || len(f.operations) == 0 || len(f.topics)+len(f.groups)+len(f.ids) == 0 && !f.cluster {
-				return problem.Input("say who (--allow or --deny), what (--operation) and where (--topic, --group, --transactional-id or --cluster)")
+				return problem.Input("give a user (--allow or --deny), an --operation and a resource (--topic, --group, --transactional-id or --cluster)")
 			}
 			if b, err = f.builder(false); err != nil {
 				return err
@@ -211,12 +211,14 @@ func (a *App) aclDeleteCommand() *cobra.Command {
 	var b *kadm.ACLBuilder
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "delete", Short: "Withdraw the ACLs that the flags describe", Args: exactly(),
-		Long:    "Withdraw all ACLs that the flags describe, where a flag that is left out means any.\nAt least one is wanted. --dry-run lists them first.",
+		Use: "delete", Short: "Delete the ACLs that match the flags", Args: exactly(),
+		Long: "Delete all ACLs that match the flags. An omitted flag matches anything, and at least\none flag is required. " +
+			"--dry-run lists the matches without deleting them.",
 		Example: "  brokerctl acl delete --allow alice --topic orders --dry-run",
 		RunE: a.prepared(func([]string) (err error) {
 			if len(f.allow)+len(f.deny)+len(f.operations)+len(f.topics)+len(f.groups)+len(f.ids)+len(f.hosts) == 0 && !f.cluster {
-				return problem.Input("that would withdraw every ACL; say which by --allow, --deny, --operation, --topic, --group, --transactional-id, --cluster or --host")
+				return problem.Input("that would delete every ACL; select some with --allow, --deny, --operation, --topic, --group, " +
+					"--transactional-id, --cluster or --host")
 			}
 			b, err = f.builder(true)
 			return err
@@ -241,6 +243,6 @@ func (a *App) aclDeleteCommand() *cobra.Command {
 		}),
 	}
 	f.addTo(cmd, "any", "literal", "prefixed", "match")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "list what would be withdrawn and withdraw nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "list the matching ACLs without deleting them")
 	return cmd
 }

@@ -66,22 +66,22 @@ func (a *App) Main(ctx context.Context, args []string) int {
 // errSaid is the reason of an exit status that the output has already explained.
 var errSaid = errors.New("already said")
 
-const longHelp = `brokerctl looks after a Kafka cluster from a shell: topics, records, consumer
+const longHelp = `brokerctl administers a Kafka cluster from a shell: topics, records, consumer
 groups, ACLs, users, quotas, reassignments, configuration. It speaks the Kafka
 protocol and works with any Kafka cluster.
 
-A connection is given by flags, by environment variables or by a profile, in
-this order: brokerctl --brokers a:9092, BROKERCTL_BROKERS=a:9092, or
+The connection comes from flags, environment variables or a profile, in that
+order of precedence: brokerctl --brokers a:9092, BROKERCTL_BROKERS=a:9092, or
 brokerctl profile create NAME --brokers a:9092. Kafka's --bootstrap-server and
 --command-config client.properties work too, and so do KAFKA_URL and its
 certificates, which brokerd env prints.
 
 Exit status:
-  0    done
-  1    the cluster said no, or cluster health found something
-  2    a flag, an argument, a file or a profile is wrong
-  3    no broker could be reached, or none answered in time
-  4    a topic, group or user that was named does not exist
+  0    success
+  1    the cluster rejected the request, or cluster health found a problem
+  2    a flag, argument, file or profile is invalid
+  3    no broker could be reached, or none responded in time
+  4    the topic, group or user does not exist
   130  interrupted`
 
 // Root is the tree of commands.
@@ -90,7 +90,7 @@ func (a *App) Root() *cobra.Command {
 	a.format = formatFlag(show.FormatText)
 	root := &cobra.Command{
 		Use:           "brokerctl",
-		Short:         "Look after a Kafka cluster",
+		Short:         "Administer a Kafka cluster",
 		Long:          longHelp,
 		Example:       "  brokerctl cluster info\n  brokerctl topic create orders --partitions 6 --retention 36h\n  echo hello | brokerctl produce orders\n  brokerctl consume orders --offset start -n 1",
 		Version:       build.Version(),
@@ -103,7 +103,7 @@ func (a *App) Root() *cobra.Command {
 	flags.SortFlags = false
 	root.Flags().SortFlags = false
 	connect.AddFlags(flags)
-	flags.Var(&a.format, "format", "how to print: text, wide (all columns), json or yaml")
+	flags.Var(&a.format, "format", "output format: text, wide (all columns), json or yaml")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return problem.Input("%w; %s --help lists the flags", err, cmd.CommandPath())
 	})
@@ -124,7 +124,7 @@ func (a *App) Root() *cobra.Command {
 // sixteen lines of connection hide the three that matter.
 func usageTemplate(template string) string {
 	const inherited = "{{.InheritedFlags.FlagUsages | trimTrailingWhitespaces}}"
-	return strings.Replace(template, inherited, "  brokerctl --help lists those of every command: connection, --profile, --format", 1)
+	return strings.Replace(template, inherited, "  brokerctl --help lists the flags that all commands share: connection, --profile, --format", 1)
 }
 
 // formatFlag is a format that every command knows.
@@ -137,7 +137,7 @@ func (f *formatFlag) Set(text string) error {
 	// tail is consume's own, which refuses nothing else.
 	known := append(show.Formats(), formatTail)
 	if !slices.Contains(known, text) {
-		return fmt.Errorf("it is %s", strings.Join(known, ", "))
+		return fmt.Errorf("expected %s", strings.Join(known, ", "))
 	}
 	*f = formatFlag(text)
 	return nil

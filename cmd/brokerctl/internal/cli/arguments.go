@@ -33,15 +33,15 @@ func atLeastOne(name string) cobra.PositionalArgs {
 func wantedArguments(cmd *cobra.Command, args []string, wanted string) error {
 	path := strings.TrimPrefix(cmd.CommandPath(), "brokerctl ")
 	if wanted == "" {
-		return problem.Input("%s takes no argument, and %q was given", path, args[0])
+		return problem.Input("%s takes no arguments, but got %q", path, args[0])
 	}
-	return problem.Input("%s wants %s, and %s given; %s --help shows how", path, wanted, wereGiven(len(args)), cmd.CommandPath())
+	return problem.Input("%s needs %s, but %s given; see %s --help", path, wanted, wereGiven(len(args)), cmd.CommandPath())
 }
 
 func wereGiven(n int) string {
 	switch n {
 	case 0:
-		return "nothing was"
+		return "none was"
 	case 1:
 		return "one was"
 	}
@@ -65,7 +65,7 @@ func keyValues(flag string, words []string) ([][2]string, error) {
 type confirmation struct{ names []string }
 
 func (c *confirmation) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&c.names, "confirm", nil, "repeat the `name` of what is destroyed, once for each")
+	cmd.Flags().StringArrayVar(&c.names, "confirm", nil, "confirm by repeating the `name` of what is deleted, once for each")
 }
 
 // demand wants every name repeated, by the flag or, where somebody sits at a
@@ -81,7 +81,7 @@ func (c *confirmation) demand(a *App, action string, names []string) error {
 		if !a.Terminal {
 			return problem.Input("%s %q cannot be undone; add --confirm %s", action, name, name)
 		}
-		a.note("%s %q cannot be undone. Type its name to go on:", action, name)
+		a.note("%s %q cannot be undone. Type its name to continue:", action, name)
 		line, err := bufio.NewReader(a.Stdin).ReadString('\n')
 		if strings.TrimSpace(line) != name {
 			return problem.Input("%s %q: not confirmed (%v); nothing was done", action, name, readOutcome(err))
@@ -94,7 +94,7 @@ func readOutcome(err error) string {
 	if err != nil {
 		return "nothing was typed"
 	}
-	return "another name was typed"
+	return "a different name was typed"
 }
 
 // sortBy sorts by a name.

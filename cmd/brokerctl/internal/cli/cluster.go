@@ -15,7 +15,7 @@ import (
 )
 
 func (a *App) clusterCommand() *cobra.Command {
-	return group("cluster", "Look at the cluster as a whole",
+	return group("cluster", "Inspect the cluster",
 		a.shows(a.clusterInfoCommand(), "cluster info", clusterInfo{}),
 		a.shows(a.clusterHealthCommand(), "cluster health", clusterHealth{}))
 }
@@ -25,23 +25,23 @@ type brokerRow struct {
 	Host       string      `json:"host" head:"HOST" doc:"host that it advertises"`
 	Port       int32       `json:"port" head:"PORT" doc:"port that it advertises"`
 	Rack       *string     `json:"rack" head:"RACK" doc:"its rack or zone"`
-	Leaders    show.Share  `json:"leaders" head:"LEADS" doc:"of how many partitions it is the leader, of all"`
+	Leaders    show.Share  `json:"leaders" head:"LEADS" doc:"partitions that it leads, out of all partitions"`
 	Replicas   int         `json:"replicas" head:"REPLICAS" wide:"yes" doc:"how many replicas it has"`
-	Controller bool        `json:"controller" head:"CONTROLLER" wide:"yes" doc:"whether it is the active controller besides"`
-	Size       *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of its logs; null when it does not tell"`
+	Controller bool        `json:"controller" head:"CONTROLLER" wide:"yes" doc:"whether it is also the active controller"`
+	Size       *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of its logs; null if it does not report them"`
 }
 
 type clusterInfo struct {
 	Cluster    string      `json:"clusterId" head:"Cluster" doc:"id of the cluster"`
 	Status     string      `json:"status" head:"Status" doc:"healthy or unhealthy; brokerctl cluster health says why"`
-	Version    string      `json:"version" head:"Version" doc:"what the APIs of the broker that answered look like"`
+	Version    string      `json:"version" head:"Version" doc:"the Kafka release that the responding broker's APIs match"`
 	Controller int32       `json:"controller" head:"Controller" doc:"id of the active controller, -1 when there is none"`
 	Topics     int         `json:"topics" head:"Topics" doc:"number of topics, internal ones not counted"`
 	Partitions int         `json:"partitions" head:"Partitions" doc:"number of partitions, of internal topics too"`
-	InSync     show.Share  `json:"inSync" head:"In sync" doc:"replicas in sync, of all replicas"`
+	InSync     show.Share  `json:"inSync" head:"In sync" doc:"in-sync replicas, out of all replicas"`
 	Messages   show.Total  `json:"messages" head:"Messages" doc:"sum of end minus start offsets of all partitions; null when a leader does not respond"`
 	PerSecond  *show.Total `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
-	Size       *show.Bytes `json:"size" head:"Size" doc:"bytes of all replicas; null when no broker tells"`
+	Size       *show.Bytes `json:"size" head:"Size" doc:"bytes of all replicas; null if no broker reports them"`
 	Brokers    []brokerRow `json:"brokers" doc:"the brokers by id"`
 }
 
@@ -55,7 +55,7 @@ func (v clusterInfo) Text(t *show.Text) {
 type sampleFlag struct{ durationFlag }
 
 func (f *sampleFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "sample", "watch for so long, such as 2s, and tell the records per second")
+	cmd.Flags().Var(f, "sample", "sample for this long, such as 2s, and report the records per second")
 }
 
 func (f *sampleFlag) Set(text string) error {
@@ -109,7 +109,7 @@ func (s *session) clusterInfo(sample *sampleFlag) (*clusterInfo, error) {
 	if findings = append(findings, ops.Assess(metadata, nil)...); len(findings) > 0 {
 		view.Status = fmt.Sprintf("unhealthy: %s", findings[0].Problem)
 	} else if limited {
-		view.Status = "healthy, of what the user may see"
+		view.Status = "healthy, as far as this user can see"
 	}
 	leaders, replicas := map[int32]int64{}, map[int32]int{}
 	for _, topic := range metadata.Topics {
@@ -158,7 +158,7 @@ var notEverywhere = kversion.SkipKeys(int16(kmsg.GetTelemetrySubscriptions), int
 // versionText turns a guess such as "v4.1" or "between v3.8 and v3.9" into words.
 func versionText(guess string) string {
 	if strings.Contains(guess, "unknown") {
-		return "its APIs are those of no release of Kafka"
+		return "its APIs match no Kafka release"
 	}
 	return "Kafka " + strings.ReplaceAll(guess, "v", "")
 }

@@ -15,16 +15,16 @@ import (
 )
 
 type clusterHealth struct {
-	Healthy      bool          `json:"healthy" head:"Healthy" doc:"whether nothing was found"`
-	Brokers      show.Share    `json:"brokers" head:"Brokers" doc:"brokers that answered, of those that the cluster lists"`
+	Healthy      bool          `json:"healthy" head:"Healthy" doc:"whether no problem was found"`
+	Brokers      show.Share    `json:"brokers" head:"Brokers" doc:"brokers that responded, out of those that the cluster lists"`
 	Controller   int32         `json:"controller" head:"Controller" doc:"id of the active controller, -1 when there is none"`
-	Controllers  *show.Share   `json:"controllers" head:"Controllers" doc:"controllers that the active one has heard of, of all; null when the cluster does not tell"`
-	Leaders      show.Share    `json:"leaders" head:"With leader" doc:"partitions with a leader, of all"`
-	InSync       show.Share    `json:"inSync" head:"In sync" doc:"replicas in sync, of all replicas"`
-	Preferred    show.Share    `json:"preferredLeaders" head:"Preferred" doc:"partitions led by their first replica, of all; fewer is no fault"`
-	Limited      bool          `json:"limited" doc:"whether the user may not describe the cluster; then topics may be missing here"`
-	Findings     []ops.Finding `json:"findings" doc:"what is wrong, the worst first"`
-	FindingCount int           `json:"findingCount" doc:"how many there are; findings holds the first 1000"`
+	Controllers  *show.Share   `json:"controllers" head:"Controllers" doc:"controllers in contact with the active one, out of all; null if the cluster does not report them"`
+	Leaders      show.Share    `json:"leaders" head:"With leader" doc:"partitions with a leader, out of all"`
+	InSync       show.Share    `json:"inSync" head:"In sync" doc:"in-sync replicas, out of all replicas"`
+	Preferred    show.Share    `json:"preferredLeaders" head:"Preferred" doc:"partitions led by their preferred replica, out of all; fewer is not a problem"`
+	Limited      bool          `json:"limited" doc:"whether the user lacks DESCRIBE on the cluster, so that topics may be missing"`
+	Findings     []ops.Finding `json:"findings" doc:"the problems, worst first"`
+	FindingCount int           `json:"findingCount" doc:"the number of problems; findings holds the first 1000"`
 }
 
 // findingsMax bounds what is printed; the count is told.
@@ -41,14 +41,16 @@ func (v clusterHealth) Text(t *show.Text) {
 	}
 	if v.Limited {
 		t.Gap()
-		t.Line("The user may not describe the cluster: these are only the topics that it may see.")
+		t.Line("The user lacks DESCRIBE on the cluster: only the topics that it can see were checked.")
 	}
 }
 
 func (a *App) clusterHealthCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "health", Short: "Check brokers, leaders and replicas; status 1 when something is wrong", Args: exactly(),
-		Long: "Check that every broker answers, that there is a controller, that every partition\nhas a leader and all its replicas in sync. The exit status is 1 when something is\nwrong, so it can be waited for: until brokerctl cluster health; do sleep 1; done",
+		Use: "health", Short: "Check brokers, leaders and replicas; exit with 1 if there is a problem", Args: exactly(),
+		Long: "Check that every broker responds, that there is an active controller, and that every\npartition has a leader " +
+			"and all its replicas in sync. The exit status is 1 if there is\na problem, so a script can wait: until brokerctl " +
+			"cluster health; do sleep 1; done",
 		RunE: a.connected(func(s *session, _ []string) error {
 			view, err := s.clusterHealth()
 			if err != nil {

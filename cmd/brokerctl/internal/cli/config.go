@@ -32,7 +32,7 @@ func parseResource(text string) (ops.Resource, error) {
 		return ops.Resource{Kind: kmsg.ConfigResourceTypeGroupConfig, Name: name}, nil
 	case ok && kind == "broker":
 		if _, err := strconv.ParseInt(name, 10, 32); err != nil {
-			return ops.Resource{}, problem.Input("%q: a broker has a number, as in broker/1", text)
+			return ops.Resource{}, problem.Input("%q: a broker is named by its id, as in broker/1", text)
 		}
 		return ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: name}, nil
 	}
@@ -60,19 +60,19 @@ func (a *App) completeResources(cmd *cobra.Command, args []string, word string) 
 }
 
 type configView struct {
-	Resource   string          `json:"resource" doc:"what it is the configuration of"`
+	Resource   string          `json:"resource" doc:"the resource that the configuration belongs to"`
 	Properties []ops.ConfigRow `json:"properties" doc:"the properties by name"`
 }
 
 func (v configView) Text(t *show.Text) {
-	t.Table(v.Properties, v.Resource+": everything is at its default; --all shows it")
+	t.Table(v.Properties, v.Resource+": every property has its default; --all shows them")
 }
 
 func (a *App) configGetCommand() *cobra.Command {
 	var all bool
 	var r ops.Resource
 	cmd := &cobra.Command{
-		Use: "get topic/NAME|group/NAME|broker/ID|brokers [PROPERTY...]", Short: "Show what was set, or the properties that are named",
+		Use: "get topic/NAME|group/NAME|broker/ID|brokers [PROPERTY...]", Short: "Show the properties that were set, or the ones named",
 		Args: atLeastOne("topic/NAME|group/NAME|broker/ID|brokers"), ValidArgsFunction: a.completeResources,
 		Example: "  brokerctl config get broker/1\n  brokerctl config get topic/orders retention.ms\n  brokerctl config get topic/orders --all --format wide",
 		RunE: a.prepared(func(args []string) (err error) {
@@ -95,7 +95,7 @@ func (a *App) configGetCommand() *cobra.Command {
 			return s.show(view)
 		}),
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "show what is at its default too")
+	cmd.Flags().BoolVar(&all, "all", false, "also show properties that have their default")
 	return cmd
 }
 
@@ -109,10 +109,10 @@ func (f *configChange) addTo(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.SortFlags = false
 	set.StringArrayVarP(&f.set, "set", "s", nil, "`key=value` to set; may be repeated")
-	set.StringArrayVarP(&f.remove, "delete", "d", nil, "`key` to unset, so that the default counts again; may be repeated")
-	set.StringArrayVar(&f.appended, "append", nil, "`key=value` to add to a property that is a list")
-	set.StringArrayVar(&f.subtracted, "subtract", nil, "`key=value` to take out of a property that is a list")
-	set.BoolVar(&f.dry, "dry-run", false, "let the cluster check it and change nothing")
+	set.StringArrayVarP(&f.remove, "delete", "d", nil, "`key` to reset to its default; may be repeated")
+	set.StringArrayVar(&f.appended, "append", nil, "`key=value` to append to a list property")
+	set.StringArrayVar(&f.subtracted, "subtract", nil, "`key=value` to remove from a list property")
+	set.BoolVar(&f.dry, "dry-run", false, "validate the request without changing anything")
 }
 
 func (f *configChange) changes() ([]kadm.AlterConfig, error) {
@@ -134,7 +134,7 @@ func (f *configChange) changes() ([]kadm.AlterConfig, error) {
 		out = append(out, kadm.AlterConfig{Op: kadm.DeleteConfig, Name: key})
 	}
 	if len(out) == 0 {
-		return nil, problem.Input("nothing to change; say --set key=value or --delete key")
+		return nil, problem.Input("nothing to change; give --set key=value or --delete key")
 	}
 	return out, nil
 }

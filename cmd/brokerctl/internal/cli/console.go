@@ -38,7 +38,7 @@ func (a *App) consoleCommand() *cobra.Command {
 		Long: `Serve a web console until Ctrl-C: health, topics, records, groups, and what the loss
 of a zone or broker would do. It acts with the rights of this connection's user.
 To listen beyond loopback it needs a password, in a file or in
-` + consolePasswordVariable + `. It speaks plain HTTP, so put a TLS proxy before it.`,
+` + consolePasswordVariable + `. It serves plain HTTP, so put a TLS proxy in front of it.`,
 		Example: "  brokerctl console --brokers localhost:9092\n  brokerctl console --read-only --listen :8080 --password-file secret --allow-host kafka.example.com",
 		RunE:    a.prepared(func([]string) error { return f.check(a.Env) }, func(s *session, _ []string) error { return s.serveConsole(&f) }),
 	}

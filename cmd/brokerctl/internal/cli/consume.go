@@ -52,7 +52,8 @@ func (f *consumeFlags) check(now time.Time) (err error) {
 	case f.group != "" && f.partitions != "":
 		return problem.Input("--group assigns the partitions itself; leave out --partitions")
 	case f.protocol.value == survey.TypeShare && (f.group == "" || f.untilEnd || f.offset != offsetStart || f.readCommitted):
-		return problem.Input("--group-protocol share wants --group, whose own configuration says where it begins and what it reads; leave out --offset, --until-end and --read-committed")
+		return problem.Input("--group-protocol share needs --group, and the group's configuration decides where it starts and " +
+			"what it reads; leave out --offset, --until-end and --read-committed")
 	}
 	if f.wanted, err = ops.PartitionNumbers(f.partitions); err != nil {
 		return err
@@ -64,26 +65,29 @@ func (f *consumeFlags) check(now time.Time) (err error) {
 func (f *consumeFlags) addTo(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.SortFlags = false
-	set.StringVarP(&f.offset, "offset", "o", offsetStart, "where to begin: `offset` start, end, N, +N after the start, -N before the end, @time (2026-01-31, 2026-01-31T15:04:05Z, milliseconds, -36h)")
+	set.StringVarP(&f.offset, "offset", "o", offsetStart, "where to start: `offset` start, end, N, +N after the start, -N "+
+		"before the end, @time (2026-01-31, 2026-01-31T15:04:05Z, milliseconds, -36h)")
 	set.StringVarP(&f.partitions, "partitions", "p", "", "only these `partitions`, such as 0,3,5-7")
-	set.Int64VarP(&f.count, "num", "n", 0, "stop after this `number` of records; 0 is never")
-	set.BoolVarP(&f.untilEnd, "until-end", "e", false, "stop at what is the end now")
-	set.StringVarP(&f.group, "group", "g", "", "read as a member of this `group` and commit what was printed; --offset counts where it has committed nothing")
+	set.Int64VarP(&f.count, "num", "n", 0, "stop after this `number` of records; 0 is no limit")
+	set.BoolVarP(&f.untilEnd, "until-end", "e", false, "stop at the current end offsets")
+	set.StringVarP(&f.group, "group", "g", "", "read as a member of this `group` and commit what was printed; --offset "+
+		"applies where the group has no committed offset")
 	f.protocol = choiceFlag{"classic", []string{"classic", survey.TypeConsumer, survey.TypeShare}}
-	set.Var(&f.protocol, "group-protocol", "who assigns the partitions of --group: its members, or its coordinator (KIP-848); share for a share group, which accepts what was printed (KIP-932)")
+	set.Var(&f.protocol, "group-protocol", "the protocol of --group: classic, consumer (KIP-848), or share (KIP-932), "+
+		"which accepts every printed record")
 	set.StringVarP(&f.layout, "layout", "f", "", "print each record in this `format`, see above")
-	set.StringVar(&f.null, "null", "NULL", "what a null key or value prints as (`text`)")
-	set.IntVar(&f.cut, "max-length", 0, "cut keys and values after this `number` of characters; 0 is never, and 80 with --format tail")
-	set.BoolVar(&f.readCommitted, "read-committed", false, "leave out records of transactions that were aborted or are open")
+	set.StringVar(&f.null, "null", "NULL", "the `text` to print for a null key or value")
+	set.IntVar(&f.cut, "max-length", 0, "truncate keys and values to this `number` of characters; 0 is no limit, or 80 with --format tail")
+	set.BoolVar(&f.readCommitted, "read-committed", false, "skip records of aborted or open transactions")
 }
 
 const consumeHelp = `Read records from the start, or from where --offset says, until Ctrl-C, -n or -e.
 
 --format text prints topic, partition, offset, length and value of each record;
-tail does the same with long values cut, wide adds time, key and headers, json
+tail does the same with long values truncated, wide adds time, key and headers, json
 prints one object a line and yaml one document each. A tombstone prints as 0 NULL.
 
--f prints what you like: %t topic, %p partition, %o offset, %k key, %v or %s value,
+-f sets a custom layout: %t topic, %p partition, %o offset, %k key, %v or %s value,
 %K %V %S their lengths, %h headers, %H their number, %T timestamp in milliseconds,
 %d{strftime[%F %T]} or %d{go#RFC3339#} timestamp, %e leader epoch, %a{compression},
 %x producer id, %i number of the record, %% percent; %k{hex}, %v{base64} and
@@ -219,7 +223,7 @@ func (s *session) asMember(topics []string, bounds []ops.Bounds, starts map[ops.
 	case is && !shared:
 		return nil, problem.Input("group %q is a share group; add --group-protocol share", f.group)
 	case err == nil && shared && !is:
-		return nil, problem.Input("group %q is no share group; leave out --group-protocol share", f.group)
+		return nil, problem.Input("group %q is not a share group; leave out --group-protocol share", f.group)
 	case shared:
 		options := []kgo.Opt{kgo.ConsumeTopics(topics...), kgo.ShareGroup(f.group)}
 		if f.count > 0 { // what is not printed is left to others
@@ -278,7 +282,7 @@ func (s *session) readRecords(plan *consumePlan, f *consumeFlags, print func(*kg
 			return err
 		}
 		if fetches == nil {
-			s.note("brokerctl: nothing came for %s before the end was reached; the last offsets may hold no record", s.client.Timeout())
+			s.note("brokerctl: no record arrived for %s before the end was reached; the last offsets may hold no records", s.client.Timeout())
 			break
 		}
 		for iterator := fetches.RecordIter(); !iterator.Done() && (f.count == 0 || printed < f.count); {

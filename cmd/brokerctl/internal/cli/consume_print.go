@@ -27,8 +27,8 @@ type recordView struct {
 	Partition int32        `json:"partition" doc:"number of the partition"`
 	Offset    int64        `json:"offset" doc:"offset of the record"`
 	Timestamp int64        `json:"timestamp" doc:"its time in milliseconds since 1970"`
-	Key       *string      `json:"key" doc:"its key, or null; bytes that are no UTF-8 are replaced, so use -f '%k{base64}' for them"`
-	Value     *string      `json:"value" doc:"its value, or null for a tombstone; the same holds"`
+	Key       *string      `json:"key" doc:"its key, or null; invalid UTF-8 is replaced, so use -f '%k{base64}' for binary keys"`
+	Value     *string      `json:"value" doc:"its value, or null for a tombstone; invalid UTF-8 is replaced"`
 	Headers   []headerView `json:"headers" doc:"its headers in their order"`
 }
 

@@ -15,16 +15,16 @@ import (
 )
 
 func (a *App) featureCommand() *cobra.Command {
-	return group("feature", "See and raise the levels of features on which all nodes agree",
+	return group("feature", "List and change the cluster's feature levels",
 		a.shows(a.featureListCommand(), "feature list", featureList{}),
 		a.shows(a.featureSetCommand(), "feature set", featureList{}))
 }
 
 type featureRow struct {
 	Name  string `json:"name" head:"FEATURE" doc:"Kafka's name of the feature"`
-	Level int16  `json:"level" head:"LEVEL" doc:"what the cluster has agreed on; 0 is without the feature"`
-	Min   int16  `json:"min" head:"MIN" doc:"lowest level that the broker which answered can serve"`
-	Max   int16  `json:"max" head:"MAX" doc:"highest one"`
+	Level int16  `json:"level" head:"LEVEL" doc:"the finalized level; 0 means that the feature is off"`
+	Min   int16  `json:"min" head:"MIN" doc:"lowest level that the responding broker supports"`
+	Max   int16  `json:"max" head:"MAX" doc:"highest level that it supports"`
 }
 
 type featureList struct {
@@ -34,7 +34,7 @@ type featureList struct {
 
 func (l featureList) Text(t *show.Text) {
 	if l.Dry {
-		t.Line("nothing was changed; the cluster would take it")
+		t.Line("dry run; the cluster would accept this change")
 	}
 	t.Table(l.Features, "no feature")
 }
@@ -85,8 +85,9 @@ func (a *App) featureSetCommand() *cobra.Command {
 	var lower, dry bool
 	var updates []kmsg.UpdateFeaturesRequestFeatureUpdate
 	cmd := &cobra.Command{
-		Use: "set NAME=LEVEL...", Short: "Raise features to levels that all nodes can serve",
-		Long:    "Raise features to levels that all nodes can serve: after an upgrade of the last one, say.\nAll of them change or none. A lower level wants --downgrade.",
+		Use: "set NAME=LEVEL...", Short: "Raise features to levels that all nodes support",
+		Long: "Raise features to levels that all nodes support, for example after an upgrade.\nThe change is atomic. " +
+			"Lowering a level needs --downgrade.",
 		Args:    atLeastOne("NAME=LEVEL"),
 		Example: "  brokerctl feature set share.version=1 --dry-run",
 		RunE: a.prepared(func(args []string) error {
@@ -98,7 +99,7 @@ func (a *App) featureSetCommand() *cobra.Command {
 			for _, pair := range pairs {
 				level, err := strconv.ParseUint(pair[1], 10, 16)
 				if err != nil || level > math.MaxInt16 {
-					return problem.Input("%s=%s: a level is a whole number; brokerctl feature list shows those that are served", pair[0], pair[1])
+					return problem.Input("%s=%s: a level is a whole number; brokerctl feature list shows the supported ones", pair[0], pair[1])
 				}
 				u := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
 				u.Feature, u.MaxVersionLevel, u.UpgradeType = pair[0], int16(level), featureUpgrade
@@ -127,8 +128,8 @@ func (a *App) featureSetCommand() *cobra.Command {
 			return s.show(list)
 		}),
 	}
-	cmd.Flags().BoolVar(&lower, "downgrade", false, "allow a lower level, where nothing is lost by it")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&lower, "downgrade", false, "allow a lower level, if that loses no metadata")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }
 

@@ -31,7 +31,7 @@ func (f *durationFlag) Set(text string) error {
 		return err
 	}
 	if duration < 0 {
-		return fmt.Errorf("%s is before now; leave out the minus", text)
+		return fmt.Errorf("%s is negative; leave out the minus", text)
 	}
 	f.duration, f.given = duration, true
 	return nil
@@ -82,5 +82,5 @@ func (f *choiceFlag) Set(text string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("it is %s", strings.Join(f.choices, ", "))
+	return fmt.Errorf("expected %s", strings.Join(f.choices, ", "))
 }

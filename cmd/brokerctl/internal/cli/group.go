@@ -7,7 +7,7 @@ import (
 )
 
 func (a *App) groupCommand() *cobra.Command {
-	return group("group", "Look at groups of consumers, also share groups and streams groups, move and delete them",
+	return group("group", "Inspect, reset and delete consumer, share and streams groups",
 		a.shows(a.groupListCommand(), "group list", groupList{}),
 		a.shows(a.groupDescribeCommand(), "group describe", groupDescriptions{}),
 		a.shows(a.groupResetOffsetsCommand(), "group reset-offsets", offsetReset{}),
@@ -17,18 +17,18 @@ func (a *App) groupCommand() *cobra.Command {
 
 type groupRow struct {
 	Name        string     `json:"name" head:"GROUP" doc:"name of the group"`
-	State       string     `json:"state" head:"STATE" doc:"its state in Kafka's words: Stable, Empty, PreparingRebalance, ..."`
+	State       string     `json:"state" head:"STATE" doc:"its state: Stable, Empty, PreparingRebalance, ..."`
 	Type        string     `json:"type" head:"TYPE" doc:"classic, consumer, share or streams; empty for old brokers"`
-	Members     *int       `json:"members" head:"MEMBERS" doc:"number of members; null when they are not told"`
-	Lag         show.Total `json:"lag" head:"LAG" doc:"records between its committed offsets and the ends; null when unknown"`
-	Coordinator int32      `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of the broker that looks after it"`
+	Members     *int       `json:"members" head:"MEMBERS" doc:"number of members; null if not reported"`
+	Lag         show.Total `json:"lag" head:"LAG" doc:"records between its committed offsets and the end offsets; null if unknown"`
+	Coordinator int32      `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of its coordinator"`
 }
 
 type groupList struct {
 	Groups []groupRow `json:"groups" doc:"the groups by name"`
 }
 
-func (l groupList) Text(t *show.Text) { t.Table(l.Groups, "no group that the user may see") }
+func (l groupList) Text(t *show.Text) { t.Table(l.Groups, "no group that this user can see") }
 
 func (a *App) groupListCommand() *cobra.Command {
 	return &cobra.Command{
@@ -59,25 +59,25 @@ func (a *App) groupListCommand() *cobra.Command {
 type groupPartition struct {
 	Topic     string      `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32       `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Committed *int64      `json:"committed" head:"COMMITTED" doc:"next offset to read, of a share group the first that is not done; null when there is none"`
+	Committed *int64      `json:"committed" head:"COMMITTED" doc:"next offset to read, or a share group's start offset; null if there is none"`
 	End       *int64      `json:"end" head:"END" doc:"high watermark; null when unknown"`
-	Lag       *int64      `json:"lag" head:"LAG" doc:"records not read yet, of a share group not done; null when unknown"`
-	Read      *show.Share `json:"read" head:"READ" doc:"records that it has read, or is done with, of those that the partition has; null when unknown"`
-	Client    string      `json:"client" head:"CLIENT" doc:"client id of the member that has the partition, in a share group of all that have it; empty for none"`
-	Host      string      `json:"host" head:"HOST" wide:"yes" doc:"where that member comes from"`
+	Lag       *int64      `json:"lag" head:"LAG" doc:"records not yet read, or not yet acknowledged by a share group; null if unknown"`
+	Read      *show.Share `json:"read" head:"READ" doc:"records read or acknowledged, out of those in the partition; null if unknown"`
+	Client    string      `json:"client" head:"CLIENT" doc:"client id of the member that owns the partition (in a share group, of all such members); empty for none"`
+	Host      string      `json:"host" head:"HOST" wide:"yes" doc:"that member's host"`
 	Member    string      `json:"member" head:"MEMBER" wide:"yes" doc:"its id"`
 	Problem   string      `json:"problem" head:"PROBLEM" wide:"yes" doc:"why the lag is unknown; empty when it is known"`
 }
 
 type groupDescription struct {
 	Name        string     `json:"name" head:"Group" doc:"name of the group"`
-	State       string     `json:"state" head:"State" doc:"its state in Kafka's words"`
+	State       string     `json:"state" head:"State" doc:"its state"`
 	Protocol    string     `json:"protocol" head:"Assignor" doc:"how partitions are assigned; empty without members"`
 	Epoch       *int32     `json:"epoch" head:"Epoch" doc:"epoch of a consumer group (KIP-848), share group or streams group, which rises when members, subscriptions or topics change; null for a classic one"`
-	TargetEpoch *int32     `json:"targetEpoch" head:"Target epoch" wide:"yes" doc:"epoch for which the members' targets were computed; null for a classic group"`
-	Coordinator int32      `json:"coordinator" head:"Coordinator" doc:"id of the broker that looks after it"`
+	TargetEpoch *int32     `json:"targetEpoch" head:"Target epoch" wide:"yes" doc:"epoch of the target assignment; null for a classic group"`
+	Coordinator int32      `json:"coordinator" head:"Coordinator" doc:"id of its coordinator"`
 	Members     int        `json:"members" head:"Members" doc:"number of members"`
-	Lag         show.Total `json:"lag" head:"Lag" doc:"records between its committed offsets and the ends; null when unknown"`
+	Lag         show.Total `json:"lag" head:"Lag" doc:"records between its committed offsets and the end offsets; null if unknown"`
 
 	Consumers  []groupMember    `json:"consumers" doc:"the members"`
 	Partitions []groupPartition `json:"partitions" doc:"the partitions it reads or has committed"`
@@ -96,7 +96,7 @@ func (v groupDescriptions) Text(t *show.Text) {
 			t.Table(g.Consumers, "")
 			t.Gap()
 		}
-		t.Table(g.Partitions, "it reads nothing and has committed nothing")
+		t.Table(g.Partitions, "it has no assignment and no committed offsets")
 	}
 }
 
@@ -160,11 +160,11 @@ func describeGroup(lag survey.Group) groupDescription {
 
 type groupResult struct {
 	Group  string `json:"group" doc:"name of the group"`
-	Result string `json:"result" doc:"what was done, in words"`
+	Result string `json:"result" doc:"a description of what was done"`
 }
 
 type groupResults struct {
-	Results []groupResult `json:"results" doc:"what became of each group"`
+	Results []groupResult `json:"results" doc:"the result for each group"`
 }
 
 func (r groupResults) Text(t *show.Text) {
@@ -176,7 +176,7 @@ func (r groupResults) Text(t *show.Text) {
 func (a *App) groupDeleteCommand() *cobra.Command {
 	var confirm confirmation
 	cmd := &cobra.Command{
-		Use: "delete GROUP...", Short: "Delete groups and the offsets they have committed",
+		Use: "delete GROUP...", Short: "Delete groups and their committed offsets",
 		Args: atLeastOne("GROUP"), ValidArgsFunction: a.completeGroups,
 		Example: "  brokerctl group delete billing --confirm billing",
 		RunE: a.connected(func(s *session, args []string) error {

@@ -15,7 +15,7 @@ import (
 type forgottenRow struct {
 	Topic     string `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32  `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Committed *int64 `json:"committed" head:"COMMITTED" doc:"offset that is forgotten; null of a partition that no member of a share group has read"`
+	Committed *int64 `json:"committed" head:"COMMITTED" doc:"the deleted offset; null for a partition that a share group has not read"`
 }
 
 type forgottenOffsets struct {
@@ -26,9 +26,9 @@ type forgottenOffsets struct {
 
 func (v forgottenOffsets) Text(t *show.Text) {
 	if v.Dry {
-		t.Line("nothing was deleted; without --dry-run it would be:")
+		t.Line("dry run; this would be deleted:")
 	}
-	t.Table(v.Partitions, "it has committed nothing there")
+	t.Table(v.Partitions, "it has no committed offsets there")
 }
 
 func (a *App) groupDeleteOffsetsCommand() *cobra.Command {
@@ -37,14 +37,14 @@ func (a *App) groupDeleteOffsetsCommand() *cobra.Command {
 	var chosen []ops.ChosenTopic
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "delete-offsets GROUP --topic TOPIC", Short: "Have a group forget how far it is in a topic", Args: exactly("GROUP"),
+		Use: "delete-offsets GROUP --topic TOPIC", Short: "Delete a group's committed offsets for a topic", Args: exactly("GROUP"),
 		ValidArgsFunction: first(a.completeGroups),
-		Long: `Have a group forget how far it is in topics that it does not read now. When it reads
-them again it begins where its auto.offset.reset says.`,
+		Long: `Delete a group's committed offsets for topics that it no longer subscribes to. If it
+reads them again, auto.offset.reset decides where it starts.`,
 		Example: "  brokerctl group delete-offsets billing --topic orders:0,2 --dry-run\n  brokerctl group delete-offsets billing --topic orders --confirm billing",
 		RunE: a.prepared(func([]string) (err error) {
 			if len(topics) == 0 {
-				return problem.Input("say which topic with --topic")
+				return problem.Input("name a topic with --topic")
 			}
 			chosen, err = ops.ChosenTopics(topics)
 			return err
@@ -55,7 +55,7 @@ them again it begins where its auto.offset.reset says.`,
 			}
 			shared := lag.ProtocolType == survey.TypeShare
 			if i := slices.IndexFunc(chosen, func(c ops.ChosenTopic) bool { return c.Partitions != nil }); shared && i >= 0 {
-				return problem.Input("group %q is a share group, which forgets whole topics; write --topic %s", lag.Group, chosen[i].Name)
+				return problem.Input("group %q is a share group, whose offsets can only be deleted for whole topics; write --topic %s", lag.Group, chosen[i].Name)
 			}
 			view := forgottenOffsets{Group: lag.Group, Dry: dry, Partitions: []forgottenRow{}}
 			offsets := kadm.TopicsSet{}
@@ -84,7 +84,7 @@ them again it begins where its auto.offset.reset says.`,
 		}),
 	}
 	cmd.Flags().StringArrayVar(&topics, "topic", nil, "this `topic[:partitions]`, such as orders or orders:0,2-4; may be repeated")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted and delete nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted without deleting it")
 	confirm.addTo(cmd)
 	completeFlag(cmd, "topic", a.completeTopics)
 	return cmd

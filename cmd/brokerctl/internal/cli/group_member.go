@@ -14,14 +14,14 @@ type groupMember struct {
 	Client     string        `json:"client" head:"CLIENT" doc:"its client id"`
 	Instance   *string       `json:"instance" head:"INSTANCE" doc:"group.instance.id of a static member, else null"`
 	Member     string        `json:"member" head:"MEMBER" wide:"yes" doc:"its id"`
-	Host       string        `json:"host" head:"HOST" wide:"yes" doc:"where it comes from"`
+	Host       string        `json:"host" head:"HOST" wide:"yes" doc:"its host"`
 	Rack       *string       `json:"rack" head:"RACK" wide:"yes" doc:"its client.rack, or null"`
-	Protocol   *string       `json:"protocol" head:"PROTOCOL" wide:"yes" doc:"classic or consumer: how a member of a consumer group speaks to it; null for a classic group and where it is not told"`
-	Epoch      *int32        `json:"epoch" head:"EPOCH" doc:"epoch of the group that it has reached; null for a classic group"`
+	Protocol   *string       `json:"protocol" head:"PROTOCOL" wide:"yes" doc:"classic or consumer: the protocol of a consumer group's member; null for a classic group or if not reported"`
+	Epoch      *int32        `json:"epoch" head:"EPOCH" doc:"its member epoch; null for a classic group"`
 	Subscribed *show.Names   `json:"subscribed" head:"SUBSCRIBED" wide:"yes" doc:"topics to which it subscribes by name; null for a classic group"`
 	Pattern    *string       `json:"pattern" head:"PATTERN" wide:"yes" doc:"regular expression of the topics to which it subscribes, or null"`
-	Assigned   partitionSet  `json:"assigned" head:"ASSIGNED" doc:"partitions that it has"`
-	Target     *partitionSet `json:"target" head:"TARGET" doc:"partitions that it shall have once others have given them up; null for a classic group"`
+	Assigned   partitionSet  `json:"assigned" head:"ASSIGNED" doc:"partitions that it owns"`
+	Target     *partitionSet `json:"target" head:"TARGET" doc:"its target assignment; null for a classic group"`
 }
 
 // partitionSet is partitions of several topics.

@@ -18,7 +18,7 @@ type offsetReset struct {
 
 func (v offsetReset) Text(t *show.Text) {
 	if v.Dry {
-		t.Line("nothing was changed; without --dry-run it would be:")
+		t.Line("dry run; this would be the result:")
 	}
 	t.Table(v.Partitions, "no partition")
 }
@@ -40,14 +40,14 @@ type resetFlags struct {
 func (f *resetFlags) addTo(cmd *cobra.Command) {
 	set := cmd.Flags()
 	set.SortFlags = false
-	set.BoolVar(&f.earliest, "to-earliest", false, "to the first record that is there")
-	set.BoolVar(&f.latest, "to-latest", false, "to the end, skipping all that is there")
-	set.StringVar(&f.offset, "to-offset", "", "to this `offset`, or the nearest that is there")
-	set.StringVar(&f.shift, "shift-by", "", "by this `number` of records, forwards or with a minus backwards")
-	set.Var(&f.ago, "by-duration", "to the first record that is younger than this, such as 36h")
+	set.BoolVar(&f.earliest, "to-earliest", false, "to the earliest offset")
+	set.BoolVar(&f.latest, "to-latest", false, "to the latest offset, skipping all existing records")
+	set.StringVar(&f.offset, "to-offset", "", "to this `offset`, or the nearest one that exists")
+	set.StringVar(&f.shift, "shift-by", "", "by this `number` of records; a negative number moves back")
+	set.Var(&f.ago, "by-duration", "to the first record younger than this, such as 36h")
 	set.StringVar(&f.moment, "to-datetime", "", "to the first record at or after this `time`, such as 2026-01-31T15:04:05Z")
 	set.StringArrayVar(&f.topics, "topic", nil, "only this `topic[:partitions]`, such as orders or orders:0,2-4; may be repeated")
-	set.BoolVar(&f.dry, "dry-run", false, "show what would be set and set nothing")
+	set.BoolVar(&f.dry, "dry-run", false, "show the new offsets without committing them")
 }
 
 // check wants exactly one target, and reads it.
@@ -59,7 +59,7 @@ func (f *resetFlags) check(now time.Time) (err error) {
 		}
 	}
 	if given != 1 {
-		return problem.Input("say where to, once: --to-earliest, --to-latest, --to-offset, --shift-by, --by-duration or --to-datetime")
+		return problem.Input("give exactly one of --to-earliest, --to-latest, --to-offset, --shift-by, --by-duration and --to-datetime")
 	}
 	if f.reset.Topics, err = ops.ChosenTopics(f.topics); err != nil {
 		return err
@@ -92,10 +92,10 @@ func (f *resetFlags) check(now time.Time) (err error) {
 func (a *App) groupResetOffsetsCommand() *cobra.Command {
 	var f resetFlags
 	cmd := &cobra.Command{
-		Use: "reset-offsets GROUP", Short: "Move the committed offsets of a group that has no members", Args: exactly("GROUP"),
+		Use: "reset-offsets GROUP", Short: "Reset the committed offsets of an empty group", Args: exactly("GROUP"),
 		ValidArgsFunction: first(a.completeGroups),
-		Long: `Move the committed offsets of a group that has no members. Without --topic it moves
-all topics that the group has committed. With --topic a group that does not exist
+		Long: `Reset the committed offsets of a group that has no members. Without --topic, it resets
+every topic for which the group has offsets. With --topic, a group that does not exist
 yet is created as a consumer group.`,
 		Example: "  brokerctl group reset-offsets billing --to-datetime 2026-01-31 --dry-run\n  brokerctl group reset-offsets billing --shift-by -100 --topic orders:0",
 		RunE: a.prepared(func([]string) error { return f.check(a.Now()) }, func(s *session, args []string) error {

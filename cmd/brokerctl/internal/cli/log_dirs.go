@@ -8,7 +8,7 @@ import (
 )
 
 func (a *App) logDirsCommand() *cobra.Command {
-	return group("log-dirs", "Look at the brokers' disks",
+	return group("log-dirs", "Inspect the brokers' log directories",
 		a.shows(a.logDirsDescribeCommand(), "log-dirs describe", logDirs{}))
 }
 
@@ -26,7 +26,7 @@ type logDir struct {
 	Path     string       `json:"path" head:"DIRECTORY" doc:"path of the directory"`
 	Replicas int          `json:"replicas" head:"REPLICAS" doc:"how many replicas it has"`
 	Size     show.Bytes   `json:"size" head:"SIZE" doc:"bytes of their logs"`
-	Volume   *show.Volume `json:"volume" head:"VOLUME" doc:"bytes in use of the whole volume; null when the broker does not tell"`
+	Volume   *show.Volume `json:"volume" head:"VOLUME" doc:"bytes used on the whole volume; null if the broker does not report it"`
 	Problem  string       `json:"problem" head:"PROBLEM" wide:"yes" doc:"why it could not be described; empty when it could"`
 }
 
@@ -70,7 +70,7 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 			for _, id := range brokers {
 				wanted[id] = true
 				if _, ok := described[id]; !ok {
-					return problem.Missing("broker %d does not exist or does not answer; brokerctl cluster health says more", id)
+					return problem.Missing("broker %d does not exist or does not respond; see brokerctl cluster health", id)
 				}
 			}
 			view := logDirs{Directories: []logDir{}, Replicas: []replicaRow{}, Detailed: detailed}

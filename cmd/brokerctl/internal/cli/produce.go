@@ -43,14 +43,14 @@ func (f *produceFlags) addTo(cmd *cobra.Command) {
 	f.compression = choiceFlag{"snappy", []string{"none", "gzip", "snappy", "lz4", "zstd"}}
 	set := cmd.Flags()
 	set.SortFlags = false
-	set.StringVarP(&f.key, "key", "k", "", "`key` of the records; without it they have none")
-	set.Int32VarP(&f.partition, "partition", "p", -1, "`number` of the partition; -1 goes by the key")
+	set.StringVarP(&f.key, "key", "k", "", "`key` of the records; by default they have none")
+	set.Int32VarP(&f.partition, "partition", "p", -1, "`number` of the partition; -1 partitions by key")
 	set.StringArrayVarP(&f.headers, "header", "H", nil, "`key=value` of a header; may be repeated")
 	set.BoolVarP(&f.tombstone, "tombstone", "Z", false, "write a null value, which deletes the key from a compacted topic")
-	set.StringVarP(&f.layout, "layout", "f", `%v\n`, "how stdin is cut into records: `format` of %k %v %h %p with \\n \\t \\xNN, such as '%k:%v\\n'")
-	set.Var(&f.acks, "acks", "whose receipt to wait for")
-	set.Var(&f.compression, "compression", "how batches are compressed")
-	set.BoolVarP(&f.quiet, "quiet", "q", false, "do not print where each record went")
+	set.StringVarP(&f.layout, "layout", "f", `%v\n`, "how stdin is split into records: `format` of %k %v %h %p with \\n \\t \\xNN, such as '%k:%v\\n'")
+	set.Var(&f.acks, "acks", "the acknowledgements to wait for")
+	set.Var(&f.compression, "compression", "compression codec")
+	set.BoolVarP(&f.quiet, "quiet", "q", false, "do not print each record's partition and offset")
 }
 
 // producedRow is the receipt of one record.
@@ -66,22 +66,22 @@ func (a *App) produceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "produce TOPIC [VALUE...]", Short: "Write records: each argument, or each line of stdin", Args: atLeastOne("TOPIC"),
 		ValidArgsFunction: first(a.completeTopics),
-		Long: `Write records to a topic: one for each argument after the topic or, without one,
-for each line of stdin. A producer with acks=all and idempotence writes them, so
-none is lost or stored twice when a broker fails on the way. Topic, partition and
-offset of each record are printed when it is acknowledged, which is in the order of the
-input only within a partition; --format json prints one object a line. The first record
-that cannot be written ends the command with an error.`,
+		Long: `Write records to a topic: one for each argument after the topic or, if there are none,
+one for each line of stdin. The producer uses acks=all and idempotence, so a broker
+failure neither loses nor duplicates a record. Each record's topic, partition and
+offset are printed when it is acknowledged; that follows the input order only within a
+partition. --format json prints one object per line. The first record that cannot be
+written ends the command with an error.`,
 		Example: "  brokerctl produce orders hello --key 17\n  echo 17:hello | brokerctl produce orders -f '%k:%v\\n'\n  brokerctl produce state --key 17 --tombstone",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.format == formatTail {
 				return problem.Input("--format tail is for consume only")
 			}
 			if cmd.Flags().Changed("layout") && len(args) > 1 {
-				return problem.Input("--layout says how stdin is cut, and the values are given as arguments; leave out one of them")
+				return problem.Input("--layout splits stdin, but the values are given as arguments; use one or the other")
 			}
 			if f.partition < -1 {
-				return problem.Input("--partition %d: write a number from 0, or -1 to go by the key", f.partition)
+				return problem.Input("--partition %d: write a number from 0, or -1 to partition by key", f.partition)
 			}
 			f.keyGiven = cmd.Flags().Changed("key")
 			return a.produce(cmd, args[0], args[1:], &f)
@@ -163,7 +163,7 @@ func (a *App) recordSource(topic string, values []string, f *produceFlags) (func
 	case f.tombstone && len(values) > 0:
 		return nil, problem.Input("--tombstone writes a null value; leave out %q", values[0])
 	case f.tombstone && !f.keyGiven:
-		return nil, problem.Input("--tombstone deletes a key; say which with --key")
+		return nil, problem.Input("--tombstone deletes a key; name it with --key")
 	case f.tombstone:
 		return once(finish(&kgo.Record{})), nil
 	case len(values) > 0:
@@ -321,7 +321,7 @@ func (w *recordWriter) acknowledged(r *kgo.Record, err error) {
 func (w *recordWriter) failure(err error) error {
 	switch {
 	case errors.Is(err, kgo.ErrRecordTimeout), errors.Is(err, kgo.ErrRecordRetries):
-		return problem.Unreachable("write to topic %q: no receipt within %s; brokerctl cluster health says more", w.topic, w.s.client.Timeout())
+		return problem.Unreachable("write to topic %q: no acknowledgement within %s; see brokerctl cluster health", w.topic, w.s.client.Timeout())
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		return problem.Missing("write to topic %q: it was deleted meanwhile", w.topic)
 	}

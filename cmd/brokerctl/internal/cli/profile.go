@@ -12,7 +12,7 @@ import (
 )
 
 func (a *App) profileCommand() *cobra.Command {
-	return group("profile", "Name connections and choose one",
+	return group("profile", "Save and select named connections",
 		a.profileCreateCommand(),
 		a.shows(a.profileListCommand(), "profile list", profileList{}),
 		a.profileUseCommand(),
@@ -22,9 +22,10 @@ func (a *App) profileCommand() *cobra.Command {
 
 func (a *App) profileCreateCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:     "create NAME",
-		Short:   "Keep the connection that the flags describe",
-		Long:    "Keep the connection that the flags describe, such as --brokers and --sasl-user,\nunder a name. The first one becomes the current one. A profile of that name is\nreplaced.",
+		Use:   "create NAME",
+		Short: "Save the connection that the flags describe",
+		Long: "Save the connection that the flags describe, such as --brokers and --sasl-user,\nunder a name. The first " +
+			"profile becomes the current one. An existing profile with\nthat name is replaced.",
 		Example: "  brokerctl profile create prod --brokers a:9093,b:9093 --tls-ca ca.pem --sasl-user me --sasl-password-file secret",
 		Args:    exactly("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,7 +48,7 @@ func (a *App) profileCreateCommand() *cobra.Command {
 				given[s.Name] = text
 			}
 			if len(given) == 0 {
-				return problem.Input("profile %q would hold nothing; add --brokers", args[0])
+				return problem.Input("profile %q would be empty; add --brokers", args[0])
 			}
 			noEnvironment := func(string) string { return "" }
 			if _, err := connect.Resolve(connect.Sources{Flag: read, Env: noEnvironment}); err != nil {
@@ -58,10 +59,10 @@ func (a *App) profileCreateCommand() *cobra.Command {
 				return err
 			}
 			if store.Current == args[0] {
-				a.note("profile %s kept; it is the current one", args[0])
+				a.note("profile %s saved; it is the current one", args[0])
 				return nil
 			}
-			a.note("profile %s kept; brokerctl profile use %s makes it the current one", args[0], args[0])
+			a.note("profile %s saved; brokerctl profile use %s makes it the current one", args[0], args[0])
 			return nil
 		},
 	}
@@ -78,7 +79,7 @@ type profileList struct {
 }
 
 func (l profileList) Text(t *show.Text) {
-	t.Table(l.Profiles, "no profile; brokerctl profile create NAME --brokers host:port makes one")
+	t.Table(l.Profiles, "no profile; brokerctl profile create NAME --brokers host:port creates one")
 }
 
 func (a *App) profileListCommand() *cobra.Command {
@@ -128,14 +129,14 @@ type settingRow struct {
 
 type profileView struct {
 	Name     string       `json:"name" doc:"name of the profile"`
-	Settings []settingRow `json:"settings" doc:"what it says, by name"`
+	Settings []settingRow `json:"settings" doc:"its settings by name"`
 }
 
 func (v profileView) Text(t *show.Text) { t.Table(v.Settings, "nothing is set") }
 
 func (a *App) profileShowCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show [NAME]", Short: "Show a profile without its secrets; the current one unless named", Args: cobra.MaximumNArgs(1),
+		Use: "show [NAME]", Short: "Show a profile without its secrets; by default the current one", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: first(a.completeProfiles),
 		RunE: func(_ *cobra.Command, args []string) error {
 			store, err := a.profiles()
@@ -167,7 +168,7 @@ func (a *App) profileShowCommand() *cobra.Command {
 
 func (a *App) profileDeleteCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "delete NAME", Short: "Forget a profile", Args: exactly("NAME"), ValidArgsFunction: first(a.completeProfiles),
+		Use: "delete NAME", Short: "Delete a profile", Args: exactly("NAME"), ValidArgsFunction: first(a.completeProfiles),
 		RunE: a.changeProfile(func(store *connect.Profiles, name string) { store.Delete(name) }),
 	}
 }

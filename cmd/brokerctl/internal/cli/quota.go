@@ -17,7 +17,7 @@ import (
 )
 
 func (a *App) quotaCommand() *cobra.Command {
-	return group("quota", "Limit what clients may ask of each broker",
+	return group("quota", "List, set and delete client quotas",
 		a.shows(a.quotaListCommand(), "quota list", quotaList{}),
 		a.shows(a.quotaSetCommand(), "quota set", quotaList{}),
 		a.shows(a.quotaDeleteCommand(), "quota delete", quotaList{}))
@@ -65,7 +65,7 @@ type quotaRow struct {
 	ClientID *string `json:"clientId" head:"CLIENT ID" doc:"client.id, or <default>; null if any"`
 	IP       *string `json:"ip" head:"IP" doc:"address, or <default>; null if any"`
 	Quota    string  `json:"quota" head:"QUOTA" doc:"Kafka's name of the quota"`
-	Value    float64 `json:"value" doc:"bytes a second, percent of a thread's time, or number a second"`
+	Value    float64 `json:"value" doc:"bytes per second, percent of one thread's time, or operations per second"`
 	Limit    string  `json:"-" head:"LIMIT"`
 }
 
@@ -106,7 +106,7 @@ func quotaText(quota string, value float64) string {
 
 // parseQuota reads a limit: bytes a second with a unit or without, 50%, or a number.
 func parseQuota(quota, text string) (float64, error) {
-	unit, example := unitOf(quota), "10, which is a second"
+	unit, example := unitOf(quota), "10, which means per second"
 	var value float64
 	var err error
 	switch unit {
@@ -115,10 +115,10 @@ func parseQuota(quota, text string) (float64, error) {
 		if rate, err = parseByteRate(text); err != nil {
 			return 0, problem.Input("%s %q: %w", quota, text, err)
 		}
-		value, example = float64(rate), "10MB, which is a second"
+		value, example = float64(rate), "10MB, which means per second"
 	case percent:
 		value, err = strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
-		example = "50%, which is of one thread's time"
+		example = "50%, which means half of one thread's time"
 	default:
 		value, err = strconv.ParseFloat(strings.TrimSuffix(text, "/s"), 64)
 	}
@@ -137,7 +137,7 @@ type quotaList struct {
 func (l quotaList) Text(t *show.Text) {
 	switch {
 	case l.Dry:
-		t.Line("nothing was %s; without --dry-run it would be:", l.done)
+		t.Line("dry run; this would be %s:", l.done)
 	case l.done != "":
 		t.Line("%s:", l.done)
 	}
@@ -156,7 +156,7 @@ func (f *entityFlags) addTo(cmd *cobra.Command) {
 	set.StringVar(&f.names[0], "user", "", "`name` of a user")
 	set.StringVar(&f.names[1], "client-id", "", "`client.id` of clients")
 	set.StringVar(&f.names[2], "ip", "", "`address` that clients connect from")
-	set.StringSliceVar(&f.defaults, "default", nil, "`type,...`: user, client-id or ip, each for all that have no quotas of their own")
+	set.StringSliceVar(&f.defaults, "default", nil, "`type,...`: user, client-id or ip; selects the default quota of that type")
 	completeFlag(cmd, "default", words(entityTypes...))
 }
 
@@ -164,7 +164,7 @@ func (f *entityFlags) addTo(cmd *cobra.Command) {
 func (f *entityFlags) entity() (out kadm.ClientQuotaEntity, err error) {
 	for _, word := range f.defaults {
 		if !slices.Contains(entityTypes, word) {
-			return nil, problem.Input("--default: unknown %q%s", word, problem.Nearest(word, entityTypes, "it is "+strings.Join(entityTypes, ", ")))
+			return nil, problem.Input("--default: unknown %q%s", word, problem.Nearest(word, entityTypes, "expected "+strings.Join(entityTypes, ", ")))
 		}
 	}
 	for i, kind := range entityTypes {
@@ -179,7 +179,7 @@ func (f *entityFlags) entity() (out kadm.ClientQuotaEntity, err error) {
 		}
 	}
 	if len(out) > 1 && out[len(out)-1].Type == "ip" {
-		return nil, problem.Input("an address has quotas of its own, not together with a user or a client id")
+		return nil, problem.Input("an address quota cannot be combined with a user or a client id")
 	}
 	return out, nil
 }
@@ -188,7 +188,7 @@ func (f *entityFlags) entity() (out kadm.ClientQuotaEntity, err error) {
 func (f *entityFlags) named() (kadm.ClientQuotaEntity, error) {
 	entity, err := f.entity()
 	if err == nil && len(entity) == 0 {
-		return nil, problem.Input("say whose: --user, --client-id, --ip or --default")
+		return nil, problem.Input("select an entity with --user, --client-id, --ip or --default")
 	}
 	return entity, err
 }
@@ -199,14 +199,14 @@ func checkQuota(name string, entity kadm.ClientQuotaEntity) error {
 	var known []string
 	for _, q := range quotas {
 		if q.name == name && q.ip != ofAddress {
-			return problem.Input("%s is no quota of a %s", name, entity[0].Type)
+			return problem.Input("%s is not a quota of a %s", name, entity[0].Type)
 		}
 		if q.ip == ofAddress {
 			known = append(known, q.name)
 		}
 	}
 	if !slices.Contains(known, name) {
-		return problem.Input("unknown quota %q%s", name, problem.Nearest(name, known, "known are "+strings.Join(known, ", ")))
+		return problem.Input("unknown quota %q%s", name, problem.Nearest(name, known, "expected one of "+strings.Join(known, ", ")))
 	}
 	return nil
 }
@@ -223,7 +223,7 @@ func (a *App) quotaListCommand() *cobra.Command {
 	var f entityFlags
 	var entity kadm.ClientQuotaEntity
 	cmd := &cobra.Command{
-		Use: "list", Short: "List quotas, all or those of whom the flags name", Args: exactly(),
+		Use: "list", Short: "List all quotas, or those of one user, client id or address", Args: exactly(),
 		Example: "  brokerctl quota list\n  brokerctl quota list --user alice",
 		RunE: a.prepared(func([]string) (err error) {
 			entity, err = f.entity()
@@ -295,18 +295,18 @@ func (a *App) quotaSetCommand() *cobra.Command {
 	var entity kadm.ClientQuotaEntity
 	var values []kadm.ClientQuotaValue
 	cmd := &cobra.Command{
-		Use: "set QUOTA=LIMIT...", Short: "Set quotas of a user, a client id, both together or an address",
+		Use: "set QUOTA=LIMIT...", Short: "Set quotas of a user, a client id, a pair of both, or an address",
 		Args: atLeastOne("QUOTA=LIMIT"), ValidArgsFunction: completeQuotas("="),
-		Long: `Set quotas of a user, a client id, both together or an address. Each broker counts
-for itself, all clients together that a quota is about, and lets them wait above it.
-The most particular quota holds: that of a user with a client id before that of the
-user alone, both before that of a client id alone, and a default behind each.
+		Long: `Set quotas of a user, a client id, a pair of both, or an address. Each broker enforces
+a quota separately, on the total of all matching clients, and throttles them when they
+exceed it. The most specific quota applies: user and client id, then user, then client
+id, each followed by its default.
 
-  producer_byte_rate        bytes a second written, such as 10MB
-  consumer_byte_rate        bytes a second read
-  request_percentage        time of request handlers and network threads, 100% is one thread
-  controller_mutation_rate  partitions created and deleted in a second, in the whole cluster
-  connection_creation_rate  connections a second from an address`,
+  producer_byte_rate        bytes written per second, such as 10MB
+  consumer_byte_rate        bytes read per second
+  request_percentage        time of request handlers and network threads; 100% is one thread
+  controller_mutation_rate  partitions created and deleted per second, in the whole cluster
+  connection_creation_rate  connections per second from one address`,
 		Example: "  brokerctl quota set --client-id reports consumer_byte_rate=10MB\n  brokerctl quota set --user alice --default client-id producer_byte_rate=1MB request_percentage=50%\n  brokerctl quota set --default ip connection_creation_rate=20",
 		RunE: a.prepared(func(args []string) (err error) {
 			if entity, err = f.named(); err != nil {
@@ -339,7 +339,7 @@ user alone, both before that of a client id alone, and a default behind each.
 		}),
 	}
 	f.addTo(cmd)
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }
 
@@ -348,7 +348,7 @@ func (a *App) quotaDeleteCommand() *cobra.Command {
 	var dry bool
 	var entity kadm.ClientQuotaEntity
 	cmd := &cobra.Command{
-		Use: "delete [QUOTA...]", Short: "Delete the quotas of whom the flags name, or those of them that are named",
+		Use: "delete [QUOTA...]", Short: "Delete all quotas of a user, client id or address, or only the ones listed",
 		ValidArgsFunction: completeQuotas(""),
 		Example:           "  brokerctl quota delete --client-id reports consumer_byte_rate\n  brokerctl quota delete --user alice --default client-id",
 		RunE: a.prepared(func([]string) (err error) {
@@ -385,6 +385,6 @@ func (a *App) quotaDeleteCommand() *cobra.Command {
 		}),
 	}
 	f.addTo(cmd)
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }

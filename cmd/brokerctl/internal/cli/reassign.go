@@ -27,14 +27,14 @@ func (a *App) reassignCommand() *cobra.Command {
 type move struct {
 	Topic     string   `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32    `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Before    show.IDs `json:"before" head:"BEFORE" doc:"ids of the brokers that have it, the preferred leader first"`
-	Replicas  show.IDs `json:"replicas" head:"AFTER" doc:"ids of the brokers that get it"`
+	Before    show.IDs `json:"before" head:"BEFORE" doc:"ids of its current replicas, the preferred leader first"`
+	Replicas  show.IDs `json:"replicas" head:"AFTER" doc:"ids of its target replicas"`
 }
 
 // reassignPlan is also what kafka-reassign-partitions reads, with before as an
 // addition that lets execute --back undo it.
 type reassignPlan struct {
-	Version    int    `json:"version" doc:"1, as kafka-reassign-partitions wants it"`
+	Version    int    `json:"version" doc:"1, as kafka-reassign-partitions requires"`
 	Partitions []move `json:"partitions" doc:"the partitions that move"`
 	said       string // what text says above the moves
 }
@@ -52,9 +52,9 @@ func (a *App) reassignPlanCommand() *cobra.Command {
 	var factor int
 	cmd := &cobra.Command{
 		Use: "plan [TOPIC...]", Short: "Plan how to spread replicas evenly over brokers and racks", ValidArgsFunction: a.completeTopics,
-		Long: `Plan how to spread the replicas of topics (without one named, of all) evenly over
-brokers and racks, moving as few as possible. Nothing is changed. The JSON of the
-plan is what reassign execute reads, and kafka-reassign-partitions too.`,
+		Long: `Plan how to spread the replicas of the named topics, or of all topics, evenly over
+brokers and racks with as few moves as possible. Nothing is changed. Both reassign
+execute and kafka-reassign-partitions read the plan's JSON.`,
 		Example: "  brokerctl reassign plan --to 1,2,3 --format json > plan.json\n  brokerctl reassign execute plan.json --wait 10m",
 		RunE: a.prepared(func([]string) error {
 			if factor < 0 {
@@ -83,13 +83,13 @@ plan is what reassign execute reads, and kafka-reassign-partitions too.`,
 			if err != nil {
 				return err
 			}
-			plan.said = "nothing was changed; as JSON this is a plan for brokerctl reassign execute:"
+			plan.said = "nothing was changed; with --format json this is a plan for brokerctl reassign execute:"
 			return s.show(plan)
 		}),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().Int32SliceVar(&brokers, "to", nil, "the brokers to spread over (`id,...`); without it all")
-	cmd.Flags().IntVar(&factor, "replication-factor", 0, "`number` of replicas; without it as many as now")
+	cmd.Flags().Int32SliceVar(&brokers, "to", nil, "the brokers to spread over (`id,...`); the default is all")
+	cmd.Flags().IntVar(&factor, "replication-factor", 0, "`number` of replicas; the default is the current number")
 	return cmd
 }
 
@@ -159,9 +159,9 @@ func (v reassignPlan) topics() (out []string) {
 type moveInProgress struct {
 	Topic     string   `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32    `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Replicas  show.IDs `json:"replicas" head:"REPLICAS" doc:"ids of the brokers that have it or get it"`
-	Adding    show.IDs `json:"adding" head:"ADDING" doc:"ids of those that get it"`
-	Removing  show.IDs `json:"removing" head:"REMOVING" doc:"ids of those that lose it"`
+	Replicas  show.IDs `json:"replicas" head:"REPLICAS" doc:"ids of its current and new replicas"`
+	Adding    show.IDs `json:"adding" head:"ADDING" doc:"ids of the replicas being added"`
+	Removing  show.IDs `json:"removing" head:"REMOVING" doc:"ids of the replicas being removed"`
 }
 
 type reassignStatus struct {
@@ -173,7 +173,7 @@ func (v reassignStatus) Text(t *show.Text) {
 	if len(v.Moves) > 0 && v.said != "" {
 		t.Line("%s", v.said)
 	}
-	t.Table(v.Moves, "nothing moves")
+	t.Table(v.Moves, "no reassignment is in progress")
 }
 
 // movesInProgress asks without kadm, to which no topic named means no answer.
@@ -217,8 +217,9 @@ func (a *App) reassignStatusCommand() *cobra.Command {
 func (a *App) reassignCancelCommand() *cobra.Command {
 	var preserve preserveFlag
 	cmd := &cobra.Command{
-		Use: "cancel [TOPIC...]", Short: "Stop moves; replicas stay where they were", ValidArgsFunction: a.completeTopics,
-		Long: "Stop the moves of topics, or without one named all of them. The replicas go back to\nwhere they were. A throttle is lifted if nothing moves any more.",
+		Use: "cancel [TOPIC...]", Short: "Cancel reassignments", ValidArgsFunction: a.completeTopics,
+		Long: "Cancel the reassignments of the named topics, or of all topics. The partitions keep\ntheir original replicas. " +
+			"The throttle is removed if no reassignment remains.",
 		RunE: a.connected(func(s *session, args []string) error {
 			if _, err := s.LookupTopics(args); err != nil {
 				return err

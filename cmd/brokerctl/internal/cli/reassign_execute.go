@@ -24,7 +24,7 @@ func readPlan(path string) (*reassignPlan, error) {
 		return nil, problem.Input("read the plan: %w", err)
 	}
 	if len(data) > planBytesMax {
-		return nil, problem.Input("%s: %d bytes are more than a plan has", path, len(data))
+		return nil, problem.Input("%s: %d bytes is too large for a plan", path, len(data))
 	}
 	var file struct {
 		Version    int `json:"version"`
@@ -46,7 +46,7 @@ func readPlan(path string) (*reassignPlan, error) {
 		case p.Topic == "" || p.Partition < 0 || len(p.Replicas) == 0:
 			return nil, problem.Input("%s: partitions[%d] needs topic, partition and replicas", path, i)
 		case seen[at]:
-			return nil, problem.Input("%s: %s/%d is there twice", path, p.Topic, p.Partition)
+			return nil, problem.Input("%s: %s/%d appears twice", path, p.Topic, p.Partition)
 		case slices.ContainsFunc(p.LogDirs, func(directory string) bool { return directory != "any" }):
 			return nil, problem.Input("%s: %s/%d: log_dirs other than any are not supported", path, p.Topic, p.Partition)
 		}
@@ -64,7 +64,7 @@ func (a *App) reassignExecuteCommand() *cobra.Command {
 	var f executeFlags
 	var plan *reassignPlan
 	cmd := &cobra.Command{
-		Use: "execute PLAN", Short: "Begin what a plan file says", Args: exactly("PLAN"),
+		Use: "execute PLAN", Short: "Start the reassignments of a plan file", Args: exactly("PLAN"),
 		Example: "  brokerctl reassign execute plan.json --wait 10m\n  brokerctl reassign execute plan.json --back",
 		RunE: a.prepared(func(args []string) (err error) {
 			if plan, err = readPlan(args[0]); err != nil {
@@ -73,7 +73,7 @@ func (a *App) reassignExecuteCommand() *cobra.Command {
 			if back {
 				for i, m := range plan.Partitions {
 					if len(m.Before) == 0 {
-						return problem.Input("%s: %s/%d has no before, so there is no way back", args[0], m.Topic, m.Partition)
+						return problem.Input("%s: %s/%d has no \"before\" list, so it cannot be undone", args[0], m.Topic, m.Partition)
 					}
 					plan.Partitions[i].Replicas = m.Before
 				}
@@ -86,7 +86,7 @@ func (a *App) reassignExecuteCommand() *cobra.Command {
 			return s.execute(plan, &f)
 		}),
 	}
-	cmd.Flags().BoolVar(&back, "back", false, "undo: put replicas where the plan says they were before")
+	cmd.Flags().BoolVar(&back, "back", false, "undo the plan: move the replicas back to its \"before\" lists")
 	f.addTo(cmd)
 	return cmd
 }
@@ -99,9 +99,10 @@ type executeFlags struct {
 }
 
 func (f *executeFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.dry, "dry-run", false, "show what would move and move nothing")
-	cmd.Flags().Var(&f.wait, "wait", "wait so long for the moves to end; status 3 when they have not")
-	cmd.Flags().Var(&f.throttle, "throttle", "what each broker may send and get for moves in a second, such as 10MB; until --wait or reassign verify finds them done")
+	cmd.Flags().BoolVar(&f.dry, "dry-run", false, "show the moves without starting them")
+	cmd.Flags().Var(&f.wait, "wait", "wait this long for the moves to finish; exit with 3 if they have not")
+	cmd.Flags().Var(&f.throttle, "throttle", "bytes per second that each broker may send and receive for moves, such as "+
+		"10MB; --wait or reassign verify removes the throttle")
 }
 
 // refreshBefore replaces what the plan says about the past by the present, and
@@ -144,12 +145,12 @@ func (s *session) replicasNow(plan *reassignPlan) (map[ops.TopicPartition]show.I
 
 // execute begins the moves of a plan and may wait for their end.
 func (s *session) execute(plan *reassignPlan, f *executeFlags) error {
-	plan.said = "begun; brokerctl reassign status shows how far it is:"
+	plan.said = "started; brokerctl reassign status shows the progress:"
 	if f.throttle.bytesPerSecond > 0 {
-		plan.said = fmt.Sprintf("begun with %s; brokerctl reassign verify lifts that when it is done:", &f.throttle)
+		plan.said = fmt.Sprintf("started with %s; brokerctl reassign verify removes it when the moves are done:", &f.throttle)
 	}
 	if f.dry {
-		plan.said = "nothing was changed; without --dry-run it would be:"
+		plan.said = "dry run; this would be the result:"
 	}
 	if f.dry || len(plan.Partitions) == 0 {
 		return s.show(plan)
@@ -216,7 +217,7 @@ func (s *session) waitForMoves(request kadm.AlterPartitionAssignmentsReq, limit 
 		case <-s.ctx.Done():
 			return s.ctx.Err()
 		case <-deadline.C:
-			return problem.Unreachable("not done after %s: %s still on the way; brokerctl reassign status shows more", limit, ops.Count(int32(len(list)), "partition"))
+			return problem.Unreachable("not done after %s: %s still moving; see brokerctl reassign status", limit, ops.Count(int32(len(list)), "partition"))
 		}
 	}
 }

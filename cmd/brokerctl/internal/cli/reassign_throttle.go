@@ -106,7 +106,7 @@ func setEach(properties []string, value func(property string) string) (out []kad
 type preserveFlag struct{ given bool }
 
 func (f *preserveFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.given, "preserve-throttles", false, "leave a throttle as it is")
+	cmd.Flags().BoolVar(&f.given, "preserve-throttles", false, "do not remove the throttle")
 }
 
 func (f *preserveFlag) orUnthrottle(s *session, topics []string) error {
@@ -152,7 +152,7 @@ func (s *session) unthrottle(topics []string) error {
 		}
 	}
 	if lifted {
-		s.note("the throttle has been lifted")
+		s.note("the throttle was removed")
 	}
 	return nil
 }

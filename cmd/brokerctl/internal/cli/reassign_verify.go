@@ -19,23 +19,24 @@ const (
 type verifiedMove struct {
 	Topic     string   `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32    `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Planned   show.IDs `json:"planned" head:"PLANNED" doc:"ids of the brokers that the plan gives it"`
-	Replicas  show.IDs `json:"replicas" head:"REPLICAS" doc:"ids of the brokers that have it or get it"`
-	State     string   `json:"state" head:"STATE" doc:"done, moving, or elsewhere when it is neither there nor on its way"`
+	Planned   show.IDs `json:"planned" head:"PLANNED" doc:"ids of the planned replicas"`
+	Replicas  show.IDs `json:"replicas" head:"REPLICAS" doc:"ids of its current and new replicas"`
+	State     string   `json:"state" head:"STATE" doc:"done, moving, or elsewhere if it is neither on nor moving to the planned replicas"`
 }
 
 type reassignVerdict struct {
 	Moves []verifiedMove `json:"moves" doc:"the partitions of the plan"`
 }
 
-func (v reassignVerdict) Text(t *show.Text) { t.Table(v.Moves, "nothing moves") }
+func (v reassignVerdict) Text(t *show.Text) { t.Table(v.Moves, "no reassignment is in progress") }
 
 func (a *App) reassignVerifyCommand() *cobra.Command {
 	var plan *reassignPlan
 	var preserve preserveFlag
 	cmd := &cobra.Command{
-		Use: "verify PLAN", Short: "Compare what a plan file says with where replicas are", Args: exactly("PLAN"),
-		Long: "Compare what a plan file says with where replicas are. The exit status is 1 while\nanything is not where the plan puts it. A throttle is lifted once nothing moves any more.",
+		Use: "verify PLAN", Short: "Check whether a plan file has been completed", Args: exactly("PLAN"),
+		Long: "Compare a plan file with the current replicas. The exit status is 1 while any partition\ndiffers from the plan. " +
+			"The throttle is removed once no reassignment remains.",
 		RunE: a.prepared(func(args []string) (err error) {
 			plan, err = readPlan(args[0])
 			return err

@@ -14,7 +14,7 @@ import (
 )
 
 func (a *App) tokenCommand() *cobra.Command {
-	return group("token", "Look after delegation tokens, by which others log in as a user",
+	return group("token", "Manage delegation tokens",
 		a.shows(a.tokenListCommand(), "token list", tokenList{}),
 		a.shows(a.tokenCreateCommand(), "token create", tokenRow{}),
 		a.shows(a.tokenRenewCommand(), "token renew", tokenEnd{}),
@@ -23,17 +23,17 @@ func (a *App) tokenCommand() *cobra.Command {
 
 type tokenRow struct {
 	ID        string       `json:"id" head:"TOKEN" doc:"the token's id, which is the user name to log in with"`
-	Owner     string       `json:"owner" head:"OWNER" doc:"as whom one logs in, such as User:alice"`
-	Expires   show.Instant `json:"expires" head:"EXPIRES" doc:"when it ends unless it is renewed"`
-	Max       show.Instant `json:"max" head:"AT LATEST" wide:"yes" doc:"when it ends however often it is renewed"`
-	Issued    show.Instant `json:"issued" head:"ISSUED" wide:"yes" doc:"when it was made"`
-	Requester string       `json:"requester" head:"REQUESTER" wide:"yes" doc:"who has asked for it"`
-	Renewers  show.Names   `json:"renewers" head:"RENEWERS" wide:"yes" doc:"who may renew and end it besides the owner"`
+	Owner     string       `json:"owner" head:"OWNER" doc:"the principal that the token authenticates as, such as User:alice"`
+	Expires   show.Instant `json:"expires" head:"EXPIRES" doc:"when it expires unless it is renewed"`
+	Max       show.Instant `json:"max" head:"AT LATEST" wide:"yes" doc:"the latest expiry that renewals can reach"`
+	Issued    show.Instant `json:"issued" head:"ISSUED" wide:"yes" doc:"when it was created"`
+	Requester string       `json:"requester" head:"REQUESTER" wide:"yes" doc:"the principal that requested it"`
+	Renewers  show.Names   `json:"renewers" head:"RENEWERS" wide:"yes" doc:"the principals that may renew and expire it, besides the owner"`
 	Password  string       `json:"password" doc:"the password to log in with: the token's HMAC in base64"`
 }
 
 func (r tokenRow) Text(t *show.Text) {
-	t.Line("whoever logs in with it is %s, until %s", r.Owner, r.Expires)
+	t.Line("it authenticates as %s until %s", r.Owner, r.Expires)
 	t.Line("token:    %s", r.ID)
 	t.Line("password: %s", r.Password)
 }
@@ -66,7 +66,7 @@ type tokenList struct {
 }
 
 func (l tokenList) Text(t *show.Text) {
-	t.Table(l.Tokens, "no token; brokerctl token create makes one")
+	t.Table(l.Tokens, "no token; brokerctl token create creates one")
 }
 
 func (a *App) tokenListCommand() *cobra.Command {
@@ -86,7 +86,7 @@ func (a *App) tokenListCommand() *cobra.Command {
 			return s.show(list)
 		}),
 	}
-	cmd.Flags().StringSliceVar(&owners, "owner", nil, "`user,...` who own or may renew them; without it all")
+	cmd.Flags().StringSliceVar(&owners, "owner", nil, "`user,...` that own or may renew them; the default is all")
 	return cmd
 }
 
@@ -96,8 +96,8 @@ func (a *App) tokenCreateCommand() *cobra.Command {
 	var lifetime durationFlag
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create a delegation token", Args: exactly(),
-		Long: "Create a delegation token: whoever has it logs in as its owner, by SCRAM with\n" +
-			"--sasl-delegation-token or, in Java, tokenauth=\"true\". One needs a password or a\ncertificate to make one.",
+		Long: "Create a delegation token. A client that has it authenticates as the token's owner, by\nSCRAM with " +
+			"--sasl-delegation-token or, in Java, tokenauth=\"true\". To create one you\nmust be authenticated with a password or a certificate.",
 		Example: "  brokerctl token create --max-lifetime 36h\n  brokerctl token create --owner alice --renewer scheduler",
 		RunE: a.connected(func(s *session, _ []string) error {
 			wanted := kadm.CreateDelegationToken{Renewers: users(renewers), MaxLifetime: -time.Millisecond}
@@ -115,24 +115,24 @@ func (a *App) tokenCreateCommand() *cobra.Command {
 		}),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVar(&owner, "owner", "", "`user` whose token it is; without it you")
-	cmd.Flags().StringSliceVar(&renewers, "renewer", nil, "`user,...` who may renew and end it besides its owner")
-	cmd.Flags().Var(&lifetime, "max-lifetime", "how long it can last, however often it is renewed; without it as long as the brokers allow")
+	cmd.Flags().StringVar(&owner, "owner", "", "`user` that owns the token; the default is you")
+	cmd.Flags().StringSliceVar(&renewers, "renewer", nil, "`user,...` that may renew and expire it, besides its owner")
+	cmd.Flags().Var(&lifetime, "max-lifetime", "its longest lifetime, including renewals; the default is the brokers' maximum")
 	return cmd
 }
 
 type tokenEnd struct {
 	ID      string       `json:"id" doc:"the token's id"`
-	Expires show.Instant `json:"expires" doc:"when it ends, or has ended"`
+	Expires show.Instant `json:"expires" doc:"when it expires or expired"`
 	ended   bool
 }
 
 func (v tokenEnd) Text(t *show.Text) {
 	if v.ended {
-		t.Line("%s: nobody logs in with it any more", v.ID)
+		t.Line("%s: expired", v.ID)
 		return
 	}
-	t.Line("%s: lasts until %s", v.ID, v.Expires)
+	t.Line("%s: valid until %s", v.ID, v.Expires)
 }
 
 // tokenPassword finds what Kafka knows a token by.
@@ -178,15 +178,15 @@ func (a *App) tokenRenewCommand() *cobra.Command {
 			return s.show(tokenEnd{ID: args[0], Expires: end})
 		}),
 	}
-	cmd.Flags().Var(&period, "for", "how long it lasts from now on; without it as long as the brokers allow")
+	cmd.Flags().Var(&period, "for", "its lifetime from now; the default is the brokers' maximum")
 	return cmd
 }
 
 func (a *App) tokenExpireCommand() *cobra.Command {
 	var period durationFlag
 	cmd := &cobra.Command{
-		Use: "expire TOKEN", Short: "End a delegation token", Args: exactly("TOKEN"), ValidArgsFunction: first(a.completeTokens),
-		Long: "End a delegation token, at once or in a while. Sessions that were begun with it go on\nuntil it would have ended.",
+		Use: "expire TOKEN", Short: "Expire a delegation token", Args: exactly("TOKEN"), ValidArgsFunction: first(a.completeTokens),
+		Long: "Expire a delegation token, now or after a delay. Sessions that already use it continue\nuntil its original expiry.",
 		RunE: a.connected(func(s *session, args []string) error {
 			end, err := s.moveTokenEnd("expire", args[0], &period, s.admin.ExpireDelegationToken)
 			if err != nil {
@@ -195,6 +195,6 @@ func (a *App) tokenExpireCommand() *cobra.Command {
 			return s.show(tokenEnd{ID: args[0], Expires: end, ended: !period.given})
 		}),
 	}
-	cmd.Flags().Var(&period, "in", "when; without it at once")
+	cmd.Flags().Var(&period, "in", "the delay; the default is none")
 	return cmd
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func (a *App) topicCommand() *cobra.Command {
-	return group("topic", "Create, look at, change and delete topics",
+	return group("topic", "Create, inspect, change and delete topics",
 		a.shows(a.topicListCommand(), "topic list", topicList{}),
 		a.shows(a.topicDescribeCommand(), "topic describe", topicDescriptions{}),
 		a.shows(a.topicCreateCommand(), "topic create", topicResults{}),
@@ -27,11 +27,11 @@ type topicRow struct {
 	Name       string      `json:"name" head:"TOPIC" doc:"name of the topic"`
 	Partitions int         `json:"partitions" head:"PARTITIONS" doc:"number of partitions"`
 	Replicas   int         `json:"replicationFactor" head:"REPLICAS" doc:"replicas of its first partition"`
-	InSync     show.Share  `json:"inSync" head:"IN SYNC" doc:"replicas in sync, of all its replicas"`
+	InSync     show.Share  `json:"inSync" head:"IN SYNC" doc:"in-sync replicas, out of all its replicas"`
 	Messages   show.Total  `json:"messages" head:"MESSAGES" doc:"sum of end minus start offsets; null when a leader does not respond"`
 	PerSecond  *show.Total `json:"messagesPerSecond" head:"PER SECOND" doc:"records written per second during --sample; null without it"`
-	Size       *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of all its replicas; null when no broker tells"`
-	Internal   bool        `json:"internal" head:"INTERNAL" wide:"yes" doc:"whether it belongs to the brokers"`
+	Size       *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of all its replicas; null if no broker reports them"`
+	Internal   bool        `json:"internal" head:"INTERNAL" wide:"yes" doc:"whether it is an internal topic"`
 	ID         string      `json:"id" head:"ID" wide:"yes" doc:"its UUID in Kafka's notation; empty for old brokers"`
 }
 
@@ -40,7 +40,7 @@ type topicList struct {
 }
 
 func (l topicList) Text(t *show.Text) {
-	t.Table(l.Topics, "no topic that the user may see; brokerctl topic create NAME makes one")
+	t.Table(l.Topics, "no topic that this user can see; brokerctl topic create NAME creates one")
 }
 
 func (a *App) topicListCommand() *cobra.Command {
@@ -65,7 +65,7 @@ func (a *App) topicListCommand() *cobra.Command {
 		}),
 	}
 	sample.addTo(cmd)
-	cmd.Flags().BoolVar(&internal, "internal", false, "list the topics of the brokers too")
+	cmd.Flags().BoolVar(&internal, "internal", false, "also list internal topics")
 	return cmd
 }
 
@@ -101,12 +101,12 @@ func (s *session) topicRows(topics []kadm.TopicDetail, sample *sampleFlag) ([]to
 // topicResult is what became of a change to one topic.
 type topicResult struct {
 	Topic  string `json:"topic" head:"TOPIC" doc:"name of the topic"`
-	Result string `json:"result" head:"RESULT" doc:"what was done, in words"`
+	Result string `json:"result" head:"RESULT" doc:"a description of what was done"`
 }
 
 type topicResults struct {
 	Dry     bool          `json:"dryRun" doc:"whether nothing was changed"`
-	Results []topicResult `json:"results" doc:"what became of each topic"`
+	Results []topicResult `json:"results" doc:"the result for each topic"`
 }
 
 func (r topicResults) Text(t *show.Text) {

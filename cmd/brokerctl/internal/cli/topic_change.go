@@ -29,10 +29,10 @@ func (f *createFlags) addTo(cmd *cobra.Command) {
 	set.Int32VarP(&f.partitions, "partitions", "p", -1, "`number` of partitions; -1 is the brokers' num.partitions")
 	set.Int16VarP(&f.replicas, "replication-factor", "r", -1, "`number` of replicas; -1 is the brokers' default.replication.factor")
 	set.StringVar(&f.retention, "retention", "", "delete records after a `duration` such as 36h or 10d, or disable")
-	set.BoolVar(&f.compaction, "compaction", false, "keep the last record of each key; without --retention, for ever")
+	set.BoolVar(&f.compaction, "compaction", false, "keep the last record of each key; without --retention, forever")
 	set.StringArrayVarP(&f.config, "config", "c", nil, "`key=value` of a topic property; may be repeated")
-	set.BoolVar(&f.ifNotExists, "if-not-exists", false, "a topic that exists already is no error")
-	set.BoolVar(&f.dry, "dry-run", false, "let the cluster check it and change nothing")
+	set.BoolVar(&f.ifNotExists, "if-not-exists", false, "succeed if the topic already exists")
+	set.BoolVar(&f.dry, "dry-run", false, "validate the request without changing anything")
 }
 
 // properties joins the flags to Kafka's properties.
@@ -122,12 +122,12 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 	var add, total int
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "add-partitions TOPIC...", Short: "Give topics more partitions", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
-		Long:    "Give topics more partitions. There is no way back, and from then on a key may go to\nanother partition than its earlier records.",
+		Use: "add-partitions TOPIC...", Short: "Add partitions to topics", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
+		Long:    "Add partitions to topics. This cannot be undone, and afterwards a key may map to a\ndifferent partition than its earlier records.",
 		Example: "  brokerctl topic add-partitions orders --num 2\n  brokerctl topic add-partitions orders --total 12",
 		RunE: a.prepared(func([]string) error {
 			if (add > 0) == (total > 0) {
-				return problem.Input("say how many: either --num to add, or --total to reach")
+				return problem.Input("give either --num, the partitions to add, or --total, the partitions to reach")
 			}
 			return nil
 		}, func(s *session, args []string) error {
@@ -143,7 +143,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 					want = have + add
 				}
 				if want <= have {
-					return s.showResults(dry, results, problem.Input("topic %q has %d partitions already, and none can be taken away", topic.Topic, have))
+					return s.showResults(dry, results, problem.Input("topic %q already has %d partitions, and partitions cannot be removed", topic.Topic, have))
 				}
 				if err := s.SetPartitions(topic.Topic, want, dry); err != nil {
 					return s.showResults(dry, results, err)
@@ -155,7 +155,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 	}
 	cmd.Flags().IntVarP(&add, "num", "n", 0, "`number` of partitions to add")
 	cmd.Flags().IntVar(&total, "total", 0, "`number` of partitions to reach")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }
 

@@ -11,8 +11,8 @@ import (
 type deletedRow struct {
 	Topic     string `json:"topic" head:"TOPIC" doc:"name of the topic"`
 	Partition int32  `json:"partition" head:"PARTITION" doc:"number of the partition"`
-	Before    int64  `json:"startBefore" head:"START BEFORE" doc:"offset of the first record before"`
-	After     int64  `json:"start" head:"START" doc:"offset of the first record now"`
+	Before    int64  `json:"startBefore" head:"START BEFORE" doc:"log start offset before the deletion"`
+	After     int64  `json:"start" head:"START" doc:"log start offset now"`
 	Deleted   int64  `json:"deleted" head:"DELETED" doc:"difference of the two"`
 }
 
@@ -23,7 +23,7 @@ type deletedRecords struct {
 
 func (v deletedRecords) Text(t *show.Text) {
 	if v.Dry {
-		t.Line("nothing was deleted; without --dry-run it would be:")
+		t.Line("dry run; this would be deleted:")
 	}
 	t.Table(v.Partitions, "there is nothing before that offset")
 }
@@ -40,7 +40,7 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 		Example: "  brokerctl topic delete-records orders --before @-36h --dry-run\n  brokerctl topic delete-records orders --before end --partitions 0,2 --confirm orders",
 		RunE: a.prepared(func([]string) (err error) {
 			if before == "" {
-				return problem.Input("say --before: an offset, end, -N from the end or @time")
+				return problem.Input("give --before: an offset, end, -N from the end, or @time")
 			}
 			if wanted, err = ops.PartitionNumbers(partitions); err != nil {
 				return err
@@ -70,7 +70,7 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&before, "before", "", "`offset`: N, end, +N after the start, -N before the end, @time")
 	cmd.Flags().StringVarP(&partitions, "partitions", "p", "", "only these `partitions`, such as 0,3,5-7")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted and delete nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted without deleting it")
 	confirm.addTo(cmd)
 	return cmd
 }

@@ -15,13 +15,13 @@ import (
 type partitionRow struct {
 	Partition int32       `json:"partition" head:"PARTITION" doc:"number of the partition"`
 	Leader    int32       `json:"leader" head:"LEADER" doc:"id of the leader, -1 when there is none"`
-	Epoch     int32       `json:"leaderEpoch" head:"EPOCH" wide:"yes" doc:"how often the leader has changed"`
-	Replicas  show.IDs    `json:"replicas" head:"REPLICAS" doc:"ids of the brokers that have it, the preferred leader first"`
+	Epoch     int32       `json:"leaderEpoch" head:"EPOCH" wide:"yes" doc:"the leader epoch"`
+	Replicas  show.IDs    `json:"replicas" head:"REPLICAS" doc:"ids of its replicas, the preferred leader first"`
 	InSync    show.IDs    `json:"inSyncReplicas" head:"IN SYNC" doc:"ids of those that are in sync"`
 	Offline   show.IDs    `json:"offlineReplicas" head:"OFFLINE" wide:"yes" doc:"ids of those that are down"`
-	Start     *int64      `json:"start" head:"START" doc:"offset of the first record; null when the leader does not answer"`
-	End       *int64      `json:"end" head:"END" doc:"high watermark; null when the leader does not answer"`
-	Size      *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of the leader's log; null when it does not tell"`
+	Start     *int64      `json:"start" head:"START" doc:"log start offset; null if the leader does not respond"`
+	End       *int64      `json:"end" head:"END" doc:"high watermark; null if the leader does not respond"`
+	Size      *show.Bytes `json:"size" head:"SIZE" wide:"yes" doc:"bytes of the leader's log; null if it does not report them"`
 }
 
 type topicDescription struct {
@@ -29,15 +29,15 @@ type topicDescription struct {
 	ID           string          `json:"id" head:"ID" doc:"its UUID in Kafka's notation; empty for old brokers"`
 	Partitions   int             `json:"partitionCount" head:"Partitions" doc:"number of partitions"`
 	Replicas     int             `json:"replicationFactor" head:"Replicas" doc:"replicas of its first partition"`
-	InSync       show.Share      `json:"inSync" head:"In sync" doc:"replicas in sync, of all its replicas"`
+	InSync       show.Share      `json:"inSync" head:"In sync" doc:"in-sync replicas, out of all its replicas"`
 	Minimum      string          `json:"minInSyncReplicas" head:"Min in sync" doc:"min.insync.replicas"`
 	Compaction   bool            `json:"compaction" head:"Compaction" doc:"whether only the last record of a key is kept"`
 	Retention    retentionValue  `json:"retentionMillis" head:"Retention" doc:"milliseconds after which records are deleted; -1 is never"`
 	RetentionCap capValue        `json:"retentionBytes" head:"Size limit" doc:"bytes of a partition above which old records are deleted; -1 is no limit"`
 	Messages     show.Total      `json:"messages" head:"Messages" doc:"sum of end minus start offsets; null when a leader does not respond"`
 	PerSecond    *show.Total     `json:"messagesPerSecond" head:"Messages/s" doc:"records written per second during --sample; null without it"`
-	Size         *show.Bytes     `json:"size" head:"Size" doc:"bytes of all its replicas; null when no broker tells"`
-	Producers    *int            `json:"producers" head:"Producers" doc:"idempotent producers that its leaders remember; null when they do not tell"`
+	Size         *show.Bytes     `json:"size" head:"Size" doc:"bytes of all its replicas; null if no broker reports them"`
+	Producers    *int            `json:"producers" head:"Producers" doc:"idempotent producers that its leaders track; null if they do not report them"`
 	Consumers    show.Names      `json:"groups" head:"Groups" doc:"groups that read it or have committed an offset"`
 	PartitionsOf []partitionRow  `json:"partitions" doc:"its partitions"`
 	Config       []ops.ConfigRow `json:"config" doc:"its properties: in text those that were set, all with --format wide"`
@@ -82,7 +82,7 @@ func (v topicDescriptions) Text(t *show.Text) {
 func (a *App) topicDescribeCommand() *cobra.Command {
 	var sample sampleFlag
 	cmd := &cobra.Command{
-		Use: "describe TOPIC...", Short: "Show partitions, retention, readers and configuration of topics",
+		Use: "describe TOPIC...", Short: "Show partitions, retention, consumer groups and configuration of topics",
 		Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
 		RunE: a.connected(func(s *session, args []string) error {
 			topics, err := s.LookupTopics(args)

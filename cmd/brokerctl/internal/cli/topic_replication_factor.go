@@ -14,12 +14,12 @@ func (a *App) topicReplicationFactorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "replication-factor TOPIC N", Short: "Change how many replicas a topic has", Args: exactly("TOPIC", "N"),
 		ValidArgsFunction: inOrder(a.completeTopics, words("1", "2", "3")),
-		Long: `Change how many replicas a topic has. New ones go to the brokers with the fewest, in
-racks that have none yet; leaders stay where they are.`,
+		Long: `Change how many replicas a topic has. New replicas go to the brokers with the fewest, in
+racks that have none yet. Leaders do not move.`,
 		Example: "  brokerctl topic replication-factor orders 3 --dry-run\n  brokerctl topic replication-factor orders 3 --wait 5m",
 		RunE: a.prepared(func(args []string) (err error) {
 			if factor, err = strconv.Atoi(args[1]); err != nil || factor < 1 {
-				return problem.Input("%q is no number of replicas", args[1])
+				return problem.Input("%q is not a number of replicas", args[1])
 			}
 			return nil
 		}, func(s *session, args []string) error {

@@ -17,12 +17,12 @@ func (a *App) topicCompactionCommand() *cobra.Command {
 	var retention string
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "compaction TOPIC enable|disable", Short: "Keep only the last record of each key, or stop doing so",
+		Use: "compaction TOPIC enable|disable", Short: "Turn log compaction on or off",
 		Args: exactly("TOPIC", "enable|disable"), ValidArgsFunction: inOrder(a.completeTopics, words("enable", "disable")),
-		Long: `Keep only the last record of each key, or stop doing so. Deletion by age and size
-stays as it was: brokerctl topic retention TOPIC disable ends that too. Where
-compaction alone has kept the records, its end needs --retention, since otherwise
-the brokers' default would delete what is old.`,
+		Long: `Turn log compaction, which keeps the last record of each key, on or off. Deletion by
+age and size is unchanged; brokerctl topic retention TOPIC disable turns that off.
+Disabling compaction on a topic that is only compacted needs --retention, because the
+brokers' default retention would otherwise delete old records.`,
 		Example: "  brokerctl topic compaction state enable\n  brokerctl topic compaction state disable --retention 10d",
 		RunE: a.prepared(func(args []string) error {
 			_, err := ops.Lifetime{}.WithCompaction(args[0], args[1], retention)
@@ -40,7 +40,7 @@ the brokers' default would delete what is old.`,
 		}),
 	}
 	cmd.Flags().StringVar(&retention, "retention", "", "from now on delete records after a `duration` such as 36h or 10d, or disable")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }
 
@@ -49,9 +49,8 @@ func (a *App) topicRetentionCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "retention TOPIC DURATION|SIZE|disable", Short: "Delete records by age or size, or never",
 		Args: exactly("TOPIC", "DURATION|SIZE|disable"), ValidArgsFunction: inOrder(a.completeTopics, words("36h", "7d", "1GiB", ops.WordDisable)),
-		Long: `Delete records after a time such as 36h or 10d, or the oldest ones above a size of
-each partition such as 1GiB; disable ends both. A compacted topic goes on
-being compacted.`,
+		Long: `Delete records after a time such as 36h or 10d, or the oldest records when a partition
+exceeds a size such as 1GiB. disable turns off both. Compaction is unchanged.`,
 		Example: "  brokerctl topic retention orders 36h\n  brokerctl topic retention orders 1GiB\n  brokerctl topic retention state disable",
 		RunE: a.prepared(func(args []string) error {
 			_, err := ops.Lifetime{}.WithRetention(args[1])
@@ -68,6 +67,6 @@ being compacted.`,
 			return s.changeLifetime(args[0], before, after, dry)
 		}),
 	}
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "let the cluster check it and change nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
 	return cmd
 }

@@ -15,7 +15,7 @@ import (
 )
 
 func (a *App) transactionCommand() *cobra.Command {
-	return group("transaction", "Look at transactions and end them",
+	return group("transaction", "Inspect and abort transactions",
 		a.shows(a.transactionListCommand(), "transaction list", transactionList{}),
 		a.shows(a.transactionDescribeCommand(), "transaction describe", transactionDescriptions{}),
 		a.shows(a.transactionAbortCommand(), "transaction abort", transactionResults{}))
@@ -23,9 +23,9 @@ func (a *App) transactionCommand() *cobra.Command {
 
 type transactionRow struct {
 	ID          string `json:"id" head:"TRANSACTIONAL ID" doc:"the producer's transactional.id"`
-	State       string `json:"state" head:"STATE" doc:"its state in Kafka's words: Ongoing, PrepareCommit, CompleteCommit, ..."`
+	State       string `json:"state" head:"STATE" doc:"its state: Ongoing, PrepareCommit, CompleteCommit, ..."`
 	Producer    int64  `json:"producer" head:"PRODUCER" doc:"the producer id"`
-	Coordinator int32  `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of the broker that looks after it"`
+	Coordinator int32  `json:"coordinator" head:"COORDINATOR" wide:"yes" doc:"id of its coordinator"`
 }
 
 type transactionList struct {
@@ -33,7 +33,7 @@ type transactionList struct {
 }
 
 func (l transactionList) Text(t *show.Text) {
-	t.Table(l.Transactions, "no transaction that the user may see")
+	t.Table(l.Transactions, "no transaction that this user can see")
 }
 
 func (a *App) transactionListCommand() *cobra.Command {
@@ -65,13 +65,13 @@ type transactionPartition struct {
 
 type transactionDescription struct {
 	ID          string                 `json:"id" head:"Transactional id" doc:"the producer's transactional.id"`
-	State       string                 `json:"state" head:"State" doc:"its state in Kafka's words"`
+	State       string                 `json:"state" head:"State" doc:"its state"`
 	Producer    int64                  `json:"producer" head:"Producer" doc:"the producer id"`
 	Epoch       int16                  `json:"epoch" head:"Epoch" doc:"its epoch; an older one is fenced"`
 	Started     *show.Instant          `json:"started" head:"Started" doc:"when it began, in milliseconds since 1970; null when none is open"`
 	Timeout     show.Millis            `json:"timeout" head:"Time-out" doc:"transaction.timeout.ms: after that the coordinator aborts it"`
-	Coordinator int32                  `json:"coordinator" head:"Coordinator" doc:"id of the broker that looks after it"`
-	Partitions  []transactionPartition `json:"partitions" doc:"the partitions that wait for its end"`
+	Coordinator int32                  `json:"coordinator" head:"Coordinator" doc:"id of its coordinator"`
+	Partitions  []transactionPartition `json:"partitions" doc:"the partitions in the open transaction"`
 }
 
 type transactionDescriptions struct {
@@ -83,13 +83,13 @@ func (v transactionDescriptions) Text(t *show.Text) {
 		t.Gap()
 		t.Fields(d)
 		t.Gap()
-		t.Table(d.Partitions, "no partition waits for its end")
+		t.Table(d.Partitions, "no partition is in an open transaction")
 	}
 }
 
 func (a *App) transactionDescribeCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "describe ID...", Short: "Show when a transaction began and which partitions wait for its end",
+		Use: "describe ID...", Short: "Show when a transaction began and which partitions it includes",
 		Args: atLeastOne("ID"), ValidArgsFunction: a.completeTransactions,
 		RunE: a.connected(func(s *session, args []string) error {
 			view := transactionDescriptions{Transactions: []transactionDescription{}}
@@ -142,11 +142,11 @@ func describeTransaction(d *kadm.DescribedTransaction) transactionDescription {
 
 type transactionResult struct {
 	ID     string `json:"id" doc:"the transactional id"`
-	Result string `json:"result" doc:"what was done, in words"`
+	Result string `json:"result" doc:"a description of what was done"`
 }
 
 type transactionResults struct {
-	Results []transactionResult `json:"results" doc:"what became of each transaction"`
+	Results []transactionResult `json:"results" doc:"the result for each transaction"`
 }
 
 func (r transactionResults) Text(t *show.Text) {
@@ -159,8 +159,8 @@ func (a *App) transactionAbortCommand() *cobra.Command {
 	var confirm confirmation
 	cmd := &cobra.Command{
 		Use: "abort ID...", Short: "Abort open transactions and fence their producers",
-		Long: "Aborts the open transaction of each transactional id, for instance of a producer that is gone: until its\n" +
-			"time-out nobody who reads committed records gets past it. A producer that still lives is fenced.",
+		Long: "Abort the open transaction of each transactional id, for example after its producer has died:\nread_committed " +
+			"consumers are blocked until the transaction ends. A live producer is fenced.",
 		Args: atLeastOne("ID"), ValidArgsFunction: a.completeTransactions,
 		Example: "  brokerctl transaction abort payments-3 --confirm payments-3",
 		RunE: a.connected(func(s *session, args []string) error {

@@ -23,7 +23,7 @@ const (
 )
 
 func (a *App) userCommand() *cobra.Command {
-	return group("user", "Look after the users that log in with SCRAM",
+	return group("user", "Manage SCRAM users",
 		a.shows(a.userListCommand(), "user list", userList{}),
 		a.shows(a.userCreateCommand(), "user create", userCreated{}),
 		a.shows(a.userDeleteCommand(), "user delete", userDeleted{}))
@@ -40,7 +40,7 @@ type userList struct {
 }
 
 func (l userList) Text(t *show.Text) {
-	t.Table(l.Users, "no user; brokerctl user create NAME makes one")
+	t.Table(l.Users, "no user; brokerctl user create NAME creates one")
 }
 
 func (a *App) userListCommand() *cobra.Command {
@@ -84,7 +84,7 @@ func (f *scramFlag) mechanism() kadm.ScramMechanism {
 type userCreated struct {
 	Name      string  `json:"name" doc:"name of the user"`
 	Mechanism string  `json:"mechanism" doc:"SCRAM-SHA-256 or SCRAM-SHA-512"`
-	Password  *string `json:"password" doc:"the password when it was made here; null when it was given"`
+	Password  *string `json:"password" doc:"the generated password; null if one was given"`
 }
 
 func (v userCreated) Text(t *show.Text) {
@@ -101,11 +101,11 @@ func (a *App) userCreateCommand() *cobra.Command {
 	var view userCreated
 	cmd := &cobra.Command{
 		Use: "create NAME", Short: "Create a user or change the password", Args: exactly("NAME"), ValidArgsFunction: words(),
-		Long:    "Create a user or change the password. Without one given, a password is made and\nprinted once.",
+		Long:    "Create a user or change the password. If you give no password, one is generated and\nprinted once.",
 		Example: "  brokerctl user create alice\n  brokerctl user create alice --password-file secret --mechanism SCRAM-SHA-512",
 		RunE: a.prepared(func(args []string) error {
 			if iterations < iterationsMin || iterations > iterationsMax {
-				return problem.Input("--iterations %d: Kafka takes %d to %d", iterations, iterationsMin, iterationsMax)
+				return problem.Input("--iterations %d: Kafka accepts %d to %d", iterations, iterationsMin, iterationsMax)
 			}
 			view = userCreated{Name: args[0], Mechanism: mechanism.value}
 			switch {
@@ -130,9 +130,9 @@ func (a *App) userCreateCommand() *cobra.Command {
 		}),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVar(&password, "password", "", "`password`; others on this machine can read it here, so prefer a file")
+	cmd.Flags().StringVar(&password, "password", "", "`password`; other users of this machine can see it, so prefer a file")
 	cmd.Flags().StringVar(&file, "password-file", "", "`file` whose first line is the password")
-	mechanism.addTo(cmd, "how the user will log in")
+	mechanism.addTo(cmd, "the SCRAM mechanism")
 	cmd.Flags().Int32Var(&iterations, "iterations", iterationsDefault, "`number` of times the password is hashed, 4096 to 16384")
 	return cmd
 }
@@ -166,7 +166,7 @@ func (a *App) userDeleteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "delete NAME", Short: "Delete a user's passwords, or one of them", Args: exactly("NAME"), ValidArgsFunction: first(a.completeUsers),
 	}
-	mechanism.addTo(cmd, "only this one; without it all")
+	mechanism.addTo(cmd, "delete only this mechanism; the default is all")
 	mechanism.value = ""
 	cmd.RunE = a.connected(func(s *session, args []string) error {
 		mechanisms := []kadm.ScramMechanism{mechanism.mechanism()}

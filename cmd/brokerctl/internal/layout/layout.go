@@ -50,7 +50,7 @@ type piece struct {
 // values are cut after cut characters, where 0 is never.
 func New(format, null string, cut int) (*Layout, error) {
 	if len(format) > lengthMax {
-		return nil, fmt.Errorf("the format has %d bytes; %d are the most", len(format), lengthMax)
+		return nil, fmt.Errorf("the format has %d bytes, and the limit is %d", len(format), lengthMax)
 	}
 	l := &Layout{null: null, cut: cut}
 	text := 0
@@ -72,7 +72,8 @@ func New(format, null string, cut int) (*Layout, error) {
 			continue
 		}
 		if strings.IndexByte(verbs, verb) < 0 {
-			return nil, fmt.Errorf("unknown %%%c at byte %d of the format; known are %%t %%p %%o %%k %%K %%v %%V %%h %%H %%T %%d %%e %%a %%x %%y %%i and %%%%", verb, i+1)
+			return nil, fmt.Errorf("unknown %%%c at byte %d of the format; expected one of %%t %%p %%o %%k %%K %%v %%V %%h %%H "+
+				"%%T %%d %%e %%a %%x %%y %%i and %%%%", verb, i+1)
 		}
 		modifier := modifierLength(format[i+2:])
 		if err := l.add(0, format[text:i]); err != nil {

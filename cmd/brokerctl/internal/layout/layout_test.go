@@ -54,7 +54,7 @@ func TestCutsCharactersAndNotBytes(t *testing.T) {
 
 func TestErrors(t *testing.T) {
 	for format, want := range map[string]string{
-		"%q":       "unknown %q at byte 1 of the format; known are %t %p %o %k %K %v %V %h %H %T %d %e %a %x %y %i and %%",
+		"%q":       "unknown %q at byte 1 of the format; expected one of %t %p %o %k %K %v %V %h %H %T %d %e %a %x %y %i and %%",
 		"a %":      "the format ends with a percent sign; %% prints one",
 		"%v{nope}": `format "%v{nope}": unknown %v{ escape`,
 	} {

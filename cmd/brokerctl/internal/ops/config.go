@@ -32,7 +32,7 @@ func (r Resource) String() string {
 type SynonymRow struct {
 	Name   string `json:"name" doc:"name of the property it falls back to"`
 	Value  string `json:"value" doc:"its value there"`
-	Source string `json:"source" doc:"where that comes from"`
+	Source string `json:"source" doc:"the source of that value"`
 }
 
 // ConfigRow is one property of a topic, group or broker.
@@ -42,8 +42,8 @@ type ConfigRow struct {
 	Source    string       `json:"source" head:"SOURCE" doc:"topic, broker, all brokers, file, default or group"`
 	Sensitive bool         `json:"sensitive" head:"SECRET" wide:"yes" doc:"whether the value is hidden"`
 	ReadOnly  bool         `json:"readOnly" head:"READ ONLY" wide:"yes" doc:"whether only a restart can change it"`
-	Synonyms  []SynonymRow `json:"synonyms" doc:"every place that the value could come from, the strongest first"`
-	Doc       string       `json:"doc" head:"MEANING" wide:"yes" doc:"what it means, where the broker tells"`
+	Synonyms  []SynonymRow `json:"synonyms" doc:"every source that the value could come from, in order of precedence"`
+	Doc       string       `json:"doc" head:"MEANING" wide:"yes" doc:"its documentation, if the broker reports it"`
 }
 
 // sourceNames are what the sources of DescribeConfigs mean to people.

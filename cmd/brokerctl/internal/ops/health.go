@@ -26,7 +26,7 @@ func Assess(metadata kadm.Metadata, minimums map[string]int) []Finding {
 			case p.Leader < 0:
 				noLeader = append(noLeader, Finding{"no leader", where, inSync})
 			case len(p.ISR) < minimum:
-				belowMinimum = append(belowMinimum, Finding{"under min.insync.replicas", where, fmt.Sprintf("%s, %d wanted", inSync, minimum)})
+				belowMinimum = append(belowMinimum, Finding{"under min.insync.replicas", where, fmt.Sprintf("%s, %d required", inSync, minimum)})
 			case len(p.OfflineReplicas) > 0:
 				notInSync = append(notInSync, Finding{"replica offline", where, "offline " + show.IDs(p.OfflineReplicas).String()})
 			case len(p.ISR) < len(p.Replicas):
@@ -36,7 +36,7 @@ func Assess(metadata kadm.Metadata, minimums map[string]int) []Finding {
 	}
 	out := append(append(noLeader, belowMinimum...), notInSync...)
 	if metadata.Controller < 0 {
-		out = append([]Finding{{"no controller", "cluster", "without a majority nothing can be changed"}}, out...)
+		out = append([]Finding{{"no controller", "cluster", "without a majority of controllers, metadata cannot change"}}, out...)
 	}
 	return out
 }

@@ -93,7 +93,7 @@ func LifetimeFrom(topic string, rows []ConfigRow) (Lifetime, error) {
 			out.bytes, err = strconv.ParseInt(row.Value, 10, 64)
 		}
 		if err != nil {
-			return Lifetime{}, problem.Refused("topic %q: the cluster says %s=%q, which is no number", topic, row.Name, row.Value)
+			return Lifetime{}, problem.Refused("topic %q: the cluster reports %s=%q, which is not a number", topic, row.Name, row.Value)
 		}
 	}
 	return out, nil
@@ -128,12 +128,13 @@ func (l Lifetime) WithCompaction(topic, word, retention string) (Lifetime, error
 		after.policy.Compact = true
 	case WordDisable:
 		if l.policy.Compact && !l.policy.Delete && retention == "" {
-			return l, problem.Input("topic %q is kept by compaction alone, and without it records older than %s would be deleted; say --retention DURATION, or --retention disable to keep all",
+			return l, problem.Input("topic %q is only compacted, and without compaction records older than %s would be deleted; "+
+				"give --retention DURATION, or --retention disable to keep all",
 				topic, show.Millis(l.millis))
 		}
 		after.policy = Policy{Delete: true}
 	default:
-		return l, problem.Input("compaction is enabled or disabled: write enable or disable, not %q", word)
+		return l, problem.Input("compaction: expected enable or disable, got %q", word)
 	}
 	if retention != "" {
 		return after.withAge(retention)

@@ -60,7 +60,8 @@ func (s *Session) Bounds(topics []string, wanted []int32) ([]Bounds, error) {
 	return out, nil
 }
 
-const offsetForms = "start, end, N, +N (after the start), -N (before the end) or @time, where time is milliseconds or seconds since 1970, 2026-01-31, 2026-01-31T15:04:05Z or -36h for so long ago"
+const offsetForms = "start, end, N, +N (after the start), -N (before the end) or @time, where time is milliseconds or " +
+	"seconds since 1970, 2026-01-31, 2026-01-31T15:04:05Z or -36h for 36 hours ago"
 
 // Position is a place in every partition: a number counted from somewhere, or a time.
 type Position struct {
@@ -180,5 +181,5 @@ func ParseMoment(text string, now time.Time) (time.Time, error) {
 			return at, nil
 		}
 	}
-	return time.Time{}, problem.Input("time %q: write 2026-01-31, 2026-01-31T15:04:05Z, milliseconds since 1970, or -36h for so long ago", text)
+	return time.Time{}, problem.Input("time %q: write 2026-01-31, 2026-01-31T15:04:05Z, milliseconds since 1970, or -36h for 36 hours ago", text)
 }

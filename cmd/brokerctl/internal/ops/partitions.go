@@ -25,7 +25,7 @@ func PartitionNumbers(text string) ([]int32, error) {
 		from, err := strconv.ParseInt(low, 10, 32)
 		to, toErr := strconv.ParseInt(high, 10, 32)
 		if err != nil || toErr != nil || from < 0 || to < from || to-from >= partitionsMax || len(out) > partitionsMax {
-			return nil, problem.Input("%q is no list of partitions; write it like 0,3,5-7", text)
+			return nil, problem.Input("%q is not a list of partitions; write it like 0,3,5-7", text)
 		}
 		for p := from; p <= to; p++ {
 			out = append(out, int32(p))

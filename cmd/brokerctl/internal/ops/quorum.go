@@ -61,12 +61,12 @@ func assessVoters(quorum *kmsg.DescribeQuorumResponseTopicPartition) (live *show
 			live.Count++
 			continue
 		}
-		since := "not heard of yet"
+		since := "has not contacted the active controller"
 		if v.LastFetchTimestamp >= 0 {
 			since = "for " + silent.Round(time.Second).String()
 		}
 		findings = append(findings, Finding{"controller silent", fmt.Sprintf("controller %d", v.ReplicaID),
-			fmt.Sprintf("%s; %d of %d must live", since, live.Of/2+1, live.Of)})
+			fmt.Sprintf("%s; %d of %d must be running", since, live.Of/2+1, live.Of)})
 	}
 	return live, findings
 }

@@ -65,7 +65,7 @@ func (s *Session) ResetOffsets(group string, f Reset) ([]ResetRow, error) {
 		return nil, err
 	}
 	if len(lag.Members) > 0 {
-		return nil, problem.Refused("group %q has %s that would overwrite it; brokerctl group describe %s names what to stop first", group, Count(int32(len(lag.Members)), "member"), group)
+		return nil, problem.Refused("group %q has %s that would overwrite the reset; brokerctl group describe %s lists what to stop first", group, Count(int32(len(lag.Members)), "member"), group)
 	}
 	bounds, err := s.resetBounds(lag, f)
 	if err != nil {
@@ -123,7 +123,7 @@ func (s *Session) resetBounds(lag survey.Group, f Reset) ([]Bounds, error) {
 		out = append(out, Bounds{TopicPartition{p.Topic, p.Partition}, p.Start.Offset, p.End.Offset})
 	}
 	if len(out) == 0 {
-		return nil, problem.Input("group %q has committed nothing; say which topic with --topic", lag.Group)
+		return nil, problem.Input("group %q has no committed offsets; name a topic with --topic", lag.Group)
 	}
 	return out, nil
 }
@@ -140,7 +140,7 @@ func (s *Session) resetTargets(bounds []Bounds, lag survey.Group, f Reset) (map[
 		}
 		from, ok := lag.Committed(b.Topic, b.Partition)
 		if !ok || f.Shift == nil {
-			return nil, problem.Input("--shift-by: group %q has committed nothing for %s/%d; use --to-offset", lag.Group, b.Topic, b.Partition)
+			return nil, problem.Input("--shift-by: group %q has no committed offset for %s/%d; use --to-offset", lag.Group, b.Topic, b.Partition)
 		}
 		out[b.TopicPartition] = min(max(from+*f.Shift, b.Start), b.End)
 	}

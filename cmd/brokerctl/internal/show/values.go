@@ -33,7 +33,7 @@ type Millis int64
 
 func (m Millis) String() string {
 	if m < 0 || m > Millis(1<<63-1)/Millis(time.Millisecond) {
-		return "for ever"
+		return "forever"
 	}
 	return units.Format(int64(m)*int64(time.Millisecond), units.Durations)
 }
@@ -95,7 +95,7 @@ const barWidth = 10
 // Share is how many of how many: a bar in text.
 type Share struct {
 	Count int64 `json:"count" doc:"how many"`
-	Of    int64 `json:"of" doc:"of how many"`
+	Of    int64 `json:"of" doc:"the total"`
 }
 
 func (s Share) String() string {
@@ -120,7 +120,7 @@ func (s Share) bar() string {
 // Volume is a share of a disk, in bytes.
 type Volume struct {
 	Used Bytes `json:"used" doc:"bytes in use"`
-	Of   Bytes `json:"of" doc:"bytes altogether"`
+	Of   Bytes `json:"of" doc:"total bytes"`
 }
 
 func (v Volume) String() string {
