@@ -152,7 +152,7 @@ func TestShareGroupStandsStill(t *testing.T) {
 		r.drive()
 		r.History.Partition(history.At(0, 0)).AckedEnd++
 		r.FinalRead.Partitions[0][0].End++
-		if said, _ := r.groupBehind(); strings.Contains(said, "to be done with") != stuck {
+		if said, _ := r.groupBehind(); strings.Contains(said, "unfinished records") != stuck {
 			t.Errorf("%s: %q", timeline, said)
 		}
 	}

@@ -41,7 +41,7 @@ func TestLeftoversOfAStormAreSeen(t *testing.T) {
 			break
 		}
 		rest := r.faults.StormLeftovers()
-		for _, kind := range []string{"was still there", "not confirmed deleted", "on its disk"} {
+		for _, kind := range []string{"still existed", "not confirmed deleted", "on disk"} {
 			if strings.Contains(rest, kind) && (len(seen) == 0 || seen[len(seen)-1] != kind) {
 				seen = append(seen, kind)
 			}
@@ -51,7 +51,7 @@ func TestLeftoversOfAStormAreSeen(t *testing.T) {
 		t.Error("the storm was not over after 15 s")
 	}
 	got := strings.Join(seen, ", ")
-	if !strings.HasPrefix(got, "was still there") && !strings.HasPrefix(got, "not confirmed deleted") || !strings.HasSuffix(got, "on its disk") {
+	if !strings.HasPrefix(got, "still existed") && !strings.HasPrefix(got, "not confirmed deleted") || !strings.HasSuffix(got, "on disk") {
 		t.Errorf("seen: %s", got)
 	}
 }

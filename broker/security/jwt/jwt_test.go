@@ -155,7 +155,7 @@ func TestKeySets(t *testing.T) {
 		{`{"keys":[{"kty":"RSA","n":"!","e":"AQAB"}]}`, "base64"},
 		{`{"keys":[{"kty":"EC","crv":"P-256","x":"AQ","y":"AQ"}]}`, "wrong length"},
 		{`{"keys":[{"kty":"EC","crv":"P-256","x":"` + b64(make([]byte, 32)) + `","y":"` + b64(make([]byte, 32)) + `"}]}`, "curve"},
-		{`{"keys":[` + strings.Repeat("{},", 100) + `{}]}`, "at most 100"},
+		{`{"keys":[` + strings.Repeat("{},", 100) + `{}]}`, "the limit is 100"},
 	} {
 		if _, err := ParseKeySet([]byte(test.text)); err == nil || !strings.Contains(err.Error(), test.problem) {
 			t.Errorf("%.60s: error %v, want one with %q", test.text, err, test.problem)

@@ -25,8 +25,8 @@ func TestSilentControllers(t *testing.T) {
 		want   string
 	}{
 		{quorum(now, now-500, now-9000), "[##########] 3/3 []"},
-		{quorum(now, now-61_000, -1), "[###-------] 1/3 [{controller silent controller 2 for 1m1s; 2 of 3 must live} " +
-			"{controller silent controller 3 has not contacted the active controller; 2 of 3 must live}]"},
+		{quorum(now, now-61_000, -1), "[###-------] 1/3 [{controller silent controller 2 for 1m1s; 2 of 3 must be running} " +
+			"{controller silent controller 3 has not contacted the active controller; 2 of 3 must be running}]"},
 		{quorum(-1, -1, -1), "<nil> []"}, // an older brokerd, which does not tell
 	} {
 		live, findings := assessVoters(c.quorum)
