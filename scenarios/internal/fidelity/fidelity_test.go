@@ -92,6 +92,8 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		{consumers: classic, rest: "timeline: [{ at: 1s, fault: disk, bitflip: 1, target: { node: controller-1 } }]", want: []string{"quorum-protocol", "forgotten-registration"}},
 		{consumers: classic, rest: "timeline: [{ at: 1s, fault: dns, change_ip: true, target: { node: broker-1 } }]", want: []string{"broker-connections"}},
 		{consumers: `{ name: c, group: g, topic: orders, config: { auto.offset.reset: "by_duration:PT1M" } }`, rest: killBroker, want: []string{"offset-lookup-after-election"}},
+		{consumers: classic, rest: "timeline: [{ at: 1s, operator: reassign, partition: orders/0, to: { nodes: [broker-2] } }]"},
+		{consumers: classic, rest: "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: broker-1 } }, { at: 2s, operator: reassign, partition: orders/0, to: { nodes: [broker-2] } }]", want: []string{"reassignment-by-election"}},
 		{consumers: modern, rest: "timeline: [{ at: 1s, fault: clock, bump: -1m, target: brokers }]", want: []string{"assignment-clock"}},
 		{consumers: classic + ", " + modern, want: []string{"group-migration"}},
 		{consumers: classic, rest: "quotas: [{ client: c, consumer_byte_rate: 1MB }]", want: []string{"fetch-above-quota"}},

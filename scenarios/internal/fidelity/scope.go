@@ -28,6 +28,10 @@ var (
 	addressFaults = Scope{"a DNS fault or a new address", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Fail || e.ChangeIP) && disturbsNodes(e) })
 	}}
+	reassignmentFaults = Scope{"a reassignment or decommission, with a fault", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return e.Fault != "" && disturbsNodes(e) }) &&
+			anyEvent(s, func(e *event) bool { return e.Operator == "reassign" || e.Operator == "decommission" })
+	}}
 	timeLookups = Scope{"offsets reset by duration, with a fault", func(s *scenario) bool {
 		return anyEvent(s, disturbsNodes) && (anyEvent(s, func(e *event) bool { return e.ByDuration > 0 }) ||
 			anyConsumer(s, func(c *consumer) bool { return resetsByDuration(c.Config) }))

@@ -18,6 +18,11 @@ var notModelled = []Difference{
 		Ours:  "One time-out closes all idle connections to that node, and a lookup blocks nothing in a broker.",
 	},
 	{
+		ID: "reassignment-by-election", Evidence: Read, Scope: &reassignmentFaults,
+		Kafka: "If a partition loses its whole ISR during a reassignment, electing the target replica does not complete the reassignment until another replica returns.",
+		Ours:  "The election completes the reassignment.",
+	},
+	{
 		ID: "offset-lookup-after-election", Evidence: Read, Scope: &timeLookups,
 		Kafka: "A new leader may refuse to look up an offset by time until its high watermark has reached its epoch.",
 		Ours:  "The leader answers from the records below the high watermark.",

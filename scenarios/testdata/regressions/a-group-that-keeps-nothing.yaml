@@ -1,3 +1,5 @@
+# Rule: The ownership checker counts only acknowledged commits when it decides whether a group can be forgotten and
+# restart its generations.
 name: a-group-that-keeps-nothing
 description: "A group is cut off from its coordinator before it has committed anything, and forgotten."
 seed: 29

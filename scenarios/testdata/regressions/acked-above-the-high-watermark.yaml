@@ -1,3 +1,4 @@
+# Rule: Records above a high watermark that min.insync.replicas holds back are undecided, not lost.
 name: acked-above-the-high-watermark
 description: "With one of two replicas gone for good the leader takes acks=1 and may show it to nobody."
 seed: 4

@@ -1,3 +1,4 @@
+# Rule: A reset by time falls back to the high watermark if no committed record is recent enough, as Kafka's tool does.
 name: acked-and-not-yet-listed
 description: A group is reset to a time while older records, acknowledged with acks=1, are above the high watermark.
 seed: 8302

@@ -1,3 +1,4 @@
+# Rule: An acks=1 response can arrive after its leader has truncated the record, which breaks no invariant.
 name: acked-and-truncated
 description: "All brokers stand still; a leader wakes up, acknowledges with acks=1, finds its successor and truncates before the answer arrives."
 seed: 4294967295

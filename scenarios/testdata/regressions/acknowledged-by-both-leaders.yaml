@@ -1,3 +1,4 @@
+# Rule: A batch that an election brings back, or that survives at a second offset, is not lost.
 name: acknowledged-by-both-leaders
 description: "Two leaders acknowledge different batches at one offset, and the first of them leads again."
 seed: 3

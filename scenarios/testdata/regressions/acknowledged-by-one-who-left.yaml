@@ -1,3 +1,5 @@
+# Rule: The invariants remember what a replica held after a reassignment removes it, because its acknowledgement can
+# still be in flight.
 name: acknowledged-by-one-who-left
 description: "The leader that acknowledged records alone had given up its replica when the acknowledgement came."
 seed: 3439

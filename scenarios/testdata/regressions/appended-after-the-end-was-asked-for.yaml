@@ -1,3 +1,5 @@
+# Rule: An abandoned request can be appended after the final read has requested the end offset, so that offset must be
+# requested again.
 name: appended-after-the-end-was-asked-for
 description: "A thin link delivers batches that their producers have given up while the auditor reads the end."
 seed: 4

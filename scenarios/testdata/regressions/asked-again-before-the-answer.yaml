@@ -1,3 +1,4 @@
+# Rule: An end offset is compared with what had been acknowledged when its own request was sent, not a later one.
 name: asked-again-before-the-answer
 description: "A thin link answers the auditor's question when it has asked the next one."
 seed: 2

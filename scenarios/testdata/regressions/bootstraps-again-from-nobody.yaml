@@ -1,3 +1,5 @@
+# Rule: A client whose bootstrap servers have all been decommissioned cannot rebootstrap (KIP-899). The report says so,
+# and the cluster is not at fault.
 name: bootstraps-again-from-nobody
 description: "Consumers bootstrap again when no broker answers, and the only one they know from the start has been decommissioned."
 seed: 191824335

@@ -1,3 +1,4 @@
+# Rule: A record is lost only if the newest leader's log lacks it, by offset and epoch.
 name: brought-back-by-another-election
 description: "An unclean election cuts off what the next one brings back."
 seed: 4294967296

@@ -1,3 +1,4 @@
+# Rule: The controller rightly refuses to cancel a reassignment when only the new replicas are in sync.
 name: cancelled-without-an-heir
 description: A move is cancelled while only those are in sync that it adds, which the controller refuses.
 seed: 433

@@ -1,3 +1,4 @@
+# Rule: A consumer commits only in a stable generation and ignores responses to earlier ones, as Java's does.
 name: commit-without-a-membership
 description: "A static member commits, its coordinator loses power, and the commit is tried again before the member has rejoined."
 seed: 9369

@@ -1,3 +1,4 @@
+# Rule: A clean shutdown checkpoints the high watermark again if followers have advanced it during the shutdown.
 name: committed-while-it-stopped
 description: Brokers stop one after another while their followers go on fetching.
 seed: 3

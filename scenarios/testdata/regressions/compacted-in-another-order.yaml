@@ -1,3 +1,4 @@
+# Rule: Log order, not send order, decides which record of a key is the later one.
 name: compacted-in-another-order
 description: "A random cluster under random load and random faults."
 seed: 2

@@ -1,3 +1,4 @@
+# Rule: The batch builder must fill a buffer of exactly the batch's size without reallocating it.
 name: coordinator-batch-left-its-buffer
 description: "Ten offsets in one commit: a batch of exactly the size of its buffer."
 seed: 1

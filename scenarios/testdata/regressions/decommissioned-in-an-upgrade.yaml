@@ -1,3 +1,5 @@
+# Rule: The simulated operator's rolling upgrade skips decommissioned brokers, and unregistering one does not wait for
+# the feature upgrade.
 name: decommissioned-in-an-upgrade
 description: "A broker leaves for good while all nodes are upgraded one by one."
 seed: 4

@@ -1,3 +1,4 @@
+# Rule: A share group may skip new records that reuse the offsets of lost records it had already acknowledged.
 name: done-with-what-was-lost
 description: "All power fails: a share group has been done with records that are lost, and passes over those that take their offsets."
 seed: 3

@@ -1,3 +1,4 @@
+# Rule: After a truncation, the window checker places a batch at the offset of its surviving attempt.
 name: earlier-attempt-in-a-window
 description: "A leader that stood still is replaced, and an earlier attempt of a batch survives below what is cut off."
 seed: 0

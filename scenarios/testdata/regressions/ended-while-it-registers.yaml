@@ -1,3 +1,4 @@
+# Rule: A registration response must not restart a broker that is already shutting down.
 name: ended-while-it-registers
 description: "A broker that was killed is told to stop just as the controller answers its registration."
 seed: 1

@@ -1,3 +1,5 @@
+# Rule: Recovery takes the start of a leader epoch from the checkpoint first, because compaction can remove the epoch's
+# first batch.
 name: epoch-behind-a-gap
 description: "A random cluster under random load and random faults."
 seed: 21

@@ -1,3 +1,5 @@
+# Rule: A coordinator that loses state can assign the same producer epoch twice in a row, so clients report every epoch
+# that they receive.
 name: epoch-of-a-forgotten-transaction
 description: A coordinator has lost the last transaction of a producer, and gives it the same epoch for the next one.
 seed: 35

@@ -1,3 +1,4 @@
+# Rule: A coordinator that may lose acknowledged state reuses producer epochs, as Kafka's does.
 name: epochs-that-were-forgotten
 description: "A producer with transactions is killed again and again, and then the only broker loses power, and with it the producer's epochs."
 seed: 3

@@ -1,3 +1,5 @@
+# Rule: Offset expiry counts from when the coordinator last kept a member, not from when the member learned of its
+# removal.
 name: expired-while-it-believed-itself-a-member
 description: "Consumers hear for a minute that they are in a group, of which the coordinator has forgotten everything."
 seed: 28320

@@ -1,3 +1,5 @@
+# Rule: If __consumer_offsets can lose acknowledged writes, a static member can be fenced, as in Kafka. That is reported
+# but permitted.
 name: fenced-after-a-power-loss
 description: "Static members that have just come back lose their new ids when every broker loses power."
 seed: 56

@@ -1,3 +1,5 @@
+# Rule: The coordinator logs a returning static member's new id before it responds, so that its successor does not fence
+# the member.
 name: fenced-by-its-former-id
 description: "Static members come back to a coordinator that is cut off and told them ids which its successor never heard of."
 seed: 3

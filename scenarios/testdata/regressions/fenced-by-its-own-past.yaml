@@ -1,3 +1,4 @@
+# Rule: A static member's abandoned JoinGroup can arrive late and fence it, as in Kafka. That is reported but permitted.
 name: fenced-by-its-own-past
 description: "A JoinGroup that a static member gave up arrives over the old connection, and takes its place from it."
 duration: 29s

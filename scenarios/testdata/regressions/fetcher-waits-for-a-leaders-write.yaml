@@ -1,3 +1,4 @@
+# Rule: A follower's pending write is cleared even if it completes while the replica leads.
 name: fetcher-waits-for-a-leaders-write
 description: "A rolling restart moves leaderships while their logs are being written."
 seed: 1

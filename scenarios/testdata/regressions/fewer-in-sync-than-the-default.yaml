@@ -1,3 +1,5 @@
+# Rule: __transaction_state and __share_group_state have their own min.insync.replicas, which can be below the brokers'
+# default.
 name: fewer-in-sync-than-the-default
 description: "The log of the share coordinators may have fewer replicas in sync than other topics need."
 seed: 2

@@ -1,3 +1,4 @@
+# Rule: Only leaders must report a monotonic high watermark; a follower learns it later (KIP-392).
 name: follower-behind-its-leader
 description: "Consumers that are told a high watermark by the leader go on reading from a follower, which does not know of it yet."
 seed: 4844

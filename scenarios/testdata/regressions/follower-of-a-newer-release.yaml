@@ -1,3 +1,4 @@
+# Rule: Requests between brokers use versions that the oldest release, or metadata.version, supports.
 name: follower-of-a-newer-release
 description: Brokers that have been upgraded fetch from those that have not.
 seed: 1

@@ -1,3 +1,4 @@
+# Rule: A deposed leader that is cut off can redeliver records that were accepted at its successor, as in Kafka.
 name: given-by-a-deposed-leader
 description: "A leader that is cut off with some of the workers gives them jobs that others have done meanwhile."
 seed: 5

@@ -1,3 +1,5 @@
+# Rule: A broker that stops without a controlled shutdown can get new replicas for one more session, so a decommission
+# brings it back to move them.
 name: given-to-one-who-had-stopped
 description: "A decommissioned broker stops without a controlled shutdown, and is given a new topic before it is missed."
 seed: 1

@@ -1,3 +1,4 @@
+# Rule: Without idempotence, a batch that its producer has abandoned can still arrive, so it is exempt from no_reorder.
 name: given-up-and-late
 description: "A producer without idempotence gives a batch up, goes on, and the network delivers the batch after all."
 seed: 467420723

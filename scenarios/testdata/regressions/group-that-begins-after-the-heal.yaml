@@ -1,3 +1,4 @@
+# Rule: A group counts as stable for its first 15 s, so that its start is not mistaken for a relapse.
 name: group-that-begins-after-the-heal
 description: "A random cluster under random load and random faults."
 seed: 11

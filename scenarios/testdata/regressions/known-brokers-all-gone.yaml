@@ -1,3 +1,5 @@
+# Rule: A consumer that restarts after all its bootstrap servers were decommissioned cannot find the cluster, which is
+# no liveness failure.
 name: known-brokers-all-gone
 description: "A consumer starts again when the only broker that it bootstraps from has been decommissioned."
 seed: 2

@@ -1,3 +1,4 @@
+# Rule: Records of a transaction that is still open do not count as lag.
 name: lag-of-a-transaction
 description: "Readers of committed records lack what an open transaction holds."
 seed: 3

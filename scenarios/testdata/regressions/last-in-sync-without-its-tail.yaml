@@ -1,3 +1,5 @@
+# Rule: Without eligible leader replicas, the last ISR member leads again whatever it has lost, so guarantees that need
+# them do not apply.
 name: last-in-sync-without-its-tail
 description: In a cluster of Kafka 3.9 the only replica in sync loses its tail and leads again.
 seed: 1

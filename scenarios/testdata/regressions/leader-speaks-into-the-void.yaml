@@ -1,3 +1,5 @@
+# Rule: Every group of raft messages gets a response, so that the leader notices a connection to a dead address
+# (docs/decisions/004-raft-messages-are-answered.md).
 name: leader-speaks-into-the-void
 description: "All nodes get other addresses and a controller restarts; the new leader has a connection to where it was."
 seed: 345

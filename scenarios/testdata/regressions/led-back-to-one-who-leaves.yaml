@@ -1,3 +1,4 @@
+# Rule: Moving a leader must not name replicas that a running reassignment removes, or it undoes that reassignment.
 name: led-back-to-one-who-leaves
 description: A partition gets another leader while it moves away from a broker that is decommissioned.
 seed: 680316588

@@ -1,3 +1,4 @@
+# Rule: dead_letters does not apply until share.version is 2.
 name: letters-before-there-were-any
 description: "A share group rejects records before share.version is 2, from which on there are dead-letter queues (KIP-1191): nobody can be held to letters."
 seed: 1

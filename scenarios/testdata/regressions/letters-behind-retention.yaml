@@ -1,3 +1,5 @@
+# Rule: Records that wait for the dead-letter queue hold back the share group's start offset, even after retention
+# deletes them.
 name: letters-behind-retention
 description: A dead-letter queue takes nothing while retention deletes what it is to have, and brokers restart.
 seed: 27

@@ -1,3 +1,4 @@
+# Rule: dead_letters applies only to the groups that have a dead-letter queue.
 name: letters-of-a-group-without-a-queue
 description: "Two share groups reject records, and only one has a dead-letter queue (KIP-1191)."
 seed: 1

@@ -1,3 +1,4 @@
+# Rule: No dead-letter record is due while its topic is below min.insync.replicas.
 name: letters-that-wait
 description: A replica of a dead-letter queue is gone for good, so that the queue takes nothing.
 seed: 27

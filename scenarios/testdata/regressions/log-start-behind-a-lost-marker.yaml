@@ -1,3 +1,5 @@
+# Rule: A permitted loss can remove only a transaction marker and the log start offset behind it. The checker treats
+# that as a truncation too.
 name: log-start-behind-a-lost-marker
 description: Retention has passed a marker that nobody has read, and a power loss takes both back.
 seed: 0

@@ -1,3 +1,4 @@
+# Rule: The loss prediction cannot assume that a leader holds records below its log start offset.
 name: lost-below-a-later-log-start
 description: "What an election has lost, retention passes by later: no log says any more that it is missing."
 seed: 6

@@ -1,3 +1,4 @@
+# Rule: When a trailing transaction marker is lost, another record can take its offset without any replica diverging.
 name: marker-that-was-lost
 description: "Every broker loses power when the last that readers have seen is the end of a transaction; another record gets its offset."
 seed: 1

@@ -1,3 +1,4 @@
+# Rule: When a decommission overrides a reassignment, the newer operation counts.
 name: moved-to-one-who-leaves
 description: "A random cluster under random load and random faults."
 seed: 2

@@ -1,3 +1,4 @@
+# Rule: A decommission tells a recreated topic from the deleted one, and does not take the deletion for a refusal.
 name: moving-what-is-recreated
 description: A topic is deleted and created again while a broker that holds it is decommissioned.
 seed: 16

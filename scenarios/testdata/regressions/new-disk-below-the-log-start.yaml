@@ -1,3 +1,4 @@
+# Rule: When the only disk with a log is lost, the log restarts at offset 0 and the checker resets its log start offset.
 name: new-disk-below-the-log-start
 description: "A disk is lost after retention had emptied a log, which begins at offset 0 again."
 seed: 2577042

@@ -1,3 +1,4 @@
+# Rule: A group need not make progress if every broker that could coordinate it stays down.
 name: no-coordinator-to-be-had
 description: "The only broker that may lead the group's partition of __consumer_offsets stays down."
 seed: 63

@@ -1,3 +1,5 @@
+# Rule: A group's progress is measured from the log start offset, because retention may have deleted everything before
+# it started.
 name: nothing-left-to-read
 description: "A group that begins when retention has removed every record is owed none of them."
 seed: 0x229

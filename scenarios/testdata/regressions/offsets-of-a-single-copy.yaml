@@ -1,3 +1,4 @@
+# Rule: Each internal topic has its own bound on how many of its replicas the faults can hit.
 name: offsets-of-a-single-copy
 description: "What a group had committed is lost with the power of the two brokers in sync, beside a topic with one replica."
 seed: 7

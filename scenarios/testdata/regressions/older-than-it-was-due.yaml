@@ -1,3 +1,5 @@
+# Rule: Records sent in a reused producer epoch can be taken for duplicates of older ones, whose age then decides
+# retention.
 name: older-than-it-was-due
 description: "The only broker loses power, and with it a producer's epochs. What is sent in them again is taken for records from before, which retention deletes first."
 seed: 0

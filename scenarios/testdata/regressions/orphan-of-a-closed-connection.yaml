@@ -1,3 +1,5 @@
+# Rule: With acks=0, a closed connection can still deliver batches after the next one is in use, so no_reorder does not
+# apply.
 name: orphan-of-a-closed-connection
 description: "Every client is cut off from every broker while a producer with acks=0 sends on."
 seed: 634979160

@@ -1,3 +1,4 @@
+# Rule: The simulated operator retries INVALID_REPLICATION_FACTOR while brokers are fenced.
 name: partitions-added-without-brokers
 description: "Partitions are added while too few brokers are alive to place them."
 seed: 144753

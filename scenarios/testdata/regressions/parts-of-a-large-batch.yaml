@@ -1,3 +1,4 @@
+# Rule: The parts of a split batch get ids that keep their place in the send order.
 name: parts-of-a-large-batch
 description: "The broker finds batches too large; their parts go before the batches that wait behind them."
 seed: 44

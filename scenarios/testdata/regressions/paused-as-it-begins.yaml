@@ -1,3 +1,4 @@
+# Rule: A group that the scenario has paused does not count as unstable.
 name: paused-as-it-begins
 description: "A group is paused as a whole before its only member has joined."
 seed: 0

@@ -1,3 +1,5 @@
+# Rule: After a failover, a producer can retry batches older than the five that a leader tracks. The windtunnel behavior
+# recognizes them (old-batch in docs/fidelity.md).
 name: producer-ahead-of-broker-memory
 description: "A leader moves with batches in flight: a broker remembers five of a producer."
 seed: 39

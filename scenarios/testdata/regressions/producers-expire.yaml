@@ -1,3 +1,4 @@
+# Rule: no_broker_duplicates does not apply if producer.id.expiration.ms can elapse within the run.
 name: producers-expire
 description: "Batches older than producer.id.expiration.ms are not known again."
 seed: 4

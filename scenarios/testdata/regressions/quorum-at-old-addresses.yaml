@@ -1,3 +1,5 @@
+# Rule: A controller reconnects to a voter that has stopped responding, instead of waiting for TCP's last
+# retransmission.
 name: quorum-at-old-addresses
 description: "A random cluster under random load and random faults."
 seed: 8455771

@@ -1,3 +1,5 @@
+# Rule: A coordinator verifies the CRC of each batch that it loads. A damaged shard serves no requests until another
+# replica leads it.
 name: replayed-as-the-disk-has-it
 description: Bits flip in the log of a coordinator, which then loads it.
 seed: 55

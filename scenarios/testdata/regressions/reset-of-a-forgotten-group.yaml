@@ -1,3 +1,4 @@
+# Rule: A group that was forgotten before its offsets were reset starts again at its first generation.
 name: reset-of-a-forgotten-group
 description: "An operator commits offsets for a group that its coordinator has forgotten in the meantime."
 seed: 11873702

@@ -1,3 +1,4 @@
+# Rule: A broker applies neither retention nor compaction to a log before it has the topic's configuration.
 name: retention-of-nobodys-topic
 description: "Brokers restart while the controllers are away; the topic is kept for ever, and the brokers' default is a minute."
 seed: 1

@@ -1,3 +1,4 @@
+# Rule: With several requests in flight, no_reorder does not apply if a producer's state can expire within the run.
 name: retry-of-the-forgotten
 description: "A batch is appended again, behind its successors, once the partition has forgotten its producer."
 seed: 3974

@@ -1,3 +1,4 @@
+# Rule: After an unclean election, a consumer may continue at the deposed leader until it learns of the truncation.
 name: served-by-a-deposed-leader
 description: "A random cluster under random load and random faults."
 seed: 0

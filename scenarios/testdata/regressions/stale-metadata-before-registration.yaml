@@ -1,3 +1,5 @@
+# Rule: A restarted broker ignores metadata older than its own registration, or it would lead in its previous epoch
+# without its unsynced records.
 name: stale-metadata-before-registration
 description: "All brokers lose power for a moment and come back before the controller has let go of their sessions."
 seed: 4537

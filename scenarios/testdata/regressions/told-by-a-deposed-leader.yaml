@@ -1,3 +1,5 @@
+# Rule: Offsets are committed with their leader epoch, also in transactions, so that a consumer does not validate them
+# against a deposed leader.
 name: told-by-a-deposed-leader
 description: "A consumer is given a partition whose leader, for all that it knows, is one that was cut off and has not heard of its end."
 seed: 3

@@ -1,3 +1,5 @@
+# Rule: If the transaction log loses an open transaction, nothing ever ends it, as in Kafka, and read_committed
+# consumers need not get past it.
 name: transaction-that-was-forgotten
 description: "The only broker loses power, and with it that a transaction is open: what lies behind that nobody who is read_committed is ever given."
 seed: 2

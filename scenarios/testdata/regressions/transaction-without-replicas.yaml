@@ -1,3 +1,4 @@
+# Rule: A partition below min.insync.replicas accepts no marker, so its transaction need not end.
 name: transaction-without-replicas
 description: "A broker dies for good, and with it the last replica but one: a transaction that is open there gets no marker any more."
 seed: 2

@@ -1,3 +1,4 @@
+# Rule: A key's later records count as superseding even if they were compacted away before any consumer saw them.
 name: unread-weak-records
 description: "Records that only their leader acknowledged were compacted away before anybody read them."
 seed: 7

@@ -1,3 +1,4 @@
+# Rule: A consumer restarts the validation of a position when the leader epoch changes during it.
 name: validated-by-an-old-leader
 description: "The leader changes again while a reader asks the one before whether its position is still valid."
 seed: 160

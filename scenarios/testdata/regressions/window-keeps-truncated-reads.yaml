@@ -1,3 +1,4 @@
+# Rule: After a truncation, the window checker drops the reads of the truncated records together with their appends.
 name: window-keeps-truncated-reads
 description: "A consumer has read what the power loss then takes from the only replica."
 seed: 0

@@ -15,15 +15,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// readmeMax is what README promises: a record produced and consumed with TLS.
-const readmeMax = 5 * time.Minute
+// exampleMax bounds the example of docs/deploy.md, which compiles two commands.
+const exampleMax = 5 * time.Minute
 
-// Goal: a newcomer who pastes README's block gets what it says. Method: it is
-// run as it stands, in a shell, but for the port, which may be taken here, and
-// the directory: what it writes does not belong into a clone that is being tested.
-func TestReadmeWithTLS(t *testing.T) {
+// Goal: a newcomer who pastes the TLS example of docs/deploy.md gets a record back.
+// Method: a shell runs the block as written, except for a free port and a temporary directory.
+func TestDeployPageWithTLS(t *testing.T) {
 	needs(t, "openssl")
-	block := readmeBlock(t, "go build -o bin/ ./cmd/brokerd ./cmd/brokerctl")
+	block := deployPageBlock(t, "go build -o bin/ ./cmd/brokerd ./cmd/brokerctl")
 	address, dir := freeAddress(t), t.TempDir()
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
@@ -33,7 +32,7 @@ func TestReadmeWithTLS(t *testing.T) {
 		"localhost:9092", address,
 		"go build -o bin/", "go build -C '"+root+"' -o '"+dir+"/bin/'",
 	).Replace(block)
-	ctx, cancel := context.WithTimeout(t.Context(), readmeMax)
+	ctx, cancel := context.WithTimeout(t.Context(), exampleMax)
 	defer cancel()
 	shell := exec.CommandContext(ctx, "sh", "-e", "-c", block)
 	shell.Dir = dir
@@ -56,17 +55,17 @@ greetings 0 0
 greetings 0 0 5 hello
 `
 	if diff := cmp.Diff(want, string(out)); diff != "" {
-		t.Errorf("README's block prints otherwise: %s\n%s", diff, complaints)
+		t.Errorf("the example's output differs: %s\n%s", diff, complaints)
 	}
 }
 
-// readmeBlock is the block of README that begins with a line.
-func readmeBlock(t *testing.T, begin string) string {
+// deployPageBlock returns the shell block of docs/deploy.md that starts with begin.
+func deployPageBlock(t *testing.T, begin string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(readFile(t, filepath.Join("..", "..", "README.md")), "```sh\n"+begin)
+	_, rest, found := strings.Cut(readFile(t, filepath.Join("..", "..", "docs", "deploy.md")), "```sh\n"+begin)
 	block, _, ends := strings.Cut(rest, "```")
 	if !found || !ends {
-		t.Fatalf("README has no block that begins with %s", begin)
+		t.Fatalf("docs/deploy.md has no block that begins with %s", begin)
 	}
 	return begin + block
 }
