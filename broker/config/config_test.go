@@ -322,7 +322,7 @@ func TestFirstLevels(t *testing.T) {
 		{"3.9", "", "metadata.version=21"},
 		{"4.0", "transaction.version=1", "group.version=1, metadata.version=25, transaction.version=1"},
 		{"4.4", "metadata.version=25", "group.version=1, metadata.version=25, transaction.version=2"},
-		{"3.9", "transaction.version=2", `broker property windtunnel.bootstrap.features="transaction.version=2" cannot be: Kafka 3.9 does not know transaction.version`},
+		{"3.9", "transaction.version=2", `broker property windtunnel.bootstrap.features="transaction.version=2" cannot be: Kafka 3.9 does not support transaction.version`},
 		{"4.0", "metadata.version=33", `broker property windtunnel.bootstrap.features="metadata.version=33" cannot be: Kafka 4.0 supports levels 14 to 25`},
 		{"4.4", "metadata.version=21,eligible.leader.replicas.version=1", `broker property windtunnel.bootstrap.features="eligible.leader.replicas.version=1" cannot be: it needs metadata.version 23`},
 		{"3.5", "", `broker property windtunnel.kafka.release="3.5" must be one of 3.6, 3.7, 3.8, 3.9, 4.0, 4.1, 4.2, 4.3, 4.4`},

@@ -83,7 +83,7 @@ execute and kafka-reassign-partitions read the plan's JSON.`,
 			if err != nil {
 				return err
 			}
-			plan.said = "nothing was changed; with --format json this is a plan for brokerctl reassign execute:"
+			plan.said = "nothing was changed; --format json prints this as a plan for reassign execute:"
 			return s.show(plan)
 		}),
 	}

@@ -36,7 +36,7 @@ func Assess(metadata kadm.Metadata, minimums map[string]int) []Finding {
 	}
 	out := append(append(noLeader, belowMinimum...), notInSync...)
 	if metadata.Controller < 0 {
-		out = append([]Finding{{"no controller", "cluster", "without a majority of controllers, metadata cannot change"}}, out...)
+		out = append([]Finding{{"no controller", "cluster", "metadata cannot change without a majority"}}, out...)
 	}
 	return out
 }
