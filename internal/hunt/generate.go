@@ -11,7 +11,8 @@ import (
 const (
 	faultsMax = 12 // in one schedule
 	// drawsMax bounds the attempts to draw one fault that fits a schedule.
-	drawsMax = 30
+	drawsMax   = 30
+	choicesMax = 6
 	// shortest is the least time for which a fault lasts.
 	shortest = 200 * time.Millisecond
 )
@@ -22,11 +23,27 @@ type generator struct {
 	random *rand.Rand
 	// Faults begin at or after from, and end by to.
 	from, to time.Duration
+	drawn    map[faultKind]int // how often
+}
+
+// faultKind is what two faults have in common that are likely to meet the same code.
+type faultKind struct {
+	verb, request string
+	role          role // of the first victim
+	victims       int  // 0 to 3, where 3 stands for more too
+}
+
+func (f *fault) kind() faultKind {
+	k := faultKind{verb: f.event.Verb(), request: f.event.API, victims: min(3, len(f.victims))}
+	if len(f.victims) > 0 {
+		k.role = f.victims[0].role
+	}
+	return k
 }
 
 // newGenerator leaves time for groups to form at the start of the load, and for the cluster to serve at its end.
 func newGenerator(h *Hunt, random *rand.Rand, load time.Duration) *generator {
-	return &generator{hunt: h, random: random, from: min(3*time.Second, load/10), to: load - min(2*time.Second, load/10)}
+	return &generator{hunt: h, random: random, from: min(3*time.Second, load/10), to: load - min(2*time.Second, load/10), drawn: map[faultKind]int{}}
 }
 
 // focus is where and when the next fault should hit. The zero value is anywhere, at any time.
@@ -106,17 +123,24 @@ func (g *generator) near(faults []fault) (where focus) {
 	return where
 }
 
-// add appends one fault, if it can draw one that fits.
+// add appends one fault, if it can draw one that fits. Half of the time it draws several and takes the one whose kind the
+// search has tried least, so that a short hunt also meets the unlikely kinds.
 func (g *generator) add(faults []fault, from []verb, where focus) []fault {
 	if len(faults) >= faultsMax {
 		return faults
 	}
-	for range drawsMax {
+	var choices []fault
+	for draws, wanted := 0, pick(g, 1, choicesMax); draws < drawsMax && len(choices) < wanted; draws++ {
 		if f, ok := g.draw(g.verb(from), where); ok && g.hunt.fits(f, faults) {
-			return append(slices.Clip(faults), f)
+			choices = append(choices, f)
 		}
 	}
-	return faults
+	if len(choices) == 0 {
+		return faults
+	}
+	f := slices.MinFunc(choices, func(a, b fault) int { return g.drawn[a.kind()] - g.drawn[b.kind()] })
+	g.drawn[f.kind()]++
+	return append(slices.Clip(faults), f)
 }
 
 func (g *generator) verb(from []verb) *verb {

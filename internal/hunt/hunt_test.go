@@ -159,15 +159,15 @@ func TestScheduleBeyondAGuarantee(t *testing.T) {
 	}
 }
 
-// planted loses records if a pause and a kill overlap, and has an outage as long as the longest pause. It always violates
-// an invariant.
+// planted loses records if a pause and a kill overlap, and has outages of writes as long as each pause, and of reads until
+// it begins. It always violates an invariant.
 func planted(s *scenarios.Scenario) *reports.Result {
 	r := &reports.Result{Verdict: reports.Fail, Anomalies: []reports.Anomaly{{Kind: "always"}}, Timeline: &reports.Timeline{}}
 	for _, pause := range s.Timeline {
 		if pause.Fault != "pause" {
 			continue
 		}
-		r.Unavailability = append(r.Unavailability, reports.Unavailability{Partition: "orders-0", LongestSeconds: pause.For.Seconds()})
+		r.Unavailability = append(r.Unavailability, reports.Unavailability{Partition: "orders-0", LongestSeconds: pause.For.Seconds(), FetchLongestSeconds: pause.At.Seconds()})
 		r.Timeline.Lanes = append(r.Timeline.Lanes, reports.Lane{Kind: reports.LaneNode, Name: "broker-1", Spans: []reports.Span{
 			{FromSeconds: pause.At.Seconds(), ToSeconds: pause.End().Seconds(), State: reports.StatePaused},
 		}})
@@ -197,14 +197,18 @@ func TestFindings(t *testing.T) {
 	if again := planted(scenariotest.Parse(t, loss.Scenario)); !slices.Contains(again.Reasons, loss.Text) {
 		t.Errorf("its scenario fails with %v, not with %q", again.Reasons, loss.Text)
 	}
-	longest := slices.MaxFunc(trials, func(a, b Trial) int { return int(1000 * (a.Outage.Seconds - b.Outage.Seconds)) }).Outage.Seconds
-	if worst := r.WorstOutage(); worst.Faults != 1 || worst.Seconds < outageTolerance*longest {
+	longest := slices.MaxFunc(trials, func(a, b Trial) int { return int(1000 * (a.Outages[Writes].Seconds - b.Outages[Writes].Seconds)) }).Outages[Writes].Seconds
+	if worst := r.WorstOutage(Writes); worst.Faults != 1 || worst.Seconds < outageTolerance*longest {
 		t.Errorf("the longest outage is %v s, and the report has %+v", longest, worst)
+	}
+
+	if reads := r.WorstOutage(Reads); reads.Faults != 1 || reads.Seconds != scenariotest.Parse(t, reads.Scenario).Timeline[1].At.Seconds() {
+		t.Errorf("the worst outage of reads is %+v", reads)
 	}
 
 	slices.Reverse(trials)
 	reversed := reportOf(trials)
-	if diff := cmp.Diff(findings, reversed.Findings()) + cmp.Diff(r.WorstOutage(), reversed.WorstOutage()); diff != "" {
+	if diff := cmp.Diff(findings, reversed.Findings()) + cmp.Diff(r.WorstOutage(Writes), reversed.WorstOutage(Writes)); diff != "" {
 		t.Errorf("the report depends on the order of the trials:\n%s", diff)
 	}
 }

@@ -20,7 +20,7 @@ type Report struct {
 
 	states   map[string]bool
 	failures map[shrink.Signature]*tally
-	outages  []*Trial // within the tolerance of the longest, and none both larger and shorter than another
+	outages  [sides][]*Trial // within the tolerance of the longest, and none both larger and shorter than another
 }
 
 // tally is what is known of one signature.
@@ -84,8 +84,10 @@ func (r *Report) Add(t Trial) (news []shrink.Failure) {
 			known.isFinding, news = true, append(news, f)
 		}
 	}
-	if t.Scenario != "" && t.Outage.Seconds > 0 {
-		r.addOutage(&t)
+	for side := range sides {
+		if t.Scenario != "" && t.Outages[side].Seconds > 0 {
+			r.addOutage(side, &t)
+		}
 	}
 	return news
 }
@@ -95,17 +97,17 @@ func compareSize(a, b *Trial) int {
 	return cmp.Or(cmp.Compare(a.Faults, b.Faults), cmp.Compare(len(a.Scenario), len(b.Scenario)), cmp.Compare(a.Scenario, b.Scenario))
 }
 
-func (r *Report) addOutage(t *Trial) {
-	all := append(r.outages, t)
-	slices.SortFunc(all, func(a, b *Trial) int {
-		return cmp.Or(cmp.Compare(b.Outage.Seconds, a.Outage.Seconds), compareSize(a, b))
-	})
-	r.outages = all[:1]
+func (r *Report) addOutage(side Side, t *Trial) {
+	seconds := func(t *Trial) float64 { return t.Outages[side].Seconds }
+	all := append(r.outages[side], t)
+	slices.SortFunc(all, func(a, b *Trial) int { return cmp.Or(cmp.Compare(seconds(b), seconds(a)), compareSize(a, b)) })
+	kept := all[:1]
 	for _, other := range all[1:] {
-		if other.Outage.Seconds >= all[0].Outage.Seconds*outageTolerance && compareSize(other, r.outages[len(r.outages)-1]) < 0 {
-			r.outages = append(r.outages, other)
+		if seconds(other) >= seconds(all[0])*outageTolerance && compareSize(other, kept[len(kept)-1]) < 0 {
+			kept = append(kept, other)
 		}
 	}
+	r.outages[side] = kept
 }
 
 // States counts the distinct states that the runs reached.
@@ -139,11 +141,12 @@ func (r *Report) Findings() (list []Finding) {
 	return list
 }
 
-// WorstOutage returns nil if no run had an outage.
-func (r *Report) WorstOutage() *WorstOutage {
-	if len(r.outages) == 0 {
+// WorstOutage returns nil if no run had an outage of that side.
+func (r *Report) WorstOutage(side Side) *WorstOutage {
+	candidates := r.outages[side]
+	if len(candidates) == 0 {
 		return nil
 	}
-	t := r.outages[len(r.outages)-1]
-	return &WorstOutage{Outage: t.Outage, Faults: t.Faults, Scenario: t.Scenario}
+	t := candidates[len(candidates)-1]
+	return &WorstOutage{Outage: t.Outages[side], Faults: t.Faults, Scenario: t.Scenario}
 }

@@ -45,9 +45,17 @@ type searcher struct {
 	archive   []checkpoint
 	found     []shrink.Signature
 	pending   []example // findings that are not reduced yet
-	worst     schedule  // with the longest outage
-	outage    float64   // its seconds
+	worst     [sides]longest
 }
+
+// longest is the schedule with the longest outage so far.
+type longest struct {
+	plan    schedule
+	seconds float64
+}
+
+// matchedBy reports whether an outage is long enough to stand for the longest.
+func (l longest) matchedBy(o Outage) bool { return o.Seconds >= l.seconds*outageTolerance }
 
 // checkpoint is a state that the search can return to.
 type checkpoint struct {
@@ -64,9 +72,10 @@ func (h *Hunt) Search(s Search) error {
 	k := &searcher{Search: s, hunt: h, reached: map[string]bool{}}
 	k.Earlier = slices.Clone(s.Earlier)
 	err := k.explore()
-	if err == nil || errors.Is(err, errStopped) {
-		least := k.outage * outageTolerance
-		err = k.reduce(k.worst, func(t *Trial) bool { return t.Outage.Seconds >= least })
+	for side := range sides {
+		if worst := k.worst[side]; err == nil || errors.Is(err, errStopped) {
+			err = k.reduce(worst.plan, func(t *Trial) bool { return worst.matchedBy(t.Outages[side]) })
+		}
 	}
 	if errors.Is(err, errStopped) {
 		return nil
@@ -86,7 +95,6 @@ func (k *searcher) explore() error {
 	if k.baseline.Undecided == reports.NotStarted {
 		return errors.New("the cluster does not start even without faults; run the scenario to see why")
 	}
-	k.outage = k.baseline.Outage.Seconds
 	k.generator = newGenerator(h, rand.New(rand.NewPCG(h.options.Seed, uint64(k.Number))), k.loadTime())
 	for run := 1; run < k.Runs; run++ {
 		c, ok := h.firstValid(func() schedule { return k.next(run) })
@@ -115,14 +123,15 @@ func (k *searcher) loadTime() time.Duration {
 // next draws a new schedule, returns to a state, or tries to make the longest outage longer.
 func (k *searcher) next(run int) schedule {
 	g := k.generator
+	worst := k.worst[pick(g, Writes, Writes, Reads)].plan
 	switch n := g.random.IntN(10); {
 	case run <= freshRuns || n < 4:
 	case n < 9 && len(k.archive) > 0:
 		c := &k.archive[g.weighted(len(k.archive), func(i int) int { return k.archive[i].weight() })]
 		c.visits++
 		return g.extend(c.plan, c.moment)
-	case len(k.worst.faults) > 0:
-		return g.mutate(k.worst)
+	case len(worst.faults) > 0:
+		return g.mutate(worst)
 	}
 	return g.fresh()
 }
@@ -144,7 +153,7 @@ func (k *searcher) run(c candidate, reducing bool) (t Trial, err error) {
 		t = newTrial(result, k.baseline.Failures)
 		t.Search, t.Step, t.Reducing, t.Hash, t.Faults = k.Number, k.steps, reducing, hash, len(c.faults)
 		t.States = slices.DeleteFunc(moments(result.Timeline, c.faults), func(m Moment) bool { return k.reached[m.State] })
-		if len(t.Failures) > 0 || t.Outage.Seconds >= k.outage*outageTolerance {
+		if len(t.Failures) > 0 || k.worst[Writes].matchedBy(t.Outages[Writes]) || k.worst[Reads].matchedBy(t.Outages[Reads]) {
 			t.Scenario = string(c.text)
 		}
 		if err := k.Record(t); err != nil {
@@ -185,7 +194,9 @@ func (k *searcher) learn(plan schedule, t *Trial) {
 			k.found, k.pending = append(k.found, signature), append(k.pending, example{signature, plan})
 		}
 	}
-	if t.Outage.Seconds > k.outage {
-		k.worst, k.outage = plan, t.Outage.Seconds
+	for side, o := range t.Outages {
+		if o.Seconds > k.worst[side].seconds {
+			k.worst[side] = longest{plan, o.Seconds}
+		}
 	}
 }

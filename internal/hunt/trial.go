@@ -26,14 +26,27 @@ type Trial struct {
 	Findings []shrink.Signature `json:"findings,omitempty"`
 	// Undecided is why a run without failures could not be checked in full.
 	Undecided reports.ReasonKind `json:"undecided,omitempty"`
-	Outage    Outage             `json:"outage"`
+	Outages   Outages            `json:"outages"`
 	// States are those that the search reached for the first time.
 	States []Moment `json:"states,omitempty"`
-	// Scenario is the text of the run, if it failed or is a candidate for the longest outage.
+	// Scenario is the text of the run, if it failed or is a candidate for a longest outage.
 	Scenario string `json:"scenario,omitempty"`
 }
 
-// Outage is the longest time in which one partition was offered records and acknowledged none.
+// Side is what an outage stops.
+type Side int
+
+// The sides.
+const (
+	Writes Side = iota // a partition was offered records and acknowledged none
+	Reads              // a partition had records for a group and delivered none
+	sides
+)
+
+// Outages has the longest outage of each side.
+type Outages [sides]Outage
+
+// Outage is a time in which one partition made no progress.
 type Outage struct {
 	Seconds     float64 `json:"seconds"`
 	Partition   string  `json:"partition,omitempty"`
@@ -50,14 +63,14 @@ var harmless = []reports.ReasonKind{
 
 // newTrial evaluates a result. Failures that the scenario has without any fault are no findings of a run with faults.
 func newTrial(r *reports.Result, withoutFaults []shrink.Failure) Trial {
-	t := Trial{Events: r.Events, Outage: longestOutage(r)}
+	t := Trial{Events: r.Events, Outages: longestOutages(r)}
 	for _, p := range r.Series {
 		if p.Acked+p.Delivered > 0 {
 			t.LoadEnd = time.Duration(p.Second+1) * time.Second
 		}
 	}
 	if r.Partial { // its scenario would not fail in the same way when it runs to the end
-		t.Undecided, t.Outage = reports.Interrupted, Outage{}
+		t.Undecided, t.Outages = reports.Interrupted, Outages{}
 		return t
 	}
 	hasSafety := false
@@ -81,18 +94,24 @@ func newTrial(r *reports.Result, withoutFaults []shrink.Failure) Trial {
 	return t
 }
 
-func longestOutage(r *reports.Result) (o Outage) {
+func longestOutages(r *reports.Result) (all Outages) {
 	for _, u := range r.Unavailability {
-		if u.LongestSeconds > o.Seconds {
-			o = Outage{Seconds: u.LongestSeconds, Partition: u.Partition, FromSeconds: u.FromSeconds}
+		if u.LongestSeconds > all[Writes].Seconds {
+			all[Writes] = Outage{Seconds: u.LongestSeconds, Partition: u.Partition, FromSeconds: u.FromSeconds}
+		}
+		if u.FetchLongestSeconds > all[Reads].Seconds {
+			all[Reads] = Outage{Seconds: u.FetchLongestSeconds, Partition: u.Partition, FromSeconds: u.FetchFromSeconds}
 		}
 	}
-	for i := range r.Causes {
-		c := &r.Causes[i]
-		if c.Kind != reports.CauseUnknown && c.Partition == o.Partition && c.Group == "" && c.FromSeconds < o.FromSeconds+o.Seconds && o.FromSeconds < c.ToSeconds {
-			o.CauseText = c.Text
-			break
+	for side := range all {
+		o := &all[side]
+		i := slices.IndexFunc(r.Causes, func(c reports.Cause) bool {
+			return c.Kind != reports.CauseUnknown && c.Partition == o.Partition && (c.Group != "") == (Side(side) == Reads) &&
+				c.FromSeconds < o.FromSeconds+o.Seconds && o.FromSeconds < c.ToSeconds
+		})
+		if i >= 0 {
+			o.CauseText = r.Causes[i].Text
 		}
 	}
-	return o
+	return all
 }

@@ -35,7 +35,7 @@ type huntFlags struct {
 }
 
 const huntHelp = `hunt keeps the cluster, the load, the expectations and the operator's actions of a scenario, and replaces its faults
-with schedules of its own. It looks for any run that fails and for the longest outage of writes, and returns to the
+with schedules of its own. It looks for any run that fails and for the longest outages, and returns to the
 cluster states that earlier runs reached to inject more faults there.
 
 Each distinct finding (a reason and its cause) is reduced to the faults that it needs and written as a scenario.

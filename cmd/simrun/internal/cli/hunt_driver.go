@@ -124,7 +124,7 @@ func (d *huntDriver) showProgress() {
 		elapsed += " of " + d.flags.limit.String()
 	}
 	line := fmt.Sprintf("%s: %s, %s, %s", elapsed, countOf(r.Runs, "run"), countOf(r.States(), "state"), countOf(len(r.Findings()), "finding"))
-	if worst := r.WorstOutage(); worst != nil {
+	if worst := r.WorstOutage(hunt.Writes); worst != nil {
 		line += fmt.Sprintf(", worst outage %.1f s", worst.Seconds)
 	}
 	if !d.inPlace {

@@ -21,6 +21,7 @@ import (
 const (
 	fileHunt        = "hunt.json"
 	fileWorstOutage = "worst-outage.yaml"
+	fileWorstReads  = "worst-read-outage.yaml"
 )
 
 // huntSummary is hunt.json.
@@ -33,7 +34,8 @@ type huntSummary struct {
 	Inconclusive map[reports.ReasonKind]int `json:"inconclusive_runs,omitempty"`
 	States       int                        `json:"states"`
 	Findings     []huntFinding              `json:"findings"`
-	WorstOutage  *huntOutage                `json:"worst_outage,omitempty"`
+	WorstOutage  *huntOutage                `json:"worst_outage,omitempty"` // of writes
+	WorstReads   *huntOutage                `json:"worst_read_outage,omitempty"`
 }
 
 type huntFinding struct {
@@ -44,6 +46,8 @@ type huntFinding struct {
 type huntOutage struct {
 	hunt.WorstOutage
 	File string `json:"file,omitempty"`
+
+	file, title, stopped string // of its side
 }
 
 func newHuntSummary(plan *huntPlan, r *hunt.Report) *huntSummary {
@@ -53,10 +57,17 @@ func newHuntSummary(plan *huntPlan, r *hunt.Report) *huntSummary {
 	for _, f := range r.Findings() {
 		s.Findings = append(s.Findings, huntFinding{Finding: f})
 	}
-	if worst := r.WorstOutage(); worst != nil {
-		s.WorstOutage = &huntOutage{WorstOutage: *worst}
+	if worst := r.WorstOutage(hunt.Writes); worst != nil {
+		s.WorstOutage = &huntOutage{WorstOutage: *worst, file: fileWorstOutage, title: "Worst outage of writes", stopped: "took no writes"}
+	}
+	if worst := r.WorstOutage(hunt.Reads); worst != nil {
+		s.WorstReads = &huntOutage{WorstOutage: *worst, file: fileWorstReads, title: "Worst outage of reads", stopped: "delivered nothing to a group"}
 	}
 	return s
+}
+
+func (s *huntSummary) outages() []*huntOutage {
+	return slices.DeleteFunc([]*huntOutage{s.WorstOutage, s.WorstReads}, func(o *huntOutage) bool { return o == nil })
 }
 
 func (s *huntSummary) status() int {
@@ -100,8 +111,8 @@ func (s *huntSummary) write(dir string) error {
 		f.File = findingFile(i+1, f.Signature)
 		files[f.File] = shrink.Comment(origin, f.Text, f.CauseText) + f.Scenario
 	}
-	if o := s.WorstOutage; o != nil {
-		o.File = fileWorstOutage
+	for _, o := range s.outages() {
+		o.File = o.file
 		files[o.File] = shrink.Comment(origin, o.sentence(), o.CauseText) + o.Scenario
 	}
 	text, err := json.MarshalIndent(s, "", "  ")
@@ -123,7 +134,7 @@ func (s *huntSummary) write(dir string) error {
 	return nil
 }
 
-// earlierHuntFiles lists the scenarios that the directory's hunt.json names; none if it cannot be read.
+// earlierHuntFiles lists the scenarios that an earlier hunt may have written; none if the directory has no hunt.json.
 func earlierHuntFiles(dir string) (names []string) {
 	var earlier huntSummary
 	text, err := os.ReadFile(filepath.Join(dir, fileHunt))
@@ -133,10 +144,7 @@ func earlierHuntFiles(dir string) (names []string) {
 	for i, f := range earlier.Findings {
 		names = append(names, findingFile(i+1, f.Signature))
 	}
-	if earlier.WorstOutage != nil {
-		names = append(names, fileWorstOutage)
-	}
-	return names
+	return append(names, fileWorstOutage, fileWorstReads)
 }
 
 // findingNameMax bounds the part of a finding's file name that describes it.
@@ -156,7 +164,7 @@ func findingFile(number int, s shrink.Signature) string {
 }
 
 func (o *huntOutage) sentence() string {
-	return fmt.Sprintf("%s took no writes for %.1f s, from %.1f s on.", o.Partition, o.Seconds, o.FromSeconds)
+	return fmt.Sprintf("%s %s for %.1f s, from %.1f s on.", o.Partition, o.stopped, o.Seconds, o.FromSeconds)
 }
 
 func (s *huntSummary) text(dir string) string {
@@ -178,8 +186,8 @@ func (s *huntSummary) text(dir string) string {
 		}
 		fmt.Fprintf(&b, "    Seen in %s; needs %s.\n    %s\n", countOf(f.Runs, "run"), countOf(f.Faults, "fault"), command(f.File))
 	}
-	if o := s.WorstOutage; o != nil {
-		fmt.Fprintf(&b, "\nWorst outage: %s", describeFailure(shrink.Failure{Text: o.sentence(), CauseText: o.CauseText}, "    "))
+	for _, o := range s.outages() {
+		fmt.Fprintf(&b, "\n%s: %s", o.title, describeFailure(shrink.Failure{Text: o.sentence(), CauseText: o.CauseText}, "    "))
 		fmt.Fprintf(&b, "    Needs %s.\n    %s\n", countOf(o.Faults, "fault"), command(o.File))
 	}
 	if notes := s.notes(); len(notes) > 0 {
