@@ -20,6 +20,9 @@ const stuckAfter = 2 * time.Minute
 // every partition has a leader and a whole ISR, and every group receives what there is. A slow group may be behind, but
 // must make progress. It also waits for the operator's actions to complete.
 func (r *run) awaitLiveness() {
+	if !r.awaitJoins() {
+		return
+	}
 	deadline, patience := r.World.Now().Add(drainMax), r.patience()
 	groupDeadline := deadline
 	if patience > stuckAfter {
@@ -50,6 +53,25 @@ func (r *run) awaitLiveness() {
 			return
 		}
 	}
+}
+
+// joinTimeout is the Java consumer's time-out of JoinGroup with the default max.poll.interval.ms.
+const joinTimeout = 305 * time.Second
+
+// awaitJoins lets pending JoinGroup requests time out while a group is behind. A member sends nothing while it waits
+// for the response, so it does not notice that its coordinator has lost power. That is a long stall, but the group recovers.
+// It returns false if the run was interrupted.
+func (r *run) awaitJoins() bool {
+	settled := r.World.Now()
+	return r.await(func() bool {
+		for reader := range int32(len(r.Consumers)) {
+			if c := r.Consumer(reader); c != nil && c.AwaitsJoin(settled) {
+				behind, _ := r.groupBehind()
+				return behind == ""
+			}
+		}
+		return true
+	}, settled.Add(joinTimeout))
 }
 
 // patience is how long a healthy group may receive nothing new: twice what its configuration allows for one poll's
