@@ -17,6 +17,12 @@ type Config struct {
 	// PendingMax bounds batches in flight, unknown or acknowledged without being
 	// placed, over all partitions; default 1,048,576. Beyond it: Inconclusive.
 	PendingMax int
+	// Store takes the batches that are known exactly but have not been looked at for a while; nil keeps
+	// them in memory. It changes no result.
+	Store Store
+	// ResidentPages is how many pages of 128 batches stay in memory with a Store, besides two for each
+	// partition; default 4,096.
+	ResidentPages int
 }
 
 const (
@@ -36,6 +42,7 @@ type Checker struct {
 
 	partitionIndex [][]*partitionState // by topic, partition; nil before the first call
 	partitions     []*partitionState
+	pager          pager
 	hotRuns        int // over all partitions
 	pendingIndex   table
 	late           map[BatchID]struct{} // given up, see Unknown
@@ -147,7 +154,10 @@ func NewChecker(config Config) *Checker {
 	if config.PendingMax <= 0 {
 		config.PendingMax = pendingMaxDefault
 	}
-	return &Checker{config: config}
+	if config.ResidentPages <= 0 {
+		config.ResidentPages = residentPagesDefault
+	}
+	return &Checker{config: config, pager: pager{store: config.Store, limit: config.ResidentPages}}
 }
 
 // Sample starts a recorder that hears the same calls for one partition, so that
@@ -171,7 +181,8 @@ func (c *Checker) partition(name Partition) *partitionState {
 }
 
 func (c *Checker) newPartition(name Partition) *partitionState {
-	p := &partitionState{name: name, index: int32(len(c.partitions)), asserted: c.config.Asserted}
+	p := &partitionState{name: name, index: int32(len(c.partitions)), asserted: c.config.Asserted, hot: hotWindow{pager: &c.pager}}
+	c.pager.limit += pagesPerPartition
 	if c.config.AssertedOf != nil {
 		p.asserted = c.config.AssertedOf(name)
 	}

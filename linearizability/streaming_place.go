@@ -160,7 +160,7 @@ func (c *Checker) checkOrder(r *run, p *partitionState, o *orderState, generatio
 // markAcked notes that the batch placed at base is acknowledged.
 func (c *Checker) markAcked(p *partitionState, base int64) {
 	if at := p.hot.find(base); at >= 0 && p.hot.at(at).base == base {
-		p.hot.at(at).acked = true
+		p.hot.edit(at).acked = true
 	}
 	// In a cold block the acknowledged count stays low: it only bounds what a
 	// missing drain could have lost, and the drain itself is compared by digest.

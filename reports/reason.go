@@ -30,6 +30,8 @@ const (
 const (
 	NotStarted           ReasonKind = "not_started"
 	Interrupted          ReasonKind = "interrupted"
+	MemoryLimit          ReasonKind = "memory_limit"     // the run was stopped at --max-memory
+	TempFileFailed       ReasonKind = "temp_file_failed" // the run was stopped because its temporary file could not grow
 	MinimumNotReached    ReasonKind = "minimum_not_reached"
 	TooFewFaults         ReasonKind = "too_few_faults"
 	GuaranteeUnavailable ReasonKind = "guarantee_unavailable" // expect.safety names one that does not apply

@@ -37,6 +37,7 @@ type Result struct {
 	VirtualSeconds float64  `json:"virtual_seconds"`
 	CPUSeconds     float64  `json:"cpu_seconds"`
 	PeakRSSBytes   int64    `json:"peak_rss_bytes"`
+	TempFileBytes  int64    `json:"temp_file_bytes,omitempty"`
 	Replay         string   `json:"replay"`          // the command that repeats this run
 	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
 

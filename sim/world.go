@@ -27,6 +27,8 @@ type Config struct {
 	Observers []Observer
 	// TraceTo receives a line for everything that happens; nil is none.
 	TraceTo io.Writer
+	// Storage says how the contents of all disks are kept. It changes nothing that happens.
+	Storage disk.Storage
 }
 
 // Timeline is a source of actions on the world. Among sources that are due at
@@ -66,6 +68,7 @@ type World struct {
 	clock    *clock.Virtual
 	net      *netsim.Network
 	hosts    []host
+	archive  *disk.Archive
 	trace    Trace
 	standing int // events since time has moved
 
@@ -86,7 +89,8 @@ func New(cfg Config) *World {
 	}
 	w.net = netsim.New(cfg.Topology, w.streams.Seed("network", 0))
 	names := make([]string, n)
-	archive := disk.NewArchive()
+	w.archive = disk.NewArchive()
+	w.archive.Configure(cfg.Storage)
 	for i := range w.hosts {
 		names[i] = cfg.Topology.Hosts[i].Name
 		id := netsim.HostID(i)
@@ -95,7 +99,7 @@ func New(cfg Config) *World {
 		h := &w.hosts[i]
 		if h.cfg.Disk != nil {
 			h.disk = disk.New(*h.cfg.Disk, w.streams.Seed("disk", i))
-			h.disk.Share(archive, w.net.Pool())
+			h.disk.Share(w.archive, w.net.Pool())
 		}
 		if h.cfg.Boot != nil && !h.cfg.StayDown {
 			h.startAt = 0
@@ -150,6 +154,9 @@ func (w *World) Machine(h netsim.HostID) edge.Machine { return w.hosts[h].machin
 
 // Disk returns a host's disk, to read or to disturb it; nil if it has none.
 func (w *World) Disk(h netsim.HostID) *disk.Disk { return w.hosts[h].disk }
+
+// Archive returns the store of all disks' packed contents.
+func (w *World) Archive() *disk.Archive { return w.archive }
 
 // Network returns the network, to read or to disturb it.
 func (w *World) Network() *netsim.Network { return w.net }

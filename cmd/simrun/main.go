@@ -4,52 +4,20 @@ package main
 
 import (
 	"context"
-	"math"
 	"os"
-	"runtime"
-	"runtime/debug"
-	"strings"
-	"unsafe"
 
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/cli"
+	"github.com/windtunnel/windtunnel/internal/memory"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
-// Unless GOGC is set, garbage is collected whenever a tenth of what is alive has been
-// allocated, and 50 MB: a ballast, which is never touched and takes no memory, counts as
-// alive. A simulation makes little garbage, so this keeps the memory near what is
-// alive; without the ballast a small one would collect all the time.
-const (
-	gcPercent    = 10
-	ballastBytes = 512 << 20
-)
-
 func main() {
-	var ballast []byte
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-		ballast = untouched(ballastBytes)
-		if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
-			debug.SetMemoryLimit(limit + ballastBytes) // of GOMEMLIMIT it takes nothing either
-		}
-	}
-	useHugePages()
+	memory.Tune()
 	app := cli.App{Engine: engine, World: world{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
-	status := app.Main(os.Args[1:])
-	runtime.KeepAlive(ballast)
-	os.Exit(status)
-}
-
-// untouched takes addresses of the heap and no memory. make would clear all of them if a single
-// page among them has been used before, which depends on what the runtime has just given back.
-func untouched(bytes int) []byte {
-	var b strings.Builder
-	b.Grow(bytes)
-	b.WriteByte(0)
-	return unsafe.Slice(unsafe.StringData(b.String()), bytes)
+	os.Exit(app.Main(os.Args[1:]))
 }
 
 // world joins the command line to real processes.
@@ -95,6 +63,7 @@ func engine(s *scenarios.Scenario, o cli.Options) (*cli.Outcome, error) {
 		TraceTo:     o.TraceTo,
 		Progress:    func(p runner.Progress) bool { return o.Progress(cli.Progress(p)) },
 		StopAtEvent: o.StopAtEvent,
+		MaxMemory:   o.MaxMemory,
 	})
 	if err != nil {
 		return nil, err

@@ -65,6 +65,10 @@ func (r *run) until(at clock.Instant) bool {
 				r.evidence.Partial = true
 				return false
 			}
+			if r.outOfResources() {
+				r.evidence.Partial, r.evidence.StoppedBy = true, new(r.stopReason())
+				return false
+			}
 		}
 		if w.Next() > at {
 			w.Run(at)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/memory"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
@@ -29,6 +30,10 @@ type Options struct {
 	Progress func(Progress) bool
 	// Stop ends the run early at this virtual time, for bisecting; 0 is never.
 	StopAtEvent uint64
+	// MaxMemory ends the run early, with a partial result, when the whole process occupies more bytes; 0 is never.
+	MaxMemory int64
+
+	eagerStorage bool // see simcluster.Options
 }
 
 // ProgressEvents is how many events lie between two calls of Progress.
@@ -53,11 +58,13 @@ type Outcome struct {
 
 // Run runs a scenario with one seed. An error means that the scenario
 // cannot be built; everything that happens within the run is in the result.
-func Run(s *scenarios.Scenario, o Options) (*Outcome, error) {
+func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
 	r, err := newRun(s, o)
 	if err != nil {
 		return nil, err
 	}
+	r.resources.guard = memory.NewGuard(o.MaxMemory)
+	defer func() { r.resources.release(recover(), &err) }()
 	r.drive()
 	return r.outcome(), nil
 }
@@ -74,6 +81,7 @@ func RefusedAcknowledgement(code int16) bool { return simcluster.RefusedAcknowle
 type run struct {
 	*simcluster.Cluster
 	options    Options
+	resources  resources
 	faults     *simfault.Injector
 	sampler    *metric.Sampler
 	nextSample clock.Instant
@@ -83,7 +91,10 @@ type run struct {
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 	r := &run{Cluster: simcluster.New(s), options: o, nextSample: history.Origin}
 	r.faults = simfault.New(r.Cluster, o.Seed)
-	err := r.Start(simcluster.Options{Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults})
+	err := r.Start(simcluster.Options{
+		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
+		Spill: &r.resources.temp, EagerStorage: o.eagerStorage,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -134,5 +145,7 @@ func (r *run) outcome() *Outcome {
 				"backups, which no configuration survives",
 		})
 	}
-	return &Outcome{Result: res, Files: verdict.Decide(e, res), Checkpoints: trace.Checkpoints()}
+	files := verdict.Decide(e, res)
+	res.TempFileBytes = r.resources.temp.Size()
+	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

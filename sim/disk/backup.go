@@ -1,12 +1,8 @@
 package disk
 
 import (
-	"fmt"
 	"path"
 	"strings"
-
-	"github.com/klauspost/compress/s2"
-	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
 // Backup is a copy of a disk's files as they were at one moment, the page cache
@@ -14,10 +10,9 @@ import (
 type Backup struct{ files []savedFile }
 
 type savedFile struct {
-	path      string
-	generated int64  // bytes at its beginning that its generator has
-	packed    []byte // the rest, up to where it has been written
-	size      int64
+	path    string
+	extents []extent // up to where it has been written; shared with the file, since contents never change in place
+	size    int64
 }
 
 // Backup copies the files as they are now. Empty directories are left out.
@@ -25,10 +20,14 @@ func (d *Disk) Backup() *Backup {
 	b := &Backup{}
 	d.Walk(func(f FileInfo) {
 		n := d.lookup(f.Path)
-		generated := d.generatedPrefix(n)
-		plain := make([]byte, max(0, min(n.size, n.filled)-generated))
-		d.copyOut(n, generated, plain)
-		b.files = append(b.files, savedFile{path: strings.Clone(f.Path), generated: generated, packed: s2.Encode(nil, plain), size: n.size})
+		saved := savedFile{path: strings.Clone(f.Path), size: n.size}
+		for _, e := range n.extents {
+			if e.off < n.filled {
+				e.retain()
+				saved.extents = append(saved.extents, e.clip(e.off, n.filled))
+			}
+		}
+		b.files = append(b.files, saved)
 	})
 	return b
 }
@@ -38,19 +37,14 @@ func (d *Disk) Backup() *Backup {
 func (d *Disk) Restore(b *Backup) {
 	d.Lose()
 	for i := range b.files {
-		f := &b.files[i]
-		plain, err := s2.Decode(nil, f.packed)
-		if err != nil {
-			panic(fmt.Sprintf("disk: the backup of %s: %v", f.path, err))
-		}
-		d.plant(f, plain)
+		d.plant(&b.files[i])
 	}
 	d.commitJournal()
 	d.cache.forgetAll()
 }
 
 // plant makes a file that has always been there.
-func (d *Disk) plant(f *savedFile, plain []byte) *node {
+func (d *Disk) plant(f *savedFile) *node {
 	file, size := f.path, f.size
 	for i, r := range file {
 		if r == '/' {
@@ -62,12 +56,13 @@ func (d *Disk) plant(f *savedFile, plain []byte) *node {
 	dir, _ := d.parent(file)
 	d.link(0, entryChange{dir: dir, name: path.Base(file), target: n})
 	n.generator = d.generatorOf(file)
-	if f.generated > 0 {
-		n.extents, n.filled = append(n.extents, d.generatedExtent(0, f.generated)), f.generated
-		d.resize(n, f.generated)
+	for _, e := range f.extents {
+		e.retain()
+		n.extents, n.filled = append(n.extents, e), e.end()
 	}
-	if len(plain) > 0 {
-		d.write(0, n, n.size, int64(len(plain)), []edge.Slice{edge.NewBuffer(plain).All()})
+	d.resize(n, n.filled)
+	if from := d.generatedPrefix(n); from < n.size {
+		d.cache.touch(d, n, from, n.size)
 	}
 	if size > n.size {
 		d.allocate(0, n, size-n.size)

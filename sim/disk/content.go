@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -11,40 +10,13 @@ import (
 const (
 	sector       = 512      // what a device writes whole or not at all
 	page         = 4096     // what write(2) copies whole before it looks for a signal
-	zeroBlock    = 64 << 10 // size of the shared block of zeros
+	zerosMax     = 1 << 30  // bounds an extent of zeros
 	largeWrite   = 4096     // a slice of more is kept as it is
 	smallWrite   = 512      // one of up to so much is copied into the file's tail block
-	tailBlockLen = 16 << 10 // size of a tail block
+	tailBlockLen = 16 << 10 // size of a tail block, in a file that is at least as large
 	changesKept  = 1024     // capacity that a freed node keeps
 	displacedMax = 16       // capacity that a forgotten change keeps
 )
-
-// extent is a stretch of a file: the bytes from offset off on are the slice.
-// It holds one reference to the slice's buffer.
-type extent struct {
-	off   int64
-	slice edge.Slice
-}
-
-func (e extent) end() int64 { return e.off + int64(e.slice.Len()) }
-
-// clip returns the part of e that lies in [from, to).
-func (e extent) clip(from, to int64) extent {
-	if e.off < from {
-		e.slice.From += int32(from - e.off)
-		e.off = from
-	}
-	if e.end() > to {
-		e.slice.To -= int32(e.end() - to)
-	}
-	return e
-}
-
-func releaseExtents(list []extent) {
-	for i := range list {
-		list[i].slice.Buffer.Release()
-	}
-}
 
 // tailBlock collects the small appends of a file (single records), which would
 // otherwise each hold a buffer much larger than themselves. Bytes before used are
@@ -121,16 +93,13 @@ func (n *node) position(off int64) int {
 // cut takes [from, to) out of the contents, appends it to out, and returns the
 // index at which something can be put instead.
 func (n *node) cut(from, to int64, out []extent) (int, []extent) {
-	if from < n.packedEnd() {
-		panic(fmt.Sprintf("disk: cut at %d, packed up to %d", from, n.packedEnd()))
-	}
 	i := n.position(from)
 	if from >= to || i == len(n.extents) {
 		return i, out
 	}
 	if e := n.extents[i]; e.off < from {
 		// The first extent is split; the second half is another reference.
-		e.slice.Buffer.Retain()
+		e.retain()
 		n.extents = slices.Insert(n.extents, i+1, e.clip(from, e.end()))
 		n.extents[i] = e.clip(e.off, from)
 		i++
@@ -139,7 +108,7 @@ func (n *node) cut(from, to int64, out []extent) (int, []extent) {
 	for j < len(n.extents) && n.extents[j].off < to {
 		e := n.extents[j]
 		if e.end() > to {
-			e.slice.Buffer.Retain()
+			e.retain()
 			n.extents = slices.Insert(n.extents, j+1, e.clip(to, e.end()))
 			n.extents[j] = e.clip(e.off, to)
 		}
@@ -152,7 +121,6 @@ func (n *node) cut(from, to int64, out []extent) (int, []extent) {
 
 // discard cuts out [from, to) for good.
 func (d *Disk) discard(n *node, from, to int64) int {
-	d.unpack(n, from)
 	i, out := n.cut(from, to, d.scratch[:0])
 	releaseExtents(out)
 	clear(out)
@@ -175,13 +143,17 @@ func (d *Disk) appendSlice(n *node, off int64, s edge.Slice) {
 	if n.generator != nil && d.appendGenerated(n, off, s) {
 		return
 	}
+	if d.packs(off, s.Len()) && !n.whole {
+		d.insertPacked(n, len(n.extents), off, s)
+		return
+	}
 	if keeps(off, &s) {
 		n.extents = append(n.extents, extent{off: off, slice: s})
 		return
 	}
 	if n.tail.buffer == nil || n.tail.used+s.Len() > n.tail.buffer.Len() {
 		n.tail.release()
-		n.tail.buffer = d.pool.Get(tailBlockLen)
+		n.tail.buffer = d.pool.Get(max(s.Len(), int(min(off, tailBlockLen))))
 	}
 	b, at := n.tail.buffer, n.tail.used
 	n.tail.used += copy(b.Bytes()[at:], s.Bytes())
@@ -203,19 +175,21 @@ func (d *Disk) write(at clock.Instant, n *node, off, length int64, data []edge.S
 	}
 	end := off + length
 	if off < n.size {
-		d.unpack(n, off)
 		c := n.newChange(at)
 		c.off, c.len = off, length
 		var i int
 		i, c.displaced = n.cut(off, min(end, n.size), c.displaced)
 		for _, s := range data {
-			if s.Len() == 0 {
+			switch {
+			case s.Len() == 0:
 				s.Buffer.Release()
-				continue
+			case d.packs(off, s.Len()):
+				i = d.insertPacked(n, i, off, s)
+			default:
+				n.extents = slices.Insert(n.extents, i, extent{off: off, slice: s})
+				i++
 			}
-			n.extents = slices.Insert(n.extents, i, extent{off: off, slice: s})
 			off += int64(s.Len())
-			i++
 		}
 	} else {
 		n.growPending(at, off, length)
@@ -228,7 +202,6 @@ func (d *Disk) write(at clock.Instant, n *node, off, length int64, data []edge.S
 	n.filled = max(n.filled, end)
 	d.markDirty(at, n, length)
 	d.cache.touch(d, n, end-length, end)
-	d.pack(n)
 }
 
 func (d *Disk) writeZeros(at clock.Instant, n *node, length int64) {
@@ -248,8 +221,8 @@ func (d *Disk) allocate(at clock.Instant, n *node, length int64) {
 func (d *Disk) appendZeros(n *node, length int64) {
 	off := n.size
 	for left := length; left > 0; {
-		k := min(left, zeroBlock)
-		n.extents = append(n.extents, extent{off: off, slice: d.zero.Retain().Slice(0, int(k))})
+		k := min(left, zerosMax)
+		n.extents = append(n.extents, virtualExtent(zeros, off, off+k))
 		off += k
 		left -= k
 	}
@@ -274,7 +247,6 @@ func (d *Disk) truncate(at clock.Instant, n *node, size int64) {
 	if size >= n.size {
 		return
 	}
-	d.unpack(n, size)
 	c := n.newChange(at)
 	c.truncate = true
 	_, c.displaced = n.cut(size, n.size, c.displaced)
@@ -296,7 +268,7 @@ func (d *Disk) undo(n *node, c *change, from int64) {
 	i := d.discard(n, from, end)
 	for _, e := range c.displaced {
 		if e.end() <= from {
-			e.slice.Buffer.Release()
+			e.release()
 			continue
 		}
 		n.extents = slices.Insert(n.extents, i, e.clip(from, end))
@@ -362,7 +334,7 @@ func (d *Disk) resize(n *node, size int64) {
 // read copies [off, off+length) into a buffer; length has been clipped.
 func (d *Disk) read(n *node, off, length int64) *edge.Buffer {
 	i := n.position(off)
-	if off >= n.packedEnd() && i < len(n.extents) {
+	if i < len(n.extents) && n.extents[i].block == nil {
 		e := n.extents[i].clip(off, off+length)
 		if int64(e.slice.Len()) == length && int(length) == e.slice.Buffer.Len() {
 			return e.slice.Buffer.Retain() // exactly one whole buffer: share it
@@ -378,19 +350,10 @@ func (d *Disk) read(n *node, off, length int64) *edge.Buffer {
 func (d *Disk) copyOut(n *node, off int64, to []byte) int {
 	to = to[:max(0, min(int64(len(to)), n.size-off))]
 	length := len(to)
-	for len(to) > 0 && off < n.packedEnd() {
-		k := copy(to, d.plainBlock(n, int(off/packedBlock))[off%packedBlock:])
-		to = to[k:]
-		off += int64(k)
-	}
 	for i := n.position(off); len(to) > 0; i++ {
 		e := n.extents[i].clip(off, off+int64(len(to)))
 		k := e.slice.Len()
-		if d.isGenerated(&e) {
-			n.generator.Fill(to[:k], off)
-		} else {
-			copy(to, e.slice.Bytes())
-		}
+		e.copyTo(to[:k], n.generator)
 		to = to[k:]
 		off += int64(k)
 	}

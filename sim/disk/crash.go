@@ -12,7 +12,6 @@ import (
 func (d *Disk) Kill() {
 	d.endOperations(true)
 	d.closeAll()
-	d.packIdle(d.root)
 }
 
 // PowerLoss leaves what is on stable storage and a legal part of what was not:
@@ -25,7 +24,6 @@ func (d *Disk) PowerLoss() {
 	d.closeAll()
 	d.surviveJournal()
 	d.surviveTree(d.root)
-	d.packIdle(d.root)
 	d.cache.forgetAll()
 	d.deviceUntil, d.backgroundUntil = 0, 0
 }
@@ -264,7 +262,7 @@ func (d *Disk) revertSectors(n *node, end int64) {
 			for off := (e.off + sector - 1) / sector * sector; off+sector <= min(e.end(), end); off += sector {
 				if d.oneIn(4) {
 					old := e.clip(off, off+sector)
-					old.slice.Buffer.Retain()
+					old.retain()
 					d.putSector(n, old)
 				}
 			}
@@ -280,7 +278,7 @@ func (d *Disk) punchHoles(n *node, from, end int64) {
 			continue
 		}
 		to := min(off+sector, end)
-		d.putSector(n, extent{off: off, slice: d.zero.Retain().Slice(0, int(to-off))})
+		d.putSector(n, virtualExtent(zeros, off, to))
 	}
 }
 

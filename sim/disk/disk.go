@@ -2,9 +2,9 @@
 // how long it takes, and what is left of it after a kill or a power loss.
 //
 // It owns a tree of files whose contents are references to the immutable
-// buffers that were written. For every file and for every directory entry it
-// knows what is in the page cache and what is on stable storage. It never does
-// real I/O, knows no Kafka, and decides only by its own seeded stream.
+// buffers that were written or, in a large simulation, to packed blocks (see Archive). For every file and for every directory entry it
+// knows what is in the page cache and what is on stable storage. It opens
+// no real file, knows no Kafka, and decides only by its own seeded stream.
 //
 // Life of an operation: submitted -> waiting behind its queue -> running (its
 // duration is drawn when it starts) -> ended (its effect and its result happen
@@ -109,22 +109,18 @@ type Disk struct {
 	coldUntil       clock.Instant // when the last read that missed the page cache ends
 	flushPhase      time.Duration
 
-	usage       usage
-	faults      faults
-	archive     *Archive
-	packedBytes int64 // of all files, before packing
-	unpacked    unpackedBlock
-	scratch     []extent
-	needed      []bool        // of syncDir: which changes of the journal
-	need        []entryChange // and what they change
-	zero        *edge.Buffer
-	generated   *edge.Buffer // marks the extents of generated contents; it has no bytes
-	generators  func(path string) Generator
+	usage      usage
+	faults     faults
+	archive    *Archive
+	scratch    []extent
+	needed     []bool        // of syncDir: which changes of the journal
+	need       []entryChange // and what they change
+	generators func(path string) Generator
 }
 
 // New returns an empty disk. Everything it ever chooses follows from the seed.
 func New(cfg Config, seed uint64) *Disk {
-	d := &Disk{cfg: cfg, zero: edge.NewBuffer(make([]byte, zeroBlock)), generated: edge.NewBuffer(nil)}
+	d := &Disk{cfg: cfg}
 	d.Share(NewArchive(), new(edge.Pool))
 	d.rng.Seed(seed, 0x6469736b) // "disk"
 	d.root = d.newNode(true)

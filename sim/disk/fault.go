@@ -101,7 +101,6 @@ func (d *Disk) FlipBit(pattern string) (Corruption, bool) {
 	n := d.lookup(c.Path)
 	c.Offset = int64(d.below(uint64(n.size)))
 	c.Bit = uint8(d.below(8))
-	d.unpack(n, c.Offset)
 	b := edge.NewBuffer(make([]byte, 1))
 	d.copyOut(n, c.Offset, b.Bytes())
 	b.Bytes()[0] ^= 1 << c.Bit

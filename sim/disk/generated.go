@@ -2,8 +2,6 @@ package disk
 
 import (
 	"bytes"
-	"fmt"
-	"math"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 )
@@ -27,14 +25,23 @@ func (d *Disk) SetGenerators(find func(path string) Generator) { d.generators = 
 // Plant creates or replaces a file, on stable storage and in the page cache. It takes no
 // simulated time, and no process may be using the disk.
 func (d *Disk) Plant(path string, contents []byte) {
-	d.plant(&savedFile{path: path, size: int64(len(contents))}, contents)
+	f := savedFile{path: path, size: int64(len(contents))}
+	if len(contents) > 0 {
+		f.extents = []extent{{slice: edge.NewBuffer(contents).All()}}
+	}
+	d.plant(&f)
+	releaseExtents(f.extents)
 	d.commitJournal()
 }
 
 // PlantGenerated is Plant for the first size bytes of the path's generator. The last cached
 // bytes of them are in the page cache.
 func (d *Disk) PlantGenerated(path string, size, cached int64) {
-	n := d.plant(&savedFile{path: path, generated: size, size: size}, nil)
+	f := savedFile{path: path, size: size}
+	if size > 0 {
+		f.extents = []extent{virtualExtent(generated, 0, size)}
+	}
+	n := d.plant(&f)
 	d.commitJournal()
 	if cached > 0 {
 		d.cache.touch(d, n, max(0, size-cached), size)
@@ -48,16 +55,6 @@ func (d *Disk) generatorOf(path string) Generator {
 	return d.generators(path)
 }
 
-// generatedExtent stands for the bytes [from, to) of a file's generator.
-func (d *Disk) generatedExtent(from, to int64) extent {
-	if to > math.MaxInt32 {
-		panic(fmt.Sprintf("disk: generated contents up to byte %d", to))
-	}
-	return extent{off: from, slice: d.generated.Retain().Slice(int(from), int(to))}
-}
-
-func (d *Disk) isGenerated(e *extent) bool { return e.slice.Buffer == d.generated }
-
 // appendGenerated appends a slice as generated contents, if it equals them, and then releases it.
 func (d *Disk) appendGenerated(n *node, off int64, s edge.Slice) bool {
 	end := off + int64(s.Len())
@@ -70,10 +67,10 @@ func (d *Disk) appendGenerated(n *node, off int64, s edge.Slice) bool {
 		return false
 	}
 	s.Buffer.Release()
-	if k := len(n.extents) - 1; k >= 0 && d.isGenerated(&n.extents[k]) {
-		n.extents[k].slice.To = int32(end)
+	if k := len(n.extents) - 1; k >= 0 && n.extents[k].block == generated {
+		n.extents[k].slice.To += int32(end - off)
 	} else {
-		n.extents = append(n.extents, d.generatedExtent(off, end))
+		n.extents = append(n.extents, virtualExtent(generated, off, end))
 	}
 	return true
 }
@@ -83,13 +80,8 @@ func (d *Disk) generatedPrefix(n *node) int64 {
 	if n.generator == nil {
 		return 0
 	}
-	for i, b := range n.packed {
-		if b != nil {
-			return int64(i) * packedBlock
-		}
-	}
 	for i := range n.extents {
-		if !d.isGenerated(&n.extents[i]) {
+		if n.extents[i].block != generated {
 			return n.extents[i].off
 		}
 	}

@@ -86,8 +86,8 @@ func TestGeneratedContentsTakeNoMemory(t *testing.T) {
 	r.d.Kill()
 	r.d.Restore(r.d.Backup())
 	for _, name := range []string{"original", "copy"} {
-		if n := r.d.lookup(name); len(n.extents) != 1 || !r.d.isGenerated(&n.extents[0]) || len(n.packed) > 0 {
-			t.Errorf("%s has %d extents and %d packed blocks, want one generated extent", name, len(n.extents), len(n.packed))
+		if n := r.d.lookup(name); len(n.extents) != 1 || n.extents[0].block != generated {
+			t.Errorf("%s has %d extents, want one generated extent", name, len(n.extents))
 		}
 	}
 }

@@ -20,10 +20,11 @@ type node struct {
 	// Of a file: the current contents are the extents; undoing the changes
 	// from the last to the first gives the contents on stable storage.
 	size       int64
-	filled     int64       // where the last write ended: what was allocated behind is not packed
-	packed     []*archived // blocks at the beginning of the file; see pack.go
+	filled     int64 // where the last write ended: behind it the file is only allocated
 	extents    []extent
-	generator  Generator // of its generated extents and blocks; nil for most files
+	open       *openBlock // that packed writes go to; see pack.go
+	whole      bool       // written at once and soon replaced, so not worth packing
+	generator  Generator  // of its generated extents; nil for most files
 	tail       tailBlock
 	pending    []change
 	lastSeq    uint64 // of the newest change
@@ -88,15 +89,15 @@ func (d *Disk) drop(n *node) {
 	}
 	d.dirty.forget(n)
 	d.used -= n.size
-	d.packedBytes -= n.packedEnd()
-	for _, b := range n.packed {
-		d.archive.release(b)
-	}
 	releaseExtents(n.extents)
 	for i := range n.pending {
 		releaseExtents(n.pending[i].displaced)
 	}
 	n.tail.release()
+	clear(n.extents)
+	if n.extents = n.extents[:0]; n.open != nil {
+		d.archive.seal(n.open)
+	}
 	for _, e := range n.cur {
 		d.drop(e.node)
 	}
@@ -105,7 +106,6 @@ func (d *Disk) drop(n *node) {
 	}
 	clear(n.cur)
 	clear(n.stable)
-	clear(n.extents)
 	if cap(n.extents) > extentsKept {
 		n.extents = nil
 	}

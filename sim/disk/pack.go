@@ -1,140 +1,163 @@
 package disk
 
 import (
-	"fmt"
+	"encoding/binary"
+	"math/bits"
+	"slices"
 
-	"github.com/klauspost/compress/s2"
 	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
+// Once a disk holds more than its share of plainBytesMax, it packs every write at once, while the
+// bytes are still in the processor's cache, and releases their buffer. That saves the simulation's
+// memory only: what a read returns, how long it takes and the space that a file uses stay the same.
+
+// Packer describes contents of a known kind in few bytes. It must be exact for any input.
+type Packer interface {
+	// Pack looks at the unit that b begins with, such as a record batch, and returns its length
+	// n > 0. If it can describe the unit in fewer bytes, it appends the description to dst.
+	Pack(dst, b []byte) (packed []byte, n int)
+	// Unpack fills unit, which has the length that Pack returned, from its description.
+	Unpack(unit, packed []byte)
+}
+
 const (
-	// packedBlock is the unit in which old contents are packed.
-	packedBlock = 256 << 10
-	// packedAfter is how many bytes at the end of a file stay as they are, for
-	// readers near the end of a log, and so that segments which retention will soon
-	// take are not packed first.
-	packedAfter = 1 << 20
-	// plainBytesMax is how much the disks of a simulation hold before anything is
-	// packed, what replicas share counted for each: small ones are not worth the time.
-	plainBytesMax = 64 << 20
+	// plainBytesMax is how much the disks of a simulation hold before they pack, counting what
+	// replicas share once for each. A small simulation is not worth the time.
+	plainBytesMax = 128 << 20
+	// A block has about smallBlockBytes of packed items in the first largeFileBytes of a file and
+	// largeBlockBytes behind them: every file has an open block in memory, and every block an extent.
+	smallBlockBytes = 8 << 10
+	largeBlockBytes = 32 << 10
+	largeFileBytes  = 16 << 20
+	// blockPlainMax bounds the bytes that a block stands for, apart from its last item.
+	blockPlainMax = 32 << 20
+	// rawItemMax bounds an item that is not packed.
+	rawItemMax = 64 << 10
 )
 
-// What was appended to a file a while ago is kept compressed, stable or not: a
-// simulation's memory, not the simulated disk, is what this saves. The bytes
-// that a read returns, the time that it takes and the size that counts against
-// the capacity are the same.
-//
-// Equal blocks of all disks of a simulation are kept once; see Archive.
-//
-// Packed blocks cover the beginning of a file; the extents begin behind them.
-// Whatever changes a file below that point unpacks it first. A nil block is one of
-// generated contents; see Generator.
-
-// packedEnd is where the packed blocks end and the extents begin.
-func (n *node) packedEnd() int64 { return int64(len(n.packed)) * packedBlock }
-
-// pack compresses whole blocks of old appends. What would have to be put back
-// if a change were undone is not packed away with it.
-func (d *Disk) pack(n *node) {
-	end := min(n.size, n.filled)
-	if n.packedEnd()+packedBlock+packedAfter > end || (d.used-d.packedBytes)*d.archive.disks < d.archive.plainBytesMax {
-		return
-	}
-	d.packUpTo(n, end-packedAfter)
+// packs reports whether a write of a length at an offset is packed. Checkpoints and other small
+// files are not.
+func (d *Disk) packs(off int64, length int) bool {
+	return d.used*d.archive.disks >= d.archive.plainBytesMax && (off > 0 || length > largeWrite)
 }
 
-// packIdle packs what a directory's files hold, up to their ends: their process is
-// down. Its replicas go on, and soon share none of their buffers with it any more.
-func (d *Disk) packIdle(n *node) {
-	if (d.used-d.packedBytes)*d.archive.disks < d.archive.plainBytesMax {
-		return
-	}
-	for _, e := range n.cur {
-		d.packIdle(e.node)
-	}
-	if !n.isDir {
-		d.packUpTo(n, min(n.size, n.filled))
-	}
-}
-
-// packUpTo packs the blocks that end at or below an offset.
-func (d *Disk) packUpTo(n *node, end int64) {
-	if len(n.extents) == 1 && d.isGenerated(&n.extents[0]) {
-		return // it takes no memory as it is
-	}
-	for i := range n.pending {
-		if n.pending[i].truncate || len(n.pending[i].displaced) > 0 {
-			return
+// insertPacked packs a slice, releases it, and inserts its extents at index i. It returns the index
+// behind them.
+func (d *Disk) insertPacked(n *node, i int, off int64, s edge.Slice) int {
+	a := d.archive
+	for rest := s.Bytes(); len(rest) > 0; {
+		packed, length := a.item[:0], len(rest)
+		if a.packer != nil {
+			packed, length = a.packer.Pack(packed, rest)
+			a.item = packed
 		}
-	}
-	for n.packedEnd()+packedBlock <= end {
-		from := n.packedEnd()
-		var block *archived
-		if e := &n.extents[0]; !d.isGenerated(e) || e.end() < from+packedBlock {
-			plain := d.read(n, from, packedBlock)
-			block = d.archive.keep(plain.Bytes())
-			plain.Release()
-		}
-		d.discard(n, from, from+packedBlock)
-		n.packed = append(n.packed, block)
-		d.packedBytes += packedBlock
-	}
-}
-
-// unpack turns the packed blocks from the one that holds off on into extents
-// again.
-func (d *Disk) unpack(n *node, off int64) {
-	if off >= n.packedEnd() {
-		return
-	}
-	first := int(off / packedBlock)
-	blocks := n.packed[first:]
-	n.packed = n.packed[:first]
-	d.packedBytes -= int64(len(blocks)) * packedBlock
-	restored := make([]extent, 0, len(blocks)+len(n.extents))
-	for i, b := range blocks {
-		if from := int64(first+i) * packedBlock; b == nil {
-			restored = append(restored, d.generatedExtent(from, from+packedBlock))
+		unit := rest[:length]
+		rest = rest[length:]
+		if len(packed) > 0 {
+			i = a.addItem(n, i, item{off: off, plain: length, packed: true, bytes: packed})
+			off += int64(length)
 			continue
 		}
-		plain := d.pool.Get(packedBlock)
-		unpackInto(plain.Bytes(), b.packed)
-		d.archive.release(b)
-		restored = append(restored, extent{off: int64(first+i) * packedBlock, slice: plain.All()})
-		blocks[i] = nil
-	}
-	n.extents = append(restored, n.extents...)
-	d.unpacked = unpackedBlock{}
-}
-
-func unpackInto(dst, packed []byte) {
-	out, err := s2.Decode(dst, packed)
-	if err != nil || len(out) != packedBlock {
-		panic(fmt.Sprintf("disk: a packed block of %d bytes does not unpack: %v", len(packed), err))
-	}
-}
-
-// unpackedBlock is the packed block that was read last, in plain.
-type unpackedBlock struct {
-	node  uint64
-	index int
-	data  *edge.Buffer
-}
-
-// plainBlock returns a packed block's bytes until the next call.
-func (d *Disk) plainBlock(n *node, index int) []byte {
-	u := &d.unpacked
-	if u.data == nil {
-		u.data = edge.NewBuffer(make([]byte, packedBlock))
-		u.node = 0
-	}
-	if u.node != n.id || u.index != index {
-		if b := n.packed[index]; b != nil {
-			unpackInto(u.data.Bytes(), b.packed)
-		} else {
-			n.generator.Fill(u.data.Bytes(), int64(index)*packedBlock)
+		for part := range slices.Chunk(unit, rawItemMax) {
+			i = a.addItem(n, i, item{off: off, plain: len(part), bytes: part})
+			off += int64(len(part))
 		}
-		u.node, u.index = n.id, index
 	}
-	return u.data.Bytes()
+	s.Buffer.Release()
+	return i
+}
+
+// item is one unit of a block. Its encoding is the plain length, the packed length or 0, and the bytes.
+type item struct {
+	off    int64 // in its file; unknown of an item that was decoded
+	plain  int
+	packed bool
+	bytes  []byte
+}
+
+func (it *item) appendTo(b []byte) []byte {
+	b = binary.AppendUvarint(b, uint64(it.plain))
+	if !it.packed {
+		return append(append(b, 0), it.bytes...)
+	}
+	return append(binary.AppendUvarint(b, uint64(len(it.bytes))), it.bytes...)
+}
+
+func nextItem(b []byte) (it item, rest []byte) {
+	plain, k := binary.Uvarint(b)
+	stored, m := binary.Uvarint(b[k:])
+	b, it = b[k+m:], item{plain: int(plain), packed: stored > 0}
+	if !it.packed {
+		stored = plain
+	}
+	it.bytes = b[:stored]
+	return it, b[stored:]
+}
+
+// blockBytes is the size of the blocks that the item belongs in.
+func (it *item) blockBytes() int {
+	if it.off < largeFileBytes {
+		return smallBlockBytes
+	}
+	return largeBlockBytes
+}
+
+// endsBlock depends on nothing but the item and its place, so that replicas cut their files alike,
+// wherever each began to pack, and their blocks are equal.
+func (it *item) endsBlock() bool {
+	stride := min(int64(it.blockBytes())*int64(it.plain)/int64(len(it.bytes)), blockPlainMax)
+	shift := bits.Len64(uint64(stride)|1) - 1
+	return it.off>>shift != (it.off+int64(it.plain))>>shift
+}
+
+// addItem appends an item to the open block of a file, and inserts or extends the extent for it
+// before index i. It returns the index behind that extent.
+func (a *Archive) addItem(n *node, i int, it item) int {
+	if o := n.open; o != nil && o.off+int64(o.plain) != it.off {
+		a.seal(o)
+	}
+	if n.open == nil {
+		a.openBlock(n, it.off)
+	}
+	o := n.open
+	from, held := int32(o.plain), cap(o.items)
+	o.items, o.plain = it.appendTo(o.items), o.plain+it.plain
+	a.openBytes += cap(o.items) - held
+	if i > 0 && n.extents[i-1].block == o.block && n.extents[i-1].slice.To == from {
+		n.extents[i-1].slice.To = int32(o.plain)
+	} else {
+		o.block.refs++
+		n.extents = slices.Insert(n.extents, i, extent{off: it.off, slice: edge.Slice{From: from, To: int32(o.plain)}, block: o.block})
+		i++
+	}
+	if it.endsBlock() || len(o.items) > 4*it.blockBytes() || o.plain >= blockPlainMax {
+		a.seal(o)
+	}
+	for a.openBytes > a.openBytesMax {
+		a.seal(a.oldest)
+	}
+	return i
+}
+
+// read fills to with the bytes of a block from a position on.
+func (a *Archive) read(b *block, from int, to []byte) {
+	for items := a.itemsOf(b); len(to) > 0; {
+		var it item
+		if it, items = nextItem(items); from >= it.plain {
+			from -= it.plain
+			continue
+		}
+		switch {
+		case !it.packed:
+			copy(to, it.bytes[from:])
+		case from == 0 && it.plain <= len(to):
+			a.packer.Unpack(to[:it.plain], it.bytes)
+		default:
+			a.unit = slices.Grow(a.unit[:0], it.plain)[:it.plain]
+			a.packer.Unpack(a.unit, it.bytes)
+			copy(to, a.unit[from:])
+		}
+		to, from = to[min(len(to), it.plain-from):], 0
+	}
 }

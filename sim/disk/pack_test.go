@@ -2,117 +2,189 @@ package disk
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"pgregory.net/rapid"
 )
 
-// Goal: packing old contents is invisible. Method: a file of several megabytes
-// under random appends, overwrites, truncations, syncs and crashes, compared
-// with a plain byte slice; large steps, so that blocks are packed and unpacked, and
-// all that a file has of them while its process is down.
-func TestPackingIsInvisible(t *testing.T) {
-	packed := 0
-	rapid.Check(t, func(t *rapid.T) {
-		r := newDriver(Defaults(), rapid.Uint64().Draw(t, "seed"))
-		r.d.archive.plainBytesMax = 0
-		file := edge.FileID(1)
-		r.do(edge.DiskOp{Kind: edge.OpOpen, File: file, Path: "log"})
-		r.do(edge.DiskOp{Kind: edge.OpSyncDir, Path: ""})
-		var model []byte
-		write := func(off int, n int, fill byte) {
-			b := bytes.Repeat([]byte{fill, fill + 1, fill ^ 7}, n/3+1)[:n]
-			r.do(edge.DiskOp{Kind: edge.OpWrite, File: file, Offset: int64(off), Data: data(string(b))})
-			model = append(model[:off:off], append(b, model[min(len(model), off+n):]...)...)
-		}
-		steps := rapid.IntRange(1, 25).Draw(t, "steps")
-		for range steps {
-			crashed := false
-			switch rapid.IntRange(0, 9).Draw(t, "step") {
-			case 0, 1, 2, 3:
-				write(len(model), rapid.IntRange(1, 3<<19).Draw(t, "append"), rapid.Byte().Draw(t, "fill"))
-			case 4:
-				if len(model) > 0 {
-					off := rapid.IntRange(0, len(model)-1).Draw(t, "off")
-					write(off, rapid.IntRange(1, min(len(model)-off, 1000)).Draw(t, "over"), 9)
-				}
-			case 5:
-				size := rapid.IntRange(0, len(model)).Draw(t, "size")
-				r.do(edge.DiskOp{Kind: edge.OpTruncate, File: file, Length: int64(size)})
-				model = model[:size]
-			case 6, 7:
-				r.do(edge.DiskOp{Kind: edge.OpSync, File: file})
-			case 8:
-				off, n := 0, len(model)
-				if n > 0 {
-					off = rapid.IntRange(0, n-1).Draw(t, "from")
-				}
-				got := r.do(edge.DiskOp{Kind: edge.OpRead, File: file, Offset: int64(off), Length: 300 << 10})
-				if want := model[off:min(n, off+300<<10)]; n > 0 && !bytes.Equal(got.Data.Bytes(), want) {
-					t.Fatalf("read of %d bytes at %d differs", len(want), off)
-				}
-			case 9:
-				crashed = true
-				if rapid.Bool().Draw(t, "power") {
-					r.do(edge.DiskOp{Kind: edge.OpSync, File: file})
-					r.d.PowerLoss()
-				} else {
-					r.d.Kill()
-				}
-				file++
-				r.do(edge.DiskOp{Kind: edge.OpOpen, File: file, Path: "log"})
-			}
-			packed += len(r.d.lookup("log").packed)
-			if n := r.d.lookup("log"); crashed && n.packedEnd()+packedBlock <= n.filled && len(n.pending) == 0 {
-				t.Fatalf("%d of %d bytes are packed after a crash", n.packedEnd(), n.size)
-			}
-			if got, _ := r.d.Contents("log"); !bytes.Equal(got, model) {
-				t.Fatalf("contents differ: %d bytes, want %d", len(got), len(model))
-			}
-		}
-	})
-	if packed == 0 {
-		t.Fatal("nothing was ever packed: the test proves nothing")
+// memorySpill is a Spill of limited capacity.
+type memorySpill struct {
+	bytes    []byte
+	capacity int // 0 is unlimited
+}
+
+var errSpillFull = errors.New("no space left")
+
+func (s *memorySpill) WriteAt(b []byte, off int64) (int, error) {
+	end := int(off) + len(b)
+	if s.capacity > 0 && end > s.capacity {
+		return 0, errSpillFull
+	}
+	s.bytes = append(s.bytes, make([]byte, max(0, end-len(s.bytes)))...)
+	return copy(s.bytes[off:], b), nil
+}
+
+func (s *memorySpill) ReadAt(b []byte, off int64) (int, error) {
+	return bytes.NewReader(s.bytes).ReadAt(b, off)
+}
+
+// runPacker packs a run of one byte; its units are at most 1,000 bytes.
+type runPacker struct{}
+
+func (runPacker) Pack(dst, b []byte) ([]byte, int) {
+	if b = b[:min(len(b), 1000)]; bytes.Count(b, b[:1]) == len(b) {
+		return append(dst, b[0]), len(b)
+	}
+	return dst, len(b)
+}
+
+func (runPacker) Unpack(unit, packed []byte) {
+	for i := range unit {
+		unit[i] = packed[0]
 	}
 }
 
-// Goal: disks that share an archive keep equal blocks once, and forget them with
-// the last file. Method: two disks with the same file, one of which then differs.
+// mixed is bytes of which some stretches can be packed, and some not even compressed.
+func mixed(seed uint64, n int) []byte {
+	b, rng := make([]byte, 0, n+3000), rand.New(rand.NewPCG(seed, 0))
+	for len(b) < n {
+		b = append(b, bytes.Repeat([]byte{byte(rng.Uint32())}, rng.IntN(2500))...)
+		for range rng.IntN(50) {
+			b = binary.LittleEndian.AppendUint64(b, rng.Uint64())
+		}
+	}
+	return b[:n]
+}
+
+func packingDriver(seed uint64, a *Archive) *driver {
+	r := newDriver(Defaults(), seed)
+	r.d.Share(a, new(edge.Pool))
+	return r
+}
+
+func eagerArchive(spill Spill) *Archive {
+	a := NewArchive()
+	a.Configure(Storage{Packer: runPacker{}, Spill: spill, Eager: true})
+	return a
+}
+
+// Goal: packing and spilling are invisible, even when the spill file fills up. Method: two disks with
+// one seed get the same writes, faults and crashes; one packs everything and the other nothing.
+func TestPackingIsInvisible(t *testing.T) {
+	spilled, filled := 0, 0
+	rapid.Check(t, func(t *rapid.T) {
+		seed := rapid.Uint64().Draw(t, "seed")
+		spill := &memorySpill{capacity: rapid.SampledFrom([]int{0, 20_000}).Draw(t, "capacity")}
+		archive := eagerArchive(spill)
+		archive.openBytesMax = rapid.SampledFrom([]int{openBytesMax, 3000}).Draw(t, "open bytes")
+		packing, plain := packingDriver(seed, archive), newDriver(Defaults(), seed)
+		backups := map[*driver]*Backup{}
+		for range rapid.IntRange(1, 20).Draw(t, "steps") {
+			name, step := rapid.SampledFrom([]string{"a", "b"}).Draw(t, "file"), rapid.IntRange(0, 12).Draw(t, "step")
+			before, _ := plain.d.Contents(name)
+			size := len(before)
+			at, b := rapid.IntRange(0, size).Draw(t, "at"), mixed(rapid.Uint64().Draw(t, "contents"), rapid.IntRange(1, 150_000).Draw(t, "bytes"))
+			for _, r := range []*driver{packing, plain} {
+				switch file := r.file(name); step {
+				case 0, 1, 2, 3:
+					r.do(edge.DiskOp{Kind: edge.OpWrite, File: file, Offset: int64(size), Data: data(string(b))})
+				case 4: // synced, since a power loss tears an overwrite along the extents that it replaced
+					r.do(edge.DiskOp{Kind: edge.OpWrite, File: file, Offset: int64(at), Data: data(string(b))})
+					r.do(edge.DiskOp{Kind: edge.OpSync, File: file})
+				case 5:
+					r.do(edge.DiskOp{Kind: edge.OpTruncate, File: file, Length: int64(at)})
+				case 6:
+					r.do(edge.DiskOp{Kind: edge.OpSync, File: file})
+					r.do(edge.DiskOp{Kind: edge.OpSyncDir})
+				case 7:
+					got := r.do(edge.DiskOp{Kind: edge.OpRead, File: file, Offset: int64(at), Length: int64(len(b))})
+					if !bytes.Equal(got.Data.Bytes(), before[at:min(size, at+len(b))]) {
+						t.Fatalf("a read of %d bytes at %d differs", len(b), at)
+					}
+				case 8:
+					r.d.FlipBit(name)
+				case 9:
+					r.d.PowerLoss()
+					r.crashed()
+				case 10:
+					r.do(edge.DiskOp{Kind: edge.OpAllocate, File: file, Length: int64(size + len(b))})
+				case 11:
+					backups[r] = r.d.Backup()
+				case 12:
+					if backups[r] != nil {
+						r.d.Restore(backups[r])
+						r.crashed()
+					}
+				}
+			}
+			for _, name := range []string{"a", "b"} {
+				want, _ := plain.d.Contents(name)
+				if got, _ := packing.d.Contents(name); !bytes.Equal(got, want) {
+					t.Fatalf("after step %d, %s has %d bytes that differ from the %d of the plain disk", step, name, len(got), len(want))
+				}
+			}
+		}
+		spilled += len(spill.bytes)
+		if errors.Is(archive.SpillError(), errSpillFull) {
+			filled++
+		}
+	})
+	if spilled == 0 || filled == 0 {
+		t.Fatalf("%d bytes were spilled and %d spill files filled up: the test proves nothing", spilled, filled)
+	}
+}
+
+func appendMixed(r *driver, name string, seed uint64, writes int) {
+	const length = 20_000
+	for i := range writes {
+		r.do(edge.DiskOp{Kind: edge.OpWrite, File: r.file(name), Offset: int64(i * length), Data: data(string(mixed(seed+uint64(i), length)))})
+	}
+}
+
+// Goal: replicas store equal blocks once, and damage to one of them stays there.
 func TestReplicasShareBlocks(t *testing.T) {
-	archive := NewArchive()
-	var drivers [2]*driver
-	for i := range drivers {
-		r := newDriver(Defaults(), uint64(i))
-		r.d.Share(archive, new(edge.Pool))
-		r.d.archive.plainBytesMax = 0
-		r.do(edge.DiskOp{Kind: edge.OpOpen, File: 1, Path: "log"})
-		for k := range 3 + packedAfter/packedBlock {
-			b := bytes.Repeat([]byte{byte(k), 3, 5, 7}, packedBlock/4)
-			r.do(edge.DiskOp{Kind: edge.OpWrite, File: 1, Offset: int64(k) * packedBlock, Data: data(string(b))})
-		}
-		drivers[i] = r
+	archive := eagerArchive(new(memorySpill))
+	leader, follower := packingDriver(1, archive), packingDriver(2, archive)
+	appendMixed(leader, "log", 0, 20)
+	blocks := archive.sealedBlocks
+	if appendMixed(follower, "log", 0, 20); blocks < 10 || archive.sealedBlocks != blocks {
+		t.Fatalf("%d blocks for one replica, %d for two", blocks, archive.sealedBlocks)
 	}
-	blocks := func(want int) {
-		t.Helper()
-		if got := len(archive.blocks); got != want {
-			t.Fatalf("%d blocks in the archive, want %d", got, want)
-		}
+	want, _ := leader.d.Contents("log")
+	flipped, _ := follower.d.FlipBit("log")
+	if got, _ := leader.d.Contents("log"); !bytes.Equal(got, want) {
+		t.Error("a bit flipped on one disk is seen on the other")
 	}
-	blocks(3)
-	before, _ := drivers[0].d.Contents("log")
-	drivers[1].do(edge.DiskOp{Kind: edge.OpWrite, File: 1, Offset: 2*packedBlock + 1, Data: data("other")})
-	blocks(3)
-	if after, _ := drivers[0].d.Contents("log"); !bytes.Equal(before, after) {
-		t.Fatal("a write to one disk is seen on the other")
+	want[flipped.Offset] ^= 1 << flipped.Bit
+	if got, _ := follower.d.Contents("log"); !bytes.Equal(got, want) {
+		t.Error("the flipped bit is not the only difference")
 	}
-	for _, r := range drivers {
-		r.do(edge.DiskOp{Kind: edge.OpClose, File: 1})
-		r.do(edge.DiskOp{Kind: edge.OpRemove, Path: "log"})
-		r.do(edge.DiskOp{Kind: edge.OpSyncDir, Path: ""})
+	leader.d.Lose()
+	if follower.d.Lose(); archive.sealedBlocks != 0 || archive.openBytes != 0 {
+		t.Errorf("%d sealed blocks and %d open bytes are left of two empty disks", archive.sealedBlocks, archive.openBytes)
 	}
-	blocks(0)
+}
+
+// Goal: the spill file follows what is retained, not what was ever written.
+func TestSpillReusesFreedRoom(t *testing.T) {
+	spill := new(memorySpill)
+	r := packingDriver(1, eagerArchive(spill))
+	first := 0
+	for round := range uint64(20) {
+		appendMixed(r, "log", 100*round, 50)
+		first = cmp.Or(first, len(spill.bytes))
+		r.d.Lose()
+		r.crashed()
+	}
+	if len(spill.bytes) > 3*first {
+		t.Errorf("%d bytes for one file, and %d after 20 such files were written and deleted", first, len(spill.bytes))
+	}
 }
 
 // Goal: blocks that differ in little have different hashes. Method: each bit of a block
@@ -150,7 +222,7 @@ func TestHashesDiffer(t *testing.T) {
 
 // TestZerosKeepBlocksApart: what differs in one byte has another hash, however many zeros follow.
 func TestZerosKeepBlocksApart(t *testing.T) {
-	for _, length := range []int{64, 4096, packedBlock} {
+	for _, length := range []int{64, 4096, largeBlockBytes} {
 		seen := map[contentHash]int{}
 		block := make([]byte, length)
 		for at := range 64 {

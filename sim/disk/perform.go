@@ -346,6 +346,7 @@ func (d *Disk) replaceFile(at clock.Instant, p *pendingOp, stage uint64) edge.Di
 	}
 	n := d.newNode(false)
 	n.refs++
+	n.whole = true
 	defer d.drop(n)
 	// A temporary file that comes and goes in this very instant is seen by nobody.
 	temporary := name + ".tmp"

@@ -44,6 +44,9 @@ type Config struct {
 	Real bool
 	// CleanerSlack is how much longer than in the simulation one pass of a log cleaner may take.
 	CleanerSlack time.Duration
+	// Store and ResidentPages are those of the checker of logs (lin.Config).
+	Store         lin.Store
+	ResidentPages int
 }
 
 // History is everything that the clients of one run have observed.
@@ -131,6 +134,7 @@ func New(c Config) *History {
 	h.Checkers.Copies = lin.NewCopyChecker(h.Checkers.Transactions)
 	h.Checkers.Log = lin.NewChecker(lin.Config{
 		AssertedOf: func(p lin.Partition) lin.Asserted { return h.Guarantees.Asserted(h.Topics[p.Topic].Name) }, Name: h.Name,
+		Store: c.Store, ResidentPages: c.ResidentPages,
 	})
 	h.Checkers.Log.FollowTransactions(h.Checkers.Transactions)
 	for i := range s.Timeline {

@@ -2,7 +2,6 @@ package simcluster
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -128,13 +127,12 @@ func (a adminObserver) Reset(m *client.Commit, code int16) {
 // that is young enough, or the one at it if that is too old. Timestamps are whole milliseconds.
 func (p *predicted) misdated(m *client.Commit) *ackedBatch {
 	const rounding = 2 * time.Millisecond
-	i := slices.IndexFunc(p.acked, func(b ackedBatch) bool {
+	for b := range p.acked.all() {
 		late := b.end() <= m.Offset && b.due.Sub(m.Since) > rounding
 		early := b.base <= m.Offset && m.Offset < b.end() && b.at < m.Asked && b.due > 0 && m.Since.Sub(b.due) > rounding
-		return late || early
-	})
-	if i < 0 {
-		return nil
+		if late || early {
+			return &b
+		}
 	}
-	return &p.acked[i]
+	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/windtunnel/windtunnel/sim/disk"
 	"github.com/windtunnel/windtunnel/sim/invariant"
 )
 
@@ -45,6 +46,8 @@ type Cluster struct {
 	predictor *predictor
 	minISR    map[string]int // by topic: the lowest that it has in the run
 	metadata  metadata
+
+	eagerStorage bool
 }
 
 // New lays out the hosts of a scenario. Start builds the rest.
@@ -65,6 +68,9 @@ type Options struct {
 	TraceTo   io.Writer
 	Timelines []sim.Timeline // they act in this order at equal times
 	Operator  Operator
+	Spill     disk.Spill // takes old contents of disks and checkers; nil keeps them in memory
+	// EagerStorage packs and spills everything at once, so that a small test covers what only large runs need.
+	EagerStorage bool
 }
 
 // Start builds the world. Its hosts boot with its first step.
@@ -77,6 +83,7 @@ func (c *Cluster) Start(o Options) error {
 		Seed: o.Seed, Topology: topology, Start: startOfTime, TraceTo: o.TraceTo,
 		Timelines: append(slices.Clip(o.Timelines), newDeployment(c)), Observers: []sim.Observer{c},
 	}
+	cfg.Storage, c.eagerStorage = disk.Storage{Packer: new(client.BatchPacker), Spill: o.Spill, Eager: o.EagerStorage}, o.EagerStorage
 	for i := range c.Hosts {
 		cfg.Hosts = append(cfg.Hosts, c.hostConfig(netsim.HostID(i)))
 	}
@@ -97,8 +104,15 @@ func (c *Cluster) Start(o Options) error {
 // Attach connects the cluster to a world with its hosts.
 func (c *Cluster) Attach(w *sim.World) {
 	c.World = w
-	c.History = history.New(history.Config{Scenario: c.Scenario, Clock: worldClock{w}})
+	config := history.Config{Scenario: c.Scenario, Clock: worldClock{w}, Store: archiveStore{w.Archive()}}
+	if c.eagerStorage {
+		config.ResidentPages = 1
+	}
+	c.History = history.New(config)
 	c.predictor = newPredictor(c.History)
+	if c.eagerStorage {
+		c.predictor.storage.recentMax = recentAckedMin
+	}
 	c.Invariants = c.NewInvariants()
 	c.Observer = newObserver(c)
 	c.FinalRead = newFinalRead(c)

@@ -23,7 +23,8 @@ type predictor struct {
 	parts     [][]predicted // by topic, partition
 	// led is the newest epoch that each broker has led, by topic, partition and
 	// broker id; noEpoch for none.
-	led [][][]int32
+	led     [][][]int32
+	storage ackedStorage
 }
 
 const noEpoch = -1
@@ -50,7 +51,7 @@ func (p *predictor) noteLeader(topic, index, broker, epoch int32) {
 // predicted is the prediction for one partition.
 type predicted struct {
 	epochs  []epochBegin // of leaders that have begun, rising
-	acked   []ackedBatch // what the newest leader's log holds
+	acked   ackedList    // what the newest leader's log holds
 	missing []ackedBatch // what it does not
 	more    int64        // records that were missing, too, in batches that are not remembered
 }
@@ -88,12 +89,14 @@ const ackedMax = 1 << 16
 
 func newPredictor(h *history.History) *predictor {
 	p := &predictor{history: h}
-	lives := h.Scenario.Lives()
+	lives, partitions := h.Scenario.Lives(), 0
 	for i := range h.Topics {
 		n := len(h.Topics[i].Partitions)
 		p.parts, p.led = append(p.parts, make([]predicted, n)), append(p.led, make([][]int32, n))
 		p.retention = append(p.retention, retentionOf(h.Scenario, &lives[i]))
+		partitions += n
 	}
+	p.storage = newAckedStorage(h.Store, partitions)
 	return p
 }
 
@@ -115,7 +118,7 @@ func (p *predictor) leads(r *partition.Partition) {
 		if start <= h.Partition(at).Deleted {
 			reason = lin.DeleteRecordsReason
 		}
-		part.expire(start)
+		part.acked.expire(start) // no election can lose them any more
 		h.LogStarts(at, start, reason)
 	}
 	epoch := r.LeaderEpoch()
@@ -134,7 +137,7 @@ func (p *predictor) leads(r *partition.Partition) {
 	} else {
 		h.Diverged(at, part.divergence())
 	}
-	if back := part.resort(); len(back) > 0 {
+	if back := part.resort(&p.storage); len(back) > 0 {
 		h.Returned(at, back)
 	}
 }
@@ -212,8 +215,8 @@ func (p *predicted) wrote(leader int, offset int64) int32 {
 // What it has there instead was never acknowledged.
 func (p *predicted) divergence() int64 {
 	start := p.epochs[len(p.epochs)-1].begin
-	for i := range p.acked {
-		if b := &p.acked[i]; !p.holds(b, true) {
+	for b := range p.acked.all() {
+		if !p.holds(&b, true) {
 			start = min(start, b.base)
 		}
 	}
@@ -221,28 +224,22 @@ func (p *predicted) divergence() int64 {
 }
 
 // resort sorts the acknowledged batches by whether the leader has them now, and returns those that have come back.
-func (p *predicted) resort() (back []history.Offsets) {
-	all := slices.Concat(p.acked, p.missing)
-	was := len(p.acked)
-	p.acked, p.missing = p.acked[:0], p.missing[:0]
+func (p *predicted) resort(storage *ackedStorage) (back []history.Offsets) {
+	all := p.acked.takeAll()
+	was := len(all)
+	all, p.missing = append(all, p.missing...), p.missing[:0]
 	for i := range all {
 		switch b := &all[i]; {
 		case !p.holds(b, i < was):
 			p.missing = append(p.missing, *b)
 		default:
-			p.acked = append(p.acked, *b)
+			p.acked.add(*b, storage)
 			if i >= was {
 				back = append(back, history.Offsets{From: b.base, To: b.end()})
 			}
 		}
 	}
 	return back
-}
-
-// expire forgets the acknowledged batches that retention has deleted: no election
-// can lose them any more.
-func (p *predicted) expire(logStart int64) {
-	p.acked = slices.DeleteFunc(p.acked, func(b ackedBatch) bool { return b.end() <= logStart })
 }
 
 // ackedBy notes an acknowledgement by the leader that gave it, and reports whether
@@ -261,20 +258,18 @@ func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32) (held bool
 			a.due = max(a.due, due.At)
 		}
 	}
-	list := &part.acked
-	if held = part.holds(&a, true); !held {
-		list = &part.missing
+	if part.holds(&a, true) {
+		part.acked.add(a, &p.storage)
+		return true
 	}
-	if len(*list) >= ackedMax {
-		for i := range (*list)[:ackedMax/2] {
-			if !held {
-				part.more += int64((*list)[i].count)
-			}
+	if len(part.missing) >= ackedMax {
+		for i := range part.missing[:ackedMax/2] {
+			part.more += int64(part.missing[i].count)
 		}
-		*list = append((*list)[:0], (*list)[ackedMax/2:]...)
+		part.missing = slices.Delete(part.missing, 0, ackedMax/2)
 	}
-	*list = append(*list, a)
-	return held
+	part.missing = append(part.missing, a)
+	return false
 }
 
 // replaced reports whether a batch that was acknowledged at this base offset must be

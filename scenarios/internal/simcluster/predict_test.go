@@ -19,7 +19,7 @@ func TestReasonOfALogStart(t *testing.T) {
 	at := func(seconds int) clock.Instant { return clock.Instant(time.Duration(seconds) * time.Second) }
 	p := &predicted{
 		epochs: []epochBegin{{epoch: 3}},
-		acked:  []ackedBatch{{base: 0, count: 10, due: at(40)}, {base: 10, count: 10, due: at(30)}, {base: 20, count: 10, due: at(60)}},
+		acked:  ackedList{recent: []ackedBatch{{base: 0, count: 10, due: at(40)}, {base: 10, count: 10, due: at(30)}, {base: 20, count: 10, due: at(60)}}},
 	}
 	for _, c := range []struct {
 		name string

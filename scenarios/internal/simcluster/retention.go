@@ -88,8 +88,8 @@ func (x *Retention) reason(p *predicted, log leaderLog, now clock.Instant) lin.L
 // still behind them, and then those by age.
 func (x *Retention) aged(p *predicted, start int64, now clock.Instant) bool {
 	last, young := int64(-1), int64(-1)
-	for i := range p.acked {
-		if b := &p.acked[i]; b.base < start {
+	for b := range p.acked.all() {
+		if b.base < start {
 			last = max(last, b.base)
 			// A timestamp may be a millisecond below the time at which its record was due.
 			if now.Sub(b.due) < x.age-time.Millisecond {
@@ -115,12 +115,12 @@ func (c *Cluster) OverdueRetention() string {
 		}
 		for p := range c.History.Topics[t].Partitions {
 			kept, leader := &c.predictor.parts[t][p], c.Leader(history.At(t, p))
-			if leader == nil || len(kept.epochs) == 0 || len(kept.acked) == 0 || leader.Log().LastStableOffset() < leader.Log().EndOffset() {
+			if leader == nil || len(kept.epochs) == 0 || kept.acked.empty() || leader.Log().LastStableOffset() < leader.Log().EndOffset() {
 				continue
 			}
 			last := kept.epochs[len(kept.epochs)-1].at // it may have been down before
-			for i := range kept.acked {
-				last = max(last, kept.acked[i].due)
+			for b := range kept.acked.all() {
+				last = max(last, b.due)
 			}
 			if late := c.World.Now().Sub(last.Add(x.Longest).Add(begins).Add(checks).Add(10 * time.Second)); late > 0 {
 				return fmt.Sprintf("%s still has %d records that should have been deleted %s ago (retention.ms)",

@@ -26,6 +26,8 @@ type Run struct {
 	// Measures says which thresholds the run can measure. The others are listed as not checked.
 	Measures metric.Source
 	Partial  bool // it was interrupted
+	// StoppedBy is why a partial run stopped, unless the user interrupted it.
+	StoppedBy *reports.Reason
 	// Unhealed is set if it was interrupted before the end of the timeline.
 	Unhealed bool
 	// NotStarted says why the scenario could not begin; "" if it did.
@@ -170,7 +172,9 @@ func (d *decision) conclude() {
 	if len(d.unaccounted) > 0 && len(d.failures) == 0 && res.AnomaliesTotal == 0 && !d.Partial { // a finding would explain it
 		d.doubt(reports.RecordsUnaccounted, "not every record is accounted for: "+d.unaccounted[0])
 	}
-	if d.Partial {
+	if d.StoppedBy != nil {
+		d.doubts = slices.Insert(d.doubts, 0, *d.StoppedBy)
+	} else if d.Partial {
 		d.doubt(reports.Interrupted, "the run was interrupted: its figures cover the time up to then")
 	}
 	switch {

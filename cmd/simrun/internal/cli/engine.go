@@ -60,6 +60,7 @@ type Options struct {
 	// early and its result is partial.
 	Progress    func(Progress) bool
 	StopAtEvent uint64 // the run ends after that many events; 0 is never
+	MaxMemory   int64  // the run ends when the process occupies more bytes; 0 is never
 }
 
 // Progress is how far a run has come.

@@ -31,6 +31,7 @@ type outputFlags struct {
 // runFlags are the flags of a run.
 type runFlags struct {
 	outputFlags
+	maxMemory memoryFlag
 	seed      seedFlag
 	runs      runsFlag
 	jobs      jobsFlag
@@ -48,7 +49,7 @@ func (f *outputFlags) addTo(set *pflag.FlagSet) {
 	f.addQuietFlag(set)
 	set.Var((*pathFlag)(&f.trace), "trace", "write one line for each simulated event to this `file`")
 	set.Var((*pathFlag)(&f.cpuProfile), "cpuprofile", "write a CPU profile to this `file`")
-	set.Var((*pathFlag)(&f.memProfile), "memprofile", "write a heap profile to this `file`")
+	set.Var((*pathFlag)(&f.memProfile), "memprofile", "write a profile of the heap at its peak to this `file`")
 }
 
 func (f *outputFlags) addReportFlags(set *pflag.FlagSet, outUsage string) {
@@ -71,6 +72,7 @@ func (f *runFlags) addBatchFlags(set *pflag.FlagSet, defaultRuns uint64) {
 	f.jobs = jobsFlag(min(runtime.NumCPU(), jobsMax))
 	set.Var(&f.jobs, "jobs", "the number of runs at a time, each in its own process")
 	addShardFlag(set, &f.shard)
+	f.maxMemory.addTo(set)
 }
 
 func addShardFlag(set *pflag.FlagSet, spec *shard.Spec) {

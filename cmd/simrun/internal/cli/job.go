@@ -20,6 +20,7 @@ type job struct {
 	Replay string `json:"replay"` // the command that repeats it
 	// StopAtEvent ends the run after that many events; 0 is never.
 	StopAtEvent uint64 `json:"stop_at_event,omitempty"`
+	MaxMemory   int64  `json:"max_memory,omitempty"` // bytes; 0 is the default of a single run
 	// TraceOnly makes a child write the full trace from TraceFrom on, instead of
 	// messages.
 	TraceOnly bool  `json:"trace_only,omitempty"`
@@ -100,6 +101,7 @@ func (a *App) execute(j *job, w watcher) (out *Outcome, err error) {
 		Seed:        j.Seed,
 		TraceTo:     w.traceTo,
 		StopAtEvent: j.StopAtEvent,
+		MaxMemory:   j.MaxMemory,
 		Progress: func(p Progress) bool {
 			if w.progress != nil {
 				w.progress(p)
@@ -132,6 +134,7 @@ func (a *App) engage(s *scenarios.Scenario, o Options) (out *Outcome, err error)
 			out, err = nil, &crash{fmt.Sprint(p), debug.Stack()}
 		}
 	}()
+	o.MaxMemory = memoryFlag(o.MaxMemory).each(1)
 	return a.Engine(s, o)
 }
 

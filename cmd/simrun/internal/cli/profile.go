@@ -7,6 +7,8 @@ import (
 	"os"
 	"runtime"
 	"runtime/pprof"
+
+	"github.com/windtunnel/windtunnel/internal/memory"
 )
 
 // recording is what is written while a run lasts, beside its result: the trace
@@ -15,6 +17,7 @@ type recording struct {
 	trace            *bufio.Writer
 	traceFile        *os.File
 	cpu, heap        *os.File
+	peak             *memory.PeakProfile
 	tracePath        string
 	cpuPath, memPath string
 }
@@ -49,6 +52,9 @@ func startRecording(f *outputFlags) (r *recording, err error) {
 			return r, fmt.Errorf("profile: %w", err)
 		}
 	}
+	if r.heap != nil {
+		r.peak = memory.StartPeakProfile()
+	}
 	return r, nil
 }
 
@@ -72,8 +78,7 @@ func (r *recording) finish() error {
 		}
 	}
 	if r.heap != nil {
-		runtime.GC() // what is still reachable is what matters
-		if err := errors.Join(pprof.WriteHeapProfile(r.heap), r.heap.Close()); err != nil {
+		if err := errors.Join(r.peak.Finish(r.heap), r.heap.Close()); err != nil {
 			errs = append(errs, explain("write", r.memPath, "--memprofile", err))
 		}
 	}

@@ -64,6 +64,7 @@ func (a *App) runJobs(jobs []job, f *runFlags, results sink, journal *runJournal
 	if err := probeDirectory(f.out); err != nil {
 		return err
 	}
+	f.limitMemory(jobs)
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	show := a.newDisplay(&f.outputFlags, jobs)

@@ -86,7 +86,7 @@ func compare(first, second *childDone) string {
 // measured is the result without what is about the process.
 func measured(r *reports.Result) []byte {
 	same := *r
-	same.CPUSeconds, same.PeakRSSBytes = 0, 0
+	same.CPUSeconds, same.PeakRSSBytes, same.TempFileBytes = 0, 0, 0
 	data, err := reports.JSON(&same)
 	if err != nil {
 		return []byte(err.Error())

@@ -1,0 +1,224 @@
+package linearizability
+
+import (
+	"encoding/binary"
+	"sort"
+)
+
+// Store keeps bytes for the checker outside its own memory, and returns them exactly.
+type Store interface {
+	// Keep copies bytes.
+	Keep(b []byte) Stored
+}
+
+// Stored is what a Store keeps.
+type Stored interface {
+	// Bytes are valid until the next call of the store or of anything it keeps.
+	Bytes() []byte
+	Release()
+}
+
+const (
+	pageRuns = 128
+	// residentPagesDefault is 20 MB. Each partition adds pagesPerPartition, for its two ends.
+	residentPagesDefault = 4096
+	pagesPerPartition    = 2
+	hotRunsMin           = 16 // that a page has room for
+	sparePagesMax        = 64
+	encodedRunBytes      = 33
+)
+
+// hotWindow is a queue of runs sorted by base offset. Its pages move to the Store and back, so that
+// the checker knows millions of batches exactly in little memory.
+type hotWindow struct {
+	pager *pager
+	pages []*runPage
+	head  int // index of the lowest run in the first page
+	count int
+}
+
+// runPage is pageRuns consecutive places of a hot window.
+type runPage struct {
+	runs   []run  // nil while the page is only in the store
+	stored Stored // nil if the page has changed since it was stored
+	base   int64  // of its first run, while runs is nil
+	spare  bool   // it belongs to no window
+}
+
+// pager decides which pages of all windows are in memory: the last ones to have entered it.
+type pager struct {
+	store    Store // nil: all pages stay
+	limit    int
+	resident []*runPage // a ring, once it has limit pages
+	next     int
+	spare    []*runPage
+	encoded  []byte
+}
+
+// at returns a run to read. It stays valid when its page leaves the memory.
+func (h *hotWindow) at(i int) *run {
+	place := uint(h.head + i)
+	page := h.pages[place/pageRuns]
+	if page.runs == nil {
+		h.pager.load(page)
+	}
+	return &page.runs[place%pageRuns]
+}
+
+// edit returns a run to change before the next call.
+func (h *hotWindow) edit(i int) *run {
+	r := h.at(i)
+	h.pages[uint(h.head+i)/pageRuns].forgetStored()
+	return r
+}
+
+// find returns the index of the last run with base <= offset, or -1. Most offsets lie near the end,
+// where the runs are still in the processor's cache: within the right page, it goes back from the end
+// in steps that double, and then bisects.
+func (h *hotWindow) find(offset int64) int {
+	if h.count == 0 {
+		return -1
+	}
+	page := (h.head + h.count - 1) / pageRuns
+	if page > 0 && h.pages[page].firstBase() > offset {
+		page = sort.Search(page-1, func(i int) bool { return h.pages[i+1].firstBase() > offset })
+	}
+	first, high := max(0, page*pageRuns-h.head), min(h.count, (page+1)*pageRuns-h.head)
+	low := high
+	for step := 1; low > first && h.at(low-1).base > offset; step *= 2 {
+		low, high = max(first, low-step), low-1
+	}
+	for low < high {
+		middle := int(uint(low+high) >> 1)
+		if h.at(middle).base <= offset {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low - 1
+}
+
+// insert puts a run at index i.
+func (h *hotWindow) insert(i int, r *run) {
+	place := h.head + h.count
+	if place/pageRuns == len(h.pages) {
+		h.pages = append(h.pages, h.pager.newPage(len(h.pages) > 0))
+	}
+	page := h.pages[place/pageRuns]
+	if page.runs == nil {
+		h.pager.load(page)
+	}
+	if place%pageRuns == len(page.runs) {
+		page.runs = append(make([]run, 0, 2*len(page.runs)), page.runs...)[:2*len(page.runs)]
+	}
+	h.count++
+	for j := h.count - 1; j > i; j-- {
+		moved := *h.at(j - 1)
+		*h.edit(j) = moved
+	}
+	*h.edit(i) = *r
+}
+
+func (h *hotWindow) pop() run {
+	lowest := *h.at(0)
+	h.count--
+	if h.head++; h.head == pageRuns {
+		h.pager.free(h.pages[0])
+		h.pages[0] = nil
+		h.pages, h.head = h.pages[1:], 0
+	}
+	return lowest
+}
+
+func (p *runPage) firstBase() int64 {
+	if p.runs == nil {
+		return p.base
+	}
+	return p.runs[0].base
+}
+
+func (p *runPage) forgetStored() {
+	if p.stored != nil {
+		p.stored.Release()
+		p.stored = nil
+	}
+}
+
+// newPage returns a page that is in memory. The first of a window starts small.
+func (g *pager) newPage(whole bool) *runPage {
+	for k := len(g.spare) - 1; k >= 0; k-- {
+		page := g.spare[k]
+		if g.spare = g.spare[:k]; page.runs != nil {
+			page.spare = false
+			return page
+		}
+	}
+	size := hotRunsMin
+	if whole {
+		size = pageRuns
+	}
+	page := &runPage{runs: make([]run, size)}
+	g.admit(page)
+	return page
+}
+
+func (g *pager) free(page *runPage) {
+	page.forgetStored()
+	if page.spare = true; len(g.spare) < sparePagesMax {
+		g.spare = append(g.spare, page)
+	} else {
+		page.runs = nil
+	}
+}
+
+// admit notes a page that has entered the memory, and moves another one out if there are too many.
+func (g *pager) admit(page *runPage) {
+	switch {
+	case g.store == nil:
+	case len(g.resident) < g.limit:
+		g.resident = append(g.resident, page)
+	default:
+		g.evict(g.resident[g.next])
+		g.resident[g.next], g.next = page, (g.next+1)%len(g.resident)
+	}
+}
+
+func (g *pager) evict(page *runPage) {
+	if page.spare {
+		page.runs = nil
+		return
+	}
+	if page.stored == nil {
+		b, le := g.encoded[:0], binary.LittleEndian
+		for i := range page.runs {
+			r := &page.runs[i]
+			b = le.AppendUint64(le.AppendUint64(le.AppendUint64(b, uint64(r.base)), uint64(r.id)), r.event)
+			b = le.AppendUint32(le.AppendUint32(b, uint32(r.first)), uint32(r.count))
+			b = append(b, bit(r.acked)|bit(r.read)<<1|bit(r.dup)<<2)
+		}
+		g.encoded, page.stored = b, g.store.Keep(b)
+	}
+	page.base, page.runs = page.runs[0].base, nil
+}
+
+func bit(b bool) byte {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+func (g *pager) load(page *runPage) {
+	b, le := page.stored.Bytes(), binary.LittleEndian
+	page.runs = make([]run, len(b)/encodedRunBytes)
+	for i := range page.runs {
+		page.runs[i] = run{
+			base: int64(le.Uint64(b)), id: BatchID(le.Uint64(b[8:])), event: le.Uint64(b[16:]),
+			first: int32(le.Uint32(b[24:])), count: int32(le.Uint32(b[28:])),
+			acked: b[32]&1 != 0, read: b[32]&2 != 0, dup: b[32]&4 != 0,
+		}
+		b = b[encodedRunBytes:]
+	}
+	g.admit(page)
+}

@@ -1,0 +1,56 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/sim/disk"
+)
+
+// resources are what a run takes of the real machine.
+type resources struct {
+	guard *memory.Guard // nil: none
+	temp  memory.TempFile
+}
+
+// release ends the use of the resources, and turns a temporary file that could not be read into an error.
+func (r *resources) release(panicked any, err *error) {
+	r.guard.Close()
+	_ = r.temp.Close() // its contents are of no use any more
+	if unreadable, ok := panicked.(disk.SpillReadError); ok {
+		*err = unreadable
+	} else if panicked != nil {
+		panic(panicked)
+	}
+}
+
+// outOfResources reports whether the run has to stop for lack of memory or temporary space.
+func (r *run) outOfResources() bool {
+	return r.resources.guard.Exceeded() || r.World.Archive().SpillError() != nil
+}
+
+// stopReason says which resource has run out, and what the user can do about it.
+func (r *run) stopReason() reports.Reason {
+	when := "during the warm-up"
+	if elapsed := r.World.Now().Sub(history.Origin); elapsed >= 0 {
+		when = "at " + elapsed.Round(time.Millisecond).String()
+	}
+	err := r.World.Archive().SpillError()
+	if err == nil {
+		return reports.Reason{Kind: reports.MemoryLimit, Text: fmt.Sprintf(
+			"the run stopped %s because it needed more than %s of memory; raise --max-memory, run fewer --jobs, or use fewer partitions, clients or bytes in flight",
+			when, reports.BytesText(r.options.MaxMemory))}
+	}
+	if path := new(fs.PathError); errors.As(err, &path) {
+		err = path.Err // the file has no name that the user could find
+	}
+	return reports.Reason{Kind: reports.TempFileFailed, Text: fmt.Sprintf(
+		"the run stopped %s because it could not write its temporary file in %s (%v); free some space there, or set TMPDIR (TMP on Windows) to another directory",
+		when, os.TempDir(), err)}
+}
