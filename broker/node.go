@@ -443,8 +443,14 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 	n.image = image
 	n.logs.Follow(image.LogID)
 	between := n.cfg.Listeners.Of(n.cfg.Listeners.InterBroker).Name
+	unchanged := old.Brokers
 	for _, b := range image.Brokers {
-		if e, ok := b.Endpoint(between); ok {
+		for len(unchanged) > 0 && unchanged[0] != b && unchanged[0].ID <= b.ID {
+			unchanged = unchanged[1:]
+		}
+		if len(unchanged) > 0 && unchanged[0] == b {
+			unchanged = unchanged[1:]
+		} else if e, ok := b.Endpoint(between); ok {
 			n.caller.SetBroker(b.ID, caller.Address{Host: e.Host, Port: e.Port})
 		}
 	}

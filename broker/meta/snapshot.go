@@ -134,17 +134,24 @@ func checkSnapshot(records []Record) error {
 
 // Equal tells whether two images hold the same state at the same offset.
 // Empty and nil slices are the same.
-func (m *Image) Equal(o *Image) bool {
+func (m *Image) Equal(o *Image) bool { return m.EqualGiven(o, nil, nil) }
+
+// EqualGiven is Equal for a caller who knows that mBefore equals oBefore; both may be nil. It skips the
+// brokers, topics and partitions that m still shares with mBefore and o with oBefore.
+func (m *Image) EqualGiven(o, mBefore, oBefore *Image) bool {
 	if m == nil || o == nil {
 		return m == o
+	}
+	if mBefore == nil || oBefore == nil {
+		mBefore, oBefore = &Image{}, &Image{}
 	}
 	return m.Offset == o.Offset && m.Epoch == o.Epoch && m.ClusterID == o.ClusterID && m.LogID == o.LogID &&
 		m.NextProducerID == o.NextProducerID &&
 		slices.Equal(m.Features, o.Features) &&
-		slices.EqualFunc(m.Brokers, o.Brokers, equalBroker) &&
+		equalGiven(m.Brokers, o.Brokers, mBefore.Brokers, oBefore.Brokers, func(a, b, _, _ *Broker) bool { return equalBroker(a, b) }) &&
 		slices.Equal(m.ACLs, o.ACLs) && slices.Equal(m.ScramUsers, o.ScramUsers) && slices.Equal(m.ClientQuotas, o.ClientQuotas) &&
 		slices.EqualFunc(m.Tokens, o.Tokens, equalToken) &&
-		slices.EqualFunc(m.Topics, o.Topics, equalTopic) && m.equalConfigs(o)
+		equalGiven(m.Topics, o.Topics, mBefore.Topics, oBefore.Topics, equalTopic) && m.equalConfigs(o)
 }
 
 func (m *Image) equalConfigs(o *Image) bool {
@@ -162,9 +169,30 @@ func equalBroker(a, b *Broker) bool {
 		slices.Equal(a.Features, b.Features)
 }
 
-func equalTopic(a, b *Topic) bool {
-	return a == b || a.Name == b.Name && a.ID == b.ID &&
-		slices.EqualFunc(a.Partitions, b.Partitions, (*Partition).Equal)
+// equalGiven compares two lists of which an earlier state is known to be equal. The function also gets
+// the earlier elements of the same index, or nil.
+func equalGiven[T any](a, b, aBefore, bBefore []*T, equal func(a, b, aBefore, bBefore *T) bool) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	for i := range a {
+		var x, y *T
+		if i < len(aBefore) {
+			x, y = aBefore[i], bBefore[i]
+		}
+		if a[i] != b[i] && (a[i] != x || b[i] != y) && !equal(a[i], b[i], x, y) {
+			return false
+		}
+	}
+	return true
+}
+
+func equalTopic(a, b, aBefore, bBefore *Topic) bool {
+	if aBefore == nil {
+		aBefore, bBefore = &Topic{}, &Topic{}
+	}
+	return a.Name == b.Name && a.ID == b.ID &&
+		equalGiven(a.Partitions, b.Partitions, aBefore.Partitions, bBefore.Partitions, func(p, q, _, _ *Partition) bool { return p.Equal(q) })
 }
 
 // Equal compares two partitions, taking nil and empty slices for the same.

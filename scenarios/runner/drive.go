@@ -38,7 +38,7 @@ func (r *run) drive() {
 		}
 	}
 	// A state that after_heal waits for may be reached in time although the run would be over by then.
-	if r.until(settled) && r.await(func() bool { return !r.sampler.Awaiting() }, clock.Never) {
+	if r.settle(settled) && r.await(func() bool { return !r.sampler.Awaiting() }, clock.Never) {
 		r.drain()
 	}
 }
@@ -109,6 +109,7 @@ func (r *run) drain() {
 		return
 	}
 	r.checkLoadFinished()
+	r.FinalRead.Begin()
 	settled := r.World.Now()
 	read := func() bool { return r.FinalRead.Done(settled) }
 	if !r.await(read, r.World.Now().Add(drainMax)) {

@@ -189,6 +189,11 @@ type ConsumerConfig struct {
 	// Ends makes the consumer ask for the end of each of its partitions this
 	// often (ListOffsets); 0 is never.
 	Ends time.Duration
+	// SkipEnds, if set, leaves out those requests while it returns true.
+	SkipEnds func() bool
+	// BulkPause, if not 0, makes a consumer that has caught up wait up to this long between two polls, so
+	// that it reads in few large fetches.
+	BulkPause time.Duration
 	// Keys has the observer told each record's key (Delivery.Keys).
 	Keys bool
 	// Anew has the consumer begin a topic that was created again at its first record, which Java's does not

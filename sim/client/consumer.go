@@ -116,10 +116,13 @@ type Consumer struct {
 	taken        int             // partitions there were when assignAll took them
 	known        int             // partitions that there are by the last metadata
 	settled      bool            // every assigned partition has a valid position, and none waits
+	unsettled    []int32         // places of those that maintainPositions may ask about
 	metaSeen     int64
 	leadersSeen  int64
 	placedAs     int64 // for which metadata version the nodes know their partitions
 	nodes        []fetchNode
+	nodeStates   []nodeState // of nodes
+	bulk         bulkReading
 	completed    []completedFetch
 	spareFetches [][]edge.Slice // memory of completed fetches
 	turn         int            // rotates partitions in fetches
@@ -412,6 +415,9 @@ func (c *Consumer) poll() bool {
 	}
 	c.app = appProcessing
 	c.until = c.net.now.Add(c.cfg.ProcessingTime * durationOf(records))
+	if c.cfg.BulkPause > 0 {
+		c.until = c.until.Add(c.bulk.nextPause(c.cfg.BulkPause))
+	}
 	return true
 }
 

@@ -17,15 +17,21 @@ func durationOf(n int) time.Duration { return time.Duration(n) }
 // fetchNode is a broker to fetch from, with the fetch session there (KIP-227).
 type fetchNode struct {
 	id         int32
-	partitions []int32 // places of those to be fetched from it, in order
-	inFlight   bool
-	unread     bool          // something that came from it has not been handed out
+	partitions []int32       // places of those to be fetched from it, in order
+	place      int           // in Consumer.nodes
 	asked      clock.Instant // when the request in flight, or the last one, was sent
 	session    int32
 	epoch      int32 // of the next request; 0 opens a session
 	held       []heldPartition
 	members    int     // how many of held are in the session
 	wanted     []int32 // places of the partitions that the next request is about, in order
+}
+
+// nodeState is what every poll looks at of every fetchNode, apart from the rest for the processor's cache.
+type nodeState struct {
+	id       int32
+	inFlight bool
+	unread   bool // something that came from it has not been handed out
 }
 
 // heldPartition is what the broker's side of the session knows of a partition.
@@ -38,11 +44,12 @@ type heldPartition struct {
 
 // completedFetch holds records that the application has not been given, or an error that no poll has looked at.
 type completedFetch struct {
-	code      int16
-	partition int          // place in partitions
-	records   []edge.Slice // as the frame brought them; from next on they are retained
-	next      int
-	aborted   abortedRecords
+	code          int16
+	partition     int          // place in partitions
+	records       []edge.Slice // as the frame brought them; from next on they are retained
+	next          int
+	highWatermark int64
+	aborted       abortedRecords
 	FetchAnswer
 }
 
@@ -124,12 +131,13 @@ func (c *Consumer) discard(p *readPartition) {
 }
 
 func (c *Consumer) node(id int32) *fetchNode {
-	for i := range c.nodes {
-		if c.nodes[i].id == id {
+	for i := range c.nodeStates {
+		if c.nodeStates[i].id == id {
 			return &c.nodes[i]
 		}
 	}
-	c.nodes = append(c.nodes, fetchNode{id: id})
+	c.nodes = append(c.nodes, fetchNode{id: id, place: len(c.nodes)})
+	c.nodeStates = append(c.nodeStates, nodeState{id: id})
 	return &c.nodes[len(c.nodes)-1]
 }
 
@@ -196,11 +204,11 @@ func (c *Consumer) sendFetches() {
 		c.place()
 	}
 	c.noteUnread()
-	for i := range c.nodes {
-		n := &c.nodes[i]
-		if n.inFlight || n.unread {
+	for i, state := range c.nodeStates {
+		if state.inFlight || state.unread {
 			continue
 		}
+		n := &c.nodes[i]
 		n.wanted = n.wanted[:0]
 		for _, at := range n.partitions {
 			if c.fetchable(&c.partitions[at]) {
@@ -218,13 +226,14 @@ func (c *Consumer) sendFetches() {
 
 // noteUnread finds the brokers that lead what waits to be handed out.
 func (c *Consumer) noteUnread() {
-	for i := range c.nodes {
-		c.nodes[i].unread = false
+	for i := range c.nodeStates {
+		c.nodeStates[i].unread = false
 	}
 	for i := range c.completed {
 		if p := &c.partitions[c.completed[i].partition]; p.assigned && p.state == positionValid {
 			if from := c.readFrom(p); from >= 0 {
-				c.node(from).unread = true
+				place := c.node(from).place
+				c.nodeStates[place].unread = true
 			}
 		}
 	}
@@ -280,7 +289,7 @@ func (c *Consumer) fetch(n *fetchNode, to *peer) {
 	c.forgotten(n, r)
 	c.turn++
 	c.stats.Fetches++
-	n.inFlight, n.asked = true, c.net.now
+	c.nodeStates[n.place].inFlight, n.asked = true, c.net.now
 	net := &c.net
 	net.correlation++
 	head := wire.RequestHeader{Key: wire.KeyFetch, Version: version, CorrelationID: net.correlation, ClientID: net.clientID, HasClientID: true}
@@ -324,7 +333,7 @@ func (c *Consumer) forgotten(n *fetchNode, r *wire.FetchRequest) {
 func (c *Consumer) fetchLost(from *peer) {
 	n := c.node(from.id)
 	// The session may live on: close it while opening another.
-	n.inFlight, n.epoch = false, 0
+	c.nodeStates[n.place].inFlight, n.epoch = false, 0
 	for i := range n.held {
 		if p := &c.partitions[i]; n.held[i].in && p.replica >= 0 {
 			p.replica, c.placedAs = -1, neverPlaced
@@ -336,7 +345,7 @@ func (c *Consumer) fetchLost(from *peer) {
 // rest of its head.
 func (c *Consumer) fetched(from *peer, r *call, body []byte, frame *edge.Buffer) bool {
 	n := c.node(from.id)
-	n.inFlight = false
+	c.nodeStates[n.place].inFlight = false
 	resp := &c.response
 	resp.Reset(r.version)
 	head, _, _ := frame.Pieces()
@@ -426,6 +435,10 @@ func (c *Consumer) fetchedPartition(n *fetchNode, p *readPartition, a *wire.Fetc
 	}
 	p.buffered = true
 	c.complete(n, at, a.Slices)
+	c.completed[len(c.completed)-1].highWatermark = a.HighWatermark
+	if c.cfg.BulkPause > 0 {
+		c.bulk.fetched(a.Slices)
+	}
 	if c.committedOnly() {
 		c.completed[len(c.completed)-1].aborted.take(a.AbortedTransactions)
 	}

@@ -31,6 +31,7 @@ func (c *Consumer) collect() (records int) {
 			n, exhausted = c.handOut(p, f, limit-records)
 		}
 		records += n
+		c.bulk.behind = c.bulk.behind || p.position < f.highWatermark
 		if !exhausted {
 			break
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -119,7 +120,10 @@ type network struct {
 	wall clock.Wall
 	out  *edge.Effects
 
-	peers       []*peer // those of bootstrap.servers come first, and are soon out of use
+	peers []*peer // those of bootstrap.servers come first, and are soon out of use
+	// ids and conns repeat two fields of the peers, so that a search reads a few cache lines and not one for each peer.
+	ids         []int32
+	conns       []edge.ConnID // 0 unless connected
 	dials       edge.DialID
 	correlation int32
 
@@ -194,18 +198,16 @@ func (n *network) written(p *peer) {
 }
 
 func (n *network) byConn(c edge.ConnID) *peer {
-	for i := len(n.peers) - 1; i >= 0; i-- {
-		if p := n.peers[i]; p.conn == c && p.state >= peerGreeting {
-			return p
-		}
+	if i := slices.Index(n.conns, c); i >= 0 && n.peers[i].state >= peerGreeting {
+		return n.peers[i]
 	}
 	return nil
 }
 
 // find returns the peer with that id, or nil.
 func (n *network) find(id int32) *peer {
-	for i := len(n.peers) - 1; i >= 0; i-- {
-		if n.peers[i].id == id {
+	for i, known := range slices.Backward(n.ids) {
+		if known == id {
 			return n.peers[i]
 		}
 	}
@@ -225,6 +227,7 @@ func (n *network) address(id int32, host string, port int32) {
 		panic(fmt.Sprintf("client: %d brokers", len(n.peers)))
 	}
 	n.peers = append(n.peers, &peer{index: uint32(len(n.peers)), id: id, host: host, port: port, callsDue: clock.Never})
+	n.ids, n.conns = append(n.ids, id), append(n.conns, 0)
 }
 
 // ready tells whether a request can be sent now; if not for want of a
@@ -292,6 +295,7 @@ func (n *network) greet(p *peer, c edge.ConnID) {
 	i := p.index
 	n.timers.Cancel(timer.ID{Owner: ownerNetwork, Kind: timerSetup, A: i})
 	p.conn, p.state, p.setupFailures, p.lastUsed = c, peerGreeting, 0, n.now
+	n.conns[i] = c
 	n.sendApiVersions(p, apiVersionsVersion)
 	if n.common.ConnectionsMaxIdleMillis >= 0 {
 		n.timers.Set(timer.ID{Owner: ownerNetwork, Kind: timerIdle, A: i}, n.now.Add(millis(n.common.ConnectionsMaxIdleMillis)))
@@ -313,6 +317,7 @@ func (n *network) drop(p *peer, timedOut bool) {
 	}
 	calls := p.calls
 	p.calls, p.writing, p.conn, p.dial, p.state = nil, false, 0, 0, peerIdle
+	n.conns[i] = 0
 	p.attemptAt = n.now // as Java's lastConnectAttemptMs: the wait begins with the end
 	p.retryAt = n.now.Add(n.backoff(n.common.ReconnectBackoffMillis, n.common.ReconnectBackoffMaxMillis, p.failures))
 	p.failures++

@@ -92,6 +92,12 @@ func (c *Consumer) maintainPositions() {
 		return
 	}
 	c.askCommitted()
+	c.unsettled = c.unsettled[:0]
+	for i := range c.partitions {
+		if p := &c.partitions[i]; p.assigned && p.asking == 0 && (p.state == positionResetting || p.state == positionValidating) {
+			c.unsettled = append(c.unsettled, int32(i))
+		}
+	}
 	for i := range c.meta.brokers {
 		id := c.meta.brokers[i].id
 		c.list(id, c.of(id, positionResetting), c.resetTimestamp(), callListOffsets)
@@ -99,10 +105,10 @@ func (c *Consumer) maintainPositions() {
 	}
 }
 
-// of returns the assigned partitions in a state that a broker leads and that
+// of returns the unsettled partitions in a state that a broker leads and that
 // may be asked about now.
 func (c *Consumer) of(leader int32, state positionState) (out []place) {
-	for i := range c.partitions {
+	for _, i := range c.unsettled {
 		p := &c.partitions[i]
 		if !p.assigned || p.asking != 0 || p.state != state || p.retryAt > c.net.now {
 			continue
@@ -164,18 +170,19 @@ func (c *Consumer) list(leader int32, about []place, timestamp int64, kind uint8
 // askEnds asks for the ends of all assigned partitions, as monitoring does.
 func (c *Consumer) askEnds() {
 	c.set(timerEnds, c.net.now.Add(c.cfg.Ends))
-	if c.app == appClosing || c.app == appClosed {
+	if c.app == appClosing || c.app == appClosed || c.cfg.SkipEnds != nil && c.cfg.SkipEnds() {
 		return
+	}
+	byLeader := map[int32][]place{}
+	for k := range c.partitions {
+		if p := &c.partitions[k]; p.assigned {
+			leader := c.meta.partition(int(p.topic), p.number).leader
+			byLeader[leader] = append(byLeader[leader], place{p.topic, p.number})
+		}
 	}
 	for i := range c.meta.brokers {
 		id := c.meta.brokers[i].id
-		var about []place
-		for k := range c.partitions {
-			if p := &c.partitions[k]; p.assigned && c.meta.partition(int(p.topic), p.number).leader == id {
-				about = append(about, place{p.topic, p.number})
-			}
-		}
-		c.list(id, about, listLatest, callListEnds)
+		c.list(id, byLeader[id], listLatest, callListEnds)
 	}
 }
 

@@ -146,6 +146,9 @@ func (d *Disk) surviveJournal() {
 	}
 	for i := range d.journal {
 		op := &d.journal[i]
+		if op.n == 0 {
+			continue
+		}
 		keep := mode == 1 || mode > 1 && d.oneIn(2)
 		if keep && !op.sharesEntry(lost) {
 			d.makeStable(op)
@@ -156,7 +159,7 @@ func (d *Disk) surviveJournal() {
 	for i := range d.journal {
 		d.forgetMeta(&d.journal[i])
 	}
-	d.journal = d.journal[:0]
+	d.journal, d.journalHead = d.journal[:0], 0
 }
 
 // surviveTree makes the stable entries the current ones, from the top down.

@@ -92,10 +92,11 @@ type Disk struct {
 	used    int64                    // bytes of all files that have not been freed
 	open    table[edge.FileID, node] // open files, whose ids are never used twice within a boot
 
-	journal    []metaOp // directory changes that are not stable yet, oldest first
-	journalSeq uint64
-	dirty      dirtyList
-	cache      pageCache
+	journal     []metaOp // directory changes that are not stable yet, oldest first
+	journalHead int      // index of the oldest; some behind it may be stable already
+	journalSeq  uint64
+	dirty       dirtyList
+	cache       pageCache
 
 	ended   *pendingOp // for reuse, each with the next one
 	queues  queueTable
@@ -113,7 +114,7 @@ type Disk struct {
 	faults     faults
 	archive    *Archive
 	scratch    []extent
-	needed     []bool        // of syncDir: which changes of the journal
+	needed     []int         // of syncDir: which changes of the journal
 	need       []entryChange // and what they change
 	generators func(path string) Generator
 }

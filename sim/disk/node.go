@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,7 +16,8 @@ type node struct {
 	isDir bool
 	refs  int32
 
-	cur, stable []entry // of a directory, in name order
+	cur, stable []entry  // of a directory, in name order
+	unstable    []uint64 // of a directory: the numbers of its changes in the journal, oldest first
 
 	// Of a file: the current contents are the extents; undoing the changes
 	// from the last to the first gives the contents on stable storage.
@@ -52,7 +54,7 @@ type entry struct {
 type metaOp struct {
 	seq     uint64
 	at      clock.Instant
-	n       int
+	n       int // 0 once the change has become stable ahead of older ones
 	changes [2]entryChange
 }
 
@@ -109,7 +111,7 @@ func (d *Disk) drop(n *node) {
 	if cap(n.extents) > extentsKept {
 		n.extents = nil
 	}
-	*n = node{cur: n.cur[:0], stable: n.stable[:0], extents: n.extents[:0], pending: emptyChanges(n.pending), hot: n.hot[:0]}
+	*n = node{cur: n.cur[:0], stable: n.stable[:0], unstable: n.unstable[:0], extents: n.extents[:0], pending: emptyChanges(n.pending), hot: n.hot[:0]}
 	if len(d.freed) < nodesKept {
 		d.freed = append(d.freed, n)
 	}
@@ -187,7 +189,9 @@ func (d *Disk) link(at clock.Instant, changes ...entryChange) {
 		if c.target != nil {
 			c.target.refs++
 		}
-		op.changes[i] = c
+		if op.changes[i] = c; i == 0 || c.dir != changes[0].dir {
+			c.dir.unstable = append(c.dir.unstable, op.seq)
+		}
 	}
 	d.journal = append(d.journal, op)
 	for _, c := range changes {
@@ -205,12 +209,18 @@ func (d *Disk) makeStable(op *metaOp) {
 // forgetMeta gives back what a journalled change refers to.
 func (d *Disk) forgetMeta(op *metaOp) {
 	for _, c := range op.changes[:op.n] {
+		switch i, found := slices.BinarySearch(c.dir.unstable, op.seq); {
+		case found && i == 0 && len(c.dir.unstable) > 1:
+			c.dir.unstable = c.dir.unstable[1:]
+		case found:
+			c.dir.unstable = slices.Delete(c.dir.unstable, i, i+1)
+		}
 		if c.target != nil {
 			d.drop(c.target)
 		}
 		d.drop(c.dir)
 	}
-	*op = metaOp{}
+	*op = metaOp{seq: op.seq}
 }
 
 // syncDir makes the entries of one directory stable, as they were at change
@@ -218,38 +228,49 @@ func (d *Disk) forgetMeta(op *metaOp) {
 // depends on in the other one.
 func (d *Disk) syncDir(dir *node, upTo uint64) {
 	dir.refs++
-	needed := slices.Grow(d.needed[:0], len(d.journal))[:len(d.journal)]
-	clear(needed)
-	need := d.need[:0] // of other directories: all changes of this one are
-	first := len(d.journal)
-	for i := first - 1; i >= 0; i-- {
+	// From the newest change back. The other directories' changes are looked at only behind such a rename.
+	needed, need := d.needed[:0], d.need[:0]
+	own := len(dir.unstable) - 1
+	for i := len(d.journal) - 1; i >= d.journalHead && (own >= 0 || len(need) > 0); i-- {
+		if len(need) == 0 {
+			i, _ = slices.BinarySearchFunc(d.journal, dir.unstable[own], func(op metaOp, seq uint64) int { return cmp.Compare(op.seq, seq) })
+		}
 		op := &d.journal[i]
-		if op.seq > upTo || !op.touches(dir) && !op.sharesEntry(need) {
+		touches := own >= 0 && op.seq == dir.unstable[own]
+		if touches {
+			own--
+		}
+		if op.seq > upTo || !touches && !op.sharesEntry(need) {
 			continue
 		}
-		needed[i], first = true, i
+		needed = append(needed, i)
 		for _, c := range op.changes[:op.n] {
 			if c.dir != dir {
 				need = append(need, c)
 			}
 		}
 	}
-	keep := first
-	for i := first; i < len(d.journal); i++ {
-		op := &d.journal[i]
-		if !needed[i] {
-			d.journal[keep] = *op
-			keep++
-			continue
-		}
-		d.makeStable(op)
-		d.forgetMeta(op)
+	for _, i := range slices.Backward(needed) {
+		d.makeStable(&d.journal[i])
+		d.forgetMeta(&d.journal[i])
 	}
-	clear(d.journal[keep:])
-	d.journal = d.journal[:keep]
+	d.trimJournal()
 	clear(need)
 	d.needed, d.need = needed, need
 	d.drop(dir)
+}
+
+// trimJournal takes stable changes off both ends of the journal.
+func (d *Disk) trimJournal() {
+	for len(d.journal) > d.journalHead && d.journal[len(d.journal)-1].n == 0 {
+		d.journal = d.journal[:len(d.journal)-1]
+	}
+	for d.journalHead < len(d.journal) && d.journal[d.journalHead].n == 0 {
+		d.journalHead++
+	}
+	if d.journalHead > len(d.journal)/2 || d.journalHead == len(d.journal) {
+		d.journal, d.journalHead = slices.Delete(d.journal, 0, d.journalHead), 0
+	}
 }
 
 // commitJournal makes all entries stable, as the filesystem does by itself.
@@ -258,11 +279,7 @@ func (d *Disk) commitJournal() {
 		d.makeStable(&d.journal[i])
 		d.forgetMeta(&d.journal[i])
 	}
-	d.journal = d.journal[:0]
-}
-
-func (op *metaOp) touches(dir *node) bool {
-	return op.changes[0].dir == dir || op.n == 2 && op.changes[1].dir == dir
+	d.journal, d.journalHead = d.journal[:0], 0
 }
 
 func (op *metaOp) sharesEntry(list []entryChange) bool {

@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -28,7 +27,7 @@ func (d *Disk) start(now clock.Instant, p *pendingOp) {
 		if n := d.lookup(p.op.Path); n != nil && n.isDir {
 			n.refs++
 			p.node, p.upTo = n, d.journalSeq
-			if slices.ContainsFunc(d.journal, func(op metaOp) bool { return op.touches(n) }) {
+			if len(n.unstable) > 0 {
 				end = d.device(now, p, d.cfg.WriteLatency, page)
 			}
 		}
@@ -126,7 +125,7 @@ func (d *Disk) spread(latency time.Duration) time.Duration {
 func (d *Disk) flushAt() clock.Instant {
 	at := clock.Never
 	if len(d.journal) > 0 && d.cfg.JournalCommit > 0 {
-		at = d.journal[0].at.Add(d.cfg.JournalCommit)
+		at = d.journal[d.journalHead].at.Add(d.cfg.JournalCommit)
 	}
 	if n := d.dirty.head; n != nil {
 		at = min(at, n.flushAt)
@@ -155,7 +154,7 @@ func (d *Disk) tickAfter(t clock.Instant) clock.Instant {
 
 // flush is one waking of the flusher, or one commit of the journal.
 func (d *Disk) flush(at clock.Instant) {
-	if len(d.journal) > 0 && d.cfg.JournalCommit > 0 && d.journal[0].at.Add(d.cfg.JournalCommit) <= at {
+	if len(d.journal) > 0 && d.cfg.JournalCommit > 0 && d.journal[d.journalHead].at.Add(d.cfg.JournalCommit) <= at {
 		d.commitJournal()
 	}
 	for n := d.dirty.head; n != nil && n.flushAt <= at; n = d.dirty.head {

@@ -27,8 +27,9 @@ type seenBatch struct {
 // batchesKept is how many batches of a partition are remembered. A follower
 // that lags by more is compared at the end only (CompareContents).
 const (
-	batchesKept     = 512
-	batchesKeptBits = 9
+	batchesKept        = 512
+	batchesKeptBits    = 9
+	batchesKeptAtFirst = 4
 )
 
 // wrote looks at the batches that a step writes. The CRC covers all of a batch
@@ -109,9 +110,6 @@ func (c *Checker) wroteBatches(n *nodeState, l *ledger, b []byte) {
 	if l.compact {
 		return // a follower may get batches that its leader has thinned out
 	}
-	if l.batches == nil {
-		l.batches = make([]seenBatch, batchesKept)
-	}
 	for len(b) > 0 {
 		batch, rest := record.Split(b)
 		if batch == nil {
@@ -120,7 +118,7 @@ func (c *Checker) wroteBatches(n *nodeState, l *ledger, b []byte) {
 		}
 		header := batch[:record.HeaderBytes]
 		seen := seenBatch{base: header.BaseOffset(), epoch: header.LeaderEpoch(), delta: header.LastOffsetDelta(), crc: header.CRC(), used: true}
-		was := &l.batches[slotOf(seen.base)]
+		was := l.slotFor(seen.base)
 		switch {
 		case !was.used || was.base != seen.base || was.epoch != seen.epoch:
 			*was = seen
@@ -129,6 +127,26 @@ func (c *Checker) wroteBatches(n *nodeState, l *ledger, b []byte) {
 				n.Name, seen.base, seen.base+int64(seen.delta), seen.epoch, seen.crc, was.base+int64(was.delta), was.crc)
 		}
 		b = rest
+	}
+}
+
+// slotFor is where a batch is remembered. The table doubles, up to batchesKept, rather than forget one.
+func (l *ledger) slotFor(base int64) *seenBatch {
+	if l.batches == nil {
+		l.batches = make([]seenBatch, batchesKeptAtFirst)
+	}
+	for {
+		slot := &l.batches[slotOf(base)&uint64(len(l.batches)-1)]
+		if !slot.used || slot.base == base || len(l.batches) == batchesKept {
+			return slot
+		}
+		larger := make([]seenBatch, 2*len(l.batches))
+		for _, b := range l.batches {
+			if b.used {
+				larger[slotOf(b.base)&uint64(len(larger)-1)] = b
+			}
+		}
+		l.batches = larger
 	}
 }
 

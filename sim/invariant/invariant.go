@@ -115,7 +115,7 @@ type Checker struct {
 
 	ledgers []*ledger // in the order in which they were first seen
 	byTopic map[ledgerKey]*ledger
-	byName  []topicLedgers
+	byName  map[string][]*ledger // of the topic that has the name now, by partition
 
 	// upheavals counts, from 1, what may set a rule against a replica that has not itself
 	// moved: metadata, and other replicas that begin a life or lose what they had.
@@ -150,8 +150,10 @@ type nodeState struct {
 	bootAt  int64        // broker epoch that was registered when this life began
 	acts    bool         // registered in this life, and knows it
 	image   *meta.Image  // the broker's, when last seen
-	files   map[edge.FileID]logFile
-	met     []metReplica // in this life, by the number of its log
+	// equal is the last of its images that was found equal to another node's, and that one.
+	equal [2]*meta.Image
+	files map[edge.FileID]logFile
+	met   []metReplica // in this life, by the number of its log
 
 	role    controller.Role
 	term    int32
@@ -174,7 +176,7 @@ func New(cfg Config, node func(netsim.HostID) *broker.Node) *Checker {
 		cfg.SweepEvery = SweepEveryDefault
 	}
 	c := &Checker{
-		cfg: cfg, node: node, byTopic: make(map[ledgerKey]*ledger),
+		cfg: cfg, node: node, byTopic: make(map[ledgerKey]*ledger), byName: make(map[string][]*ledger),
 		newest: meta.Empty(), upheavals: 1, nextSweep: cfg.SweepEvery,
 	}
 	for i, node := range cfg.Nodes {

@@ -68,7 +68,7 @@ func TestLeadsAreTold(t *testing.T) {
 	for h := netsim.HostID(3); h < clientHost; h++ {
 		n := o.k.checker.nodes[h]
 		for _, p := range n.process.Partitions().Partitions() {
-			if o.k.checker.remembered(n, p) != &o.k.checker.ledger(p.Key(), p.TopicID()).replicas[n.place] {
+			if o.k.checker.remembered(n, p) != o.k.checker.ledger(p.Key(), p.TopicID()).on(n) {
 				t.Errorf("%s: what is remembered of %v is another replica's", n.Name, p.Key())
 			}
 		}

@@ -73,7 +73,7 @@ func at(role partition.Role, end, hw int64) view {
 }
 
 // see lets broker id be as v.
-func (s *stage) see(id int32, v view) { s.observe(&s.l.replicas[id-1], &v) }
+func (s *stage) see(id int32, v view) { s.observe(s.l.on(s.nodes[id-1]), &v) }
 
 // committed brings brokers 1 and 2 to an end of 20, committed up to 20.
 func (s *stage) commit() *stage {

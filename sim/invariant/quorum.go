@@ -96,7 +96,10 @@ func (c *Checker) sameImage(n *nodeState, image *meta.Image) {
 	switch {
 	case *kept == nil || (*kept).Offset < image.Offset:
 		*kept = image
-	case (*kept).Offset == image.Offset && *kept != image && !(*kept).Equal(image):
+	case (*kept).Offset != image.Offset || *kept == image:
+	case image.EqualGiven(*kept, n.equal[0], n.equal[1]):
+		n.equal = [2]*meta.Image{image, *kept}
+	default:
 		c.violated(ruleSameImage, nil, "%s has an image with hash %016x at offset %d, epoch %d; another node had %016x, epoch %d",
 			n.Name, image.Hash(), image.Offset, image.Epoch, (*kept).Hash(), (*kept).Epoch)
 	}

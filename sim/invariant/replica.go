@@ -32,8 +32,25 @@ type ledger struct {
 	unsure    bool        // a leader whose data was changed has gone on from there
 	floor     int32       // leader epochs below it ended in an unclean election
 	resets    int         // of the committed end
-	replicas  []replica   // by node
-	batches   []seenBatch // by a hash of the base offset; made with the first write
+	replicas  []*replica  // of the nodes that have had one, in the order of the nodes
+	batches   []seenBatch // by a hash of the base offset; it grows with the writes
+}
+
+// on returns what is remembered of a node's replica, which may be nothing yet.
+func (l *ledger) on(n *nodeState) *replica {
+	i := 0
+	for ; i < len(l.replicas) && l.replicas[i].node.place <= n.place; i++ {
+		if l.replicas[i].node == n {
+			return l.replicas[i]
+		}
+	}
+	l.replicas = slices.Insert(l.replicas, i, &replica{ledger: l, node: n})
+	return l.replicas[i]
+}
+
+// has reports whether anything is remembered of a replica on a node.
+func (l *ledger) has(n *nodeState) bool {
+	return slices.ContainsFunc(l.replicas, func(r *replica) bool { return r.node == n })
 }
 
 const leadersKept = 8
@@ -109,36 +126,21 @@ func (v *view) of(p *partition.Partition) {
 	v.stable, v.appendEnd, v.maximalISR = l.LastStableOffset(), l.AppendEnd(), p.MaximalISR()
 }
 
-// topicLedgers are those of the topic that has a name now, by partition. There
-// are few topics, and what is asked for most often is one of them: looking
-// through their names costs less than hashing one.
-type topicLedgers struct {
-	name       string
-	partitions []*ledger
-}
-
 // named returns the ledger of the partition that has the name, or nil.
 func (c *Checker) named(topic string, index int32) *ledger {
-	for i := range c.byName {
-		if t := &c.byName[i]; t.name == topic && int(index) < len(t.partitions) {
-			return t.partitions[index]
-		}
+	if partitions := c.byName[topic]; int(index) < len(partitions) {
+		return partitions[index]
 	}
 	return nil
 }
 
 // setNamed gives a name to a ledger, or to none.
 func (c *Checker) setNamed(key log.Partition, l *ledger) {
-	at := slices.IndexFunc(c.byName, func(t topicLedgers) bool { return t.name == key.Topic })
-	if at < 0 {
-		at = len(c.byName)
-		c.byName = append(c.byName, topicLedgers{name: key.Topic})
+	partitions := c.byName[key.Topic]
+	for int(key.Index) >= len(partitions) {
+		partitions = append(partitions, nil)
 	}
-	t := &c.byName[at]
-	for int(key.Index) >= len(t.partitions) {
-		t.partitions = append(t.partitions, nil)
-	}
-	t.partitions[key.Index] = l
+	partitions[key.Index], c.byName[key.Topic] = l, partitions
 }
 
 // server returns a node by its id; nil for one that is not watched.
@@ -165,7 +167,7 @@ func (c *Checker) remembered(n *nodeState, p *partition.Partition) *replica {
 }
 
 func (c *Checker) meet(n *nodeState, p *partition.Partition) *replica {
-	r := &c.ledger(p.Key(), p.TopicID()).replicas[n.place]
+	r := c.ledger(p.Key(), p.TopicID()).on(n)
 	number := int(p.Log().Number())
 	for number >= len(n.met) {
 		n.met = append(n.met, metReplica{})
@@ -191,10 +193,7 @@ func (c *Checker) ledger(key log.Partition, id meta.TopicID) *ledger {
 	if l := c.byTopic[k]; l != nil {
 		return l
 	}
-	l := &ledger{key: key, id: id, minISR: 1, replicas: make([]replica, len(c.nodes))}
-	for i := range l.replicas {
-		l.replicas[i].ledger, l.replicas[i].node = l, c.nodes[i]
-	}
+	l := &ledger{key: key, id: id, minISR: 1}
 	l.compact = c.cfg.Compacted != nil && c.cfg.Compacted(key.Topic)
 	if c.cfg.MinInsyncReplicas != nil {
 		l.minISR = c.cfg.MinInsyncReplicas(key.Topic)
@@ -442,10 +441,13 @@ func (c *Checker) epochRecorded(l *ledger, n *nodeState, v *view) {
 func (c *Checker) belowISREnds(l *ledger, n *nodeState, v *view) {
 	for _, id := range v.maximalISR {
 		member := c.server(id)
-		if member == nil || l.replicas[member.place].removed {
+		if member == nil {
 			continue
 		}
-		r := &l.replicas[member.place]
+		r := l.on(member)
+		if r.removed {
+			continue
+		}
 		if v.hw > r.written.peak {
 			c.violated(ruleBelowISREnds, l, "leader %s at leader epoch %d: high watermark %d, but in-sync replica %s has never held more than %d",
 				n.Name, v.leaderEpoch, v.hw, member.Name, r.written.peak)
@@ -501,8 +503,8 @@ func (c *Checker) membersHold(l *ledger) {
 		return
 	}
 	for _, id := range l.reg.ISR {
-		if n := c.server(id); n != nil && l.replicas[n.place].view.end < l.committed {
-			c.memberHolds(&l.replicas[n.place])
+		if n := c.server(id); n != nil && l.on(n).view.end < l.committed {
+			c.memberHolds(l.on(n))
 		}
 	}
 }

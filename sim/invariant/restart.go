@@ -32,7 +32,7 @@ func (c *Checker) died(n *nodeState, process *broker.Node) {
 	n.death.clean = process.Logs().Stopped()
 	for _, g := range process.Logs().Logs() {
 		if l := c.named(g.Partition().Topic, g.Partition().Index); l != nil && l.id == g.TopicID() && !c.cfg.ProducersExpire {
-			l.replicas[n.place].left = remembrance{producersOf(g.Producers()), true}
+			l.on(n).left = remembrance{producersOf(g.Producers()), true}
 		}
 	}
 }
@@ -48,7 +48,10 @@ func (c *Checker) comesBack(n *nodeState, process *broker.Node) {
 		return
 	}
 	for _, l := range c.ledgers {
-		r := &l.replicas[n.place]
+		if !l.has(n) {
+			continue
+		}
+		r := l.on(n)
 		if r.life != n.opened || r.removed || !r.view.usable {
 			continue // a stray, or cut or created anew when the process ended
 		}

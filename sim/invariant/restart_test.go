@@ -36,7 +36,7 @@ func TestRestartRules(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newStage(nil)
 			s.see(2, with(at(partition.Follower, 20, 12), func(v *view) { v.start, v.flushed = 3, 15 }))
-			r := &s.l.replicas[1]
+			r := s.l.on(s.nodes[1])
 			r.left = remembrance{7, true}
 			s.survives(r, tt.how, tt.back)
 			s.expect(t, tt.want...)
@@ -46,9 +46,9 @@ func TestRestartRules(t *testing.T) {
 
 func TestRecreatedTopicHasItsOwnLog(t *testing.T) {
 	s := newStage(nil)
-	s.ownLog(&s.l.replicas[1], stageTopic, stageTopic)
+	s.ownLog(s.l.on(s.nodes[1]), stageTopic, stageTopic)
 	s.expect(t)
-	s.ownLog(&s.l.replicas[1], stageTopic, meta.TopicID{8})
+	s.ownLog(s.l.on(s.nodes[1]), stageTopic, meta.TopicID{8})
 	s.expect(t, ruleOwnLog)
 }
 
@@ -63,7 +63,7 @@ func TestLeaderKeepsItsHighWatermark(t *testing.T) {
 	} {
 		s := newStage(nil)
 		s.see(2, at(partition.Follower, 20, 12))
-		was, v := s.l.replicas[1].view, at(partition.Leader, tt.end, tt.hw)
+		was, v := s.l.on(s.nodes[1]).view, at(partition.Leader, tt.end, tt.hw)
 		s.markTakenOver(s.l, s.nodes[1], &was, &v)
 		s.expect(t, tt.want...)
 	}
@@ -82,7 +82,7 @@ func TestAcksAreNotKeptBack(t *testing.T) {
 	} {
 		s := newStage(nil)
 		v := at(tt.role, 20, 12)
-		s.waits(&s.l.replicas[1], &v, tt.awaited)
+		s.waits(s.l.on(s.nodes[1]), &v, tt.awaited)
 		s.expect(t, tt.want...)
 	}
 }
@@ -90,9 +90,9 @@ func TestAcksAreNotKeptBack(t *testing.T) {
 func TestTruncationForgetsProducers(t *testing.T) {
 	s := newStage(nil)
 	v := at(partition.Follower, 20, 12)
-	s.cutBack(&s.l.replicas[1], &v, []log.Producer{{ID: 1, LastOffset: 19}, {ID: 2, LastOffset: -1}})
+	s.cutBack(s.l.on(s.nodes[1]), &v, []log.Producer{{ID: 1, LastOffset: 19}, {ID: 2, LastOffset: -1}})
 	s.expect(t)
-	s.cutBack(&s.l.replicas[1], &v, []log.Producer{{ID: 1, LastOffset: 19}, {ID: 2, LastOffset: 20}})
+	s.cutBack(s.l.on(s.nodes[1]), &v, []log.Producer{{ID: 1, LastOffset: 19}, {ID: 2, LastOffset: 20}})
 	s.expect(t, ruleProducers)
 }
 

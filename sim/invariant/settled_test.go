@@ -47,12 +47,12 @@ func TestNothingIsPassedOver(t *testing.T) {
 				registered := &meta.Image{Offset: -1, Brokers: []*meta.Broker{{ID: int32(broker + 1), Epoch: 100}}}
 				both(func(s *stage) { s.brokerImage(s.nodes[n], registered) })
 			case 4:
-				both(func(s *stage) { s.l.replicas[n].remove() })
+				both(func(s *stage) { s.l.on(s.nodes[n]).remove() })
 				last[broker] = at(partition.Follower, 0, 0)
 			default:
 				v := &last[broker]
 				moveReplica(t, v, legal)
-				if r := &mine.l.replicas[broker]; r.settled == mine.upheavals && r.onlyAppends(v) {
+				if r := mine.l.on(mine.nodes[broker]); r.settled == mine.upheavals && r.onlyAppends(v) {
 					passed++
 				}
 				whole.upheavals++ // every look is the first after one

@@ -3,7 +3,6 @@ package invariant
 import (
 	"bytes"
 	"math"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/partition"
@@ -22,7 +21,7 @@ func (c *Checker) CompareContents(disks func(netsim.HostID) *disk.Disk, maxBytes
 	if c.quorumVoid || len(c.ledgers) == 0 {
 		return 0
 	}
-	files := make([][]disk.FileInfo, len(c.nodes))
+	files := make([]map[log.Partition][]disk.FileInfo, len(c.nodes))
 	for i, n := range c.nodes {
 		if d := disks(n.Host); d != nil && n.process != nil && !n.Controller {
 			files[i] = segments(d)
@@ -35,15 +34,17 @@ func (c *Checker) CompareContents(disks func(netsim.HostID) *disk.Disk, maxBytes
 		l := c.ledgers[c.rotation%len(c.ledgers)]
 		c.rotation++
 		var sides []contentSide
-		for i, n := range c.nodes {
-			p := c.comparable(l, n)
-			if p == nil || len(files[i]) == 0 {
-				continue
+		for _, r := range l.replicas {
+			n := r.node
+			if p := c.comparable(l, n); p != nil && len(files[n.place]) > 0 {
+				side := newContentSide(p, disks(n.Host), files[n.place][l.key])
+				side.name, side.compacted = n.Name, c.cfg.Compacted != nil && c.cfg.Compacted(l.key.Topic)
+				sides = append(sides, side)
 			}
-			side := contentSide{name: n.Name, start: p.StartOffset(), mark: p.HighWatermark(),
-				compacted: c.cfg.Compacted != nil && c.cfg.Compacted(l.key.Topic)}
-			maxBytes -= side.read(disks(n.Host), files[i], l.key, &c.window)
-			sides = append(sides, side)
+		}
+		c.summarizeOldBatches(l, sides)
+		for i := range sides {
+			maxBytes -= sides[i].read(&c.window)
 		}
 		if len(sides) > 0 && sides[0].compacted {
 			batches += c.sameNewest(l, sides)
@@ -69,11 +70,12 @@ func (c *Checker) CompareFiles(disks func(netsim.HostID) *disk.Disk) {
 	}
 }
 
-// segments lists the segments' files, in the order of their paths.
-func segments(d *disk.Disk) (files []disk.FileInfo) {
+// segments lists the segments' files of each partition, in the order of their paths.
+func segments(d *disk.Disk) map[log.Partition][]disk.FileInfo {
+	files := map[log.Partition][]disk.FileInfo{}
 	d.Walk(func(f disk.FileInfo) {
-		if _, ok := segmentOf(f.Path); ok {
-			files = append(files, f)
+		if key, ok := segmentOf(f.Path); ok {
+			files[key] = append(files[key], f)
 		}
 	})
 	return files
@@ -89,8 +91,9 @@ func (c *Checker) Stored(disks func(netsim.HostID) *disk.Disk, topic string, ind
 	for _, n := range c.nodes {
 		if p := c.comparable(l, n); p != nil && p.Role() == partition.Leader {
 			d := disks(n.Host)
-			side := contentSide{start: p.StartOffset(), mark: p.HighWatermark(), visit: visit}
-			side.read(d, segments(d), l.key, &c.window)
+			side := newContentSide(p, d, segments(d)[l.key])
+			side.visit = visit
+			side.read(&c.window)
 			return
 		}
 	}
@@ -100,10 +103,14 @@ func (c *Checker) Stored(disks func(netsim.HostID) *disk.Disk, topic string, ind
 type contentSide struct {
 	name        string
 	start, mark int64
-	stored      []storedBatch // below mark
+	disk        *disk.Disk
+	files       []disk.FileInfo
+	old         oldBatches
+	stored      []storedBatch // below mark, and not in old
 	flaw        string        // why reading ended before mark
 	compacted   bool
-	records     []storedRecord  // of a compacted log, in order
+	records     []storedRecord  // of a compacted log, in order for each key, without those that are certainly superseded
+	placeOfKey  map[string]int  // in records, of a key's last record unless that is transactional
 	open        map[int64][]int // by producer: the records that wait for a marker
 	visit       func(record.Batch)
 }
@@ -120,21 +127,27 @@ func (b *storedBatch) read() record.Batch { return b.header[:] }
 // larger: a segment may hold a gigabyte.
 const windowBytes = 1 << 20
 
-// read collects the batches from start to mark. window is memory to read into.
-func (s *contentSide) read(d *disk.Disk, files []disk.FileInfo, key log.Partition, window *[]byte) (bytes int64) {
-	prefix := key.String() + "/"
-	at := int64(-1) // the next offset, once there is one
-	for _, f := range files {
-		if strings.HasPrefix(f.Path, prefix) {
-			from := d.LastGenerated(f.Path)
-			if from > 0 { // history, perhaps terabytes of it: the comparison begins with its last batch
-				var header [record.HeaderBytes]byte
-				d.ContentsAt(f.Path, from, header[:])
-				s.start, s.stored, at = max(s.start, record.Batch(header[:]).BaseOffset()), s.stored[:0], -1
-			}
-			bytes += f.Size - from
-			at = s.readSegment(d, f.Path, from, at, window)
+// newContentSide is a replica whose files have not been read. Preloaded history may be terabytes, so the
+// comparison begins with its last batch.
+func newContentSide(p *partition.Partition, d *disk.Disk, files []disk.FileInfo) contentSide {
+	s := contentSide{start: p.StartOffset(), mark: p.HighWatermark(), disk: d, files: files}
+	for i, f := range files {
+		if from := d.LastGenerated(f.Path); from > 0 {
+			var header [record.HeaderBytes]byte
+			d.ContentsAt(f.Path, from, header[:])
+			s.start, s.files = max(s.start, record.Batch(header[:]).BaseOffset()), files[i:]
 		}
+	}
+	return s
+}
+
+// read collects the batches from start to mark. window is memory to read into.
+func (s *contentSide) read(window *[]byte) (bytes int64) {
+	at := int64(-1) // the next offset, once there is one
+	for _, f := range s.files {
+		from := s.disk.LastGenerated(f.Path)
+		bytes += f.Size - from
+		at = s.readSegment(s.disk, f.Path, from, at, window)
 	}
 	if at >= s.mark {
 		s.flaw = ""
@@ -211,7 +224,9 @@ func (s *contentSide) take(b record.Batch, at int64) int64 {
 	if at <= s.mark && s.visit != nil {
 		s.visit(b)
 	} else if at <= s.mark {
-		s.stored = append(s.stored, storedBatch{[record.HeaderBytes]byte(b), b.CheckCRC() != nil})
+		if stored := (storedBatch{[record.HeaderBytes]byte(b), b.CheckCRC() != nil}); !s.old.take(&stored) {
+			s.stored = append(s.stored, stored)
+		}
 	}
 	return at
 }
@@ -225,7 +240,7 @@ func (c *Checker) sameContents(l *ledger, sides []contentSide) (batches int64) {
 		low, mark = max(low, s.start), min(mark, s.mark)
 		if s.flaw != "" {
 			c.violated(ruleSameContents, l, "%s: high watermark %d, but on disk after %d batches from %d: %s",
-				s.name, s.mark, len(s.stored), s.start, s.flaw)
+				s.name, s.mark, s.old.count+int64(len(s.stored)), s.start, s.flaw)
 		}
 	}
 	var first []storedBatch
@@ -242,50 +257,22 @@ func (c *Checker) sameContents(l *ledger, sides []contentSide) (batches int64) {
 				c.violated(ruleSameContents, l, "%s: the batch at offset %d has a wrong CRC on disk", s.name, b.read().BaseOffset())
 			}
 		}
-		batches += int64(len(s.stored))
+		batches += s.old.count + int64(len(s.stored))
 		if i == 0 {
 			first = s.stored
 			c.sequences(l, s)
 			continue
 		}
 		c.checks++
-		if at := firstDifference(first, s.stored); at >= 0 {
+		if s.old.digest != sides[0].old.digest {
+			c.violated(ruleSameContents, l, "%s and %s differ between offsets %d and %d, below the high watermark %d",
+				sides[0].name, s.name, low, s.old.to, mark)
+		} else if at := firstDifference(first, s.stored); at >= 0 {
 			c.violated(ruleSameContents, l, "%s and %s differ in batch %d counted from offset %d, below the high watermark %d",
-				sides[0].name, s.name, at+1, low, mark)
+				sides[0].name, s.name, s.old.count+int64(at)+1, low, mark)
 		}
 	}
 	return batches
-}
-
-// sequences: in the committed log, a producer's epochs rise and, within one, each
-// batch continues the sequence of the one before: none twice, none missing. A
-// producer whose state the brokers have dropped (producer.id.expiration.ms) may
-// begin anywhere (KIP-360): a run that lasts longer than that must say so by
-// Config.ProducersExpire. Markers and plain producers have no sequence.
-func (c *Checker) sequences(l *ledger, s *contentSide) {
-	if c.cfg.ProducersExpire {
-		return
-	}
-	last := make(map[int64]record.Batch)
-	for i := range s.stored {
-		b := s.stored[i].read()
-		if b.ProducerID() < 0 || b.BaseSequence() < 0 {
-			continue
-		}
-		was := last[b.ProducerID()]
-		last[b.ProducerID()] = b
-		if was == nil {
-			continue
-		}
-		want := int32(0)
-		if b.ProducerEpoch() == was.ProducerEpoch() && was.LastSequence() != math.MaxInt32 {
-			want = was.LastSequence() + 1
-		}
-		if b.ProducerEpoch() < was.ProducerEpoch() || b.BaseSequence() != want {
-			c.violated(ruleSequences, l, "%s: producer %d, epoch %d, sequence %d at offset %d after epoch %d, sequence %d at offset %d",
-				s.name, b.ProducerID(), b.ProducerEpoch(), b.BaseSequence(), b.BaseOffset(), was.ProducerEpoch(), was.LastSequence(), was.LastOffset())
-		}
-	}
 }
 
 func firstDifference(a, b []storedBatch) int {
@@ -346,8 +333,25 @@ func (s *contentSide) keep(b record.Batch) error {
 			kept.producer, kept.committedAt = b.ProducerID(), noCommit
 			s.open[kept.producer] = append(s.open[kept.producer], len(s.records))
 		}
-		s.records = append(s.records, kept)
+		s.addRecord(kept)
 	}
+}
+
+// addRecord appends a record, or lets it replace the last one of its key where no comparison can need that one.
+func (s *contentSide) addRecord(r storedRecord) {
+	at, known := s.placeOfKey[r.key]
+	switch {
+	case r.committedAt == noCommit:
+		delete(s.placeOfKey, r.key)
+	case known && r.offset < s.old.commonMark:
+		s.records[at] = r
+		return
+	case s.placeOfKey == nil:
+		s.placeOfKey = map[string]int{r.key: len(s.records)}
+	default:
+		s.placeOfKey[r.key] = len(s.records)
+	}
+	s.records = append(s.records, r)
 }
 
 // sameNewest: replicas compact on their own, so that one may hold what another
@@ -360,10 +364,10 @@ func (c *Checker) sameNewest(l *ledger, sides []contentSide) (batches int64) {
 	for i := range sides {
 		s := &sides[i]
 		mark = min(mark, s.mark)
-		batches += int64(len(s.stored))
+		batches += s.old.count + int64(len(s.stored))
 		if s.flaw != "" {
 			c.violated(ruleSameContents, l, "%s: high watermark %d, but on disk after %d batches from %d: %s",
-				s.name, s.mark, len(s.stored), s.start, s.flaw)
+				s.name, s.mark, s.old.count+int64(len(s.stored)), s.start, s.flaw)
 		}
 		for k := range s.stored {
 			if b := &s.stored[k]; b.bad {

@@ -77,7 +77,8 @@ func (c *Checker) epochCaches(l *ledger) {
 	}
 	var first *partition.Partition
 	var firstName string
-	for _, n := range c.nodes {
+	for _, r := range l.replicas {
+		n := r.node
 		p := c.comparable(l, n)
 		if p == nil {
 			continue

@@ -2,6 +2,7 @@ package simcluster
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -31,6 +32,7 @@ type FinalRead struct {
 	Auditor           int32            // its reader number
 	Partitions        [][]ReadProgress // by topic; none for dead-letter queues
 	compactionAuditor int32
+	begun             bool // the load is over, and the ends are needed
 }
 
 // ReadProgress is how far the final read of a partition has come.
@@ -63,6 +65,12 @@ func (c *Cluster) auditorConfig(identity client.Identity) client.ConsumerConfig 
 		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, Observer: c.FinalRead,
 	}
 	out.Earliest = func(p client.TopicPartition) int64 { return c.History.Partition(at(p)).Preloaded.End }
+	if c.ReadsInBulk() {
+		out.BulkPause, out.Settings.MaxPollRecords = bulkPause, math.MaxInt32
+		out.SkipEnds = func() bool {
+			return !c.FinalRead.begun && c.World.Now().Sub(history.Origin)%bulkEndsEvery >= listEndsEvery
+		}
+	}
 	if s.Grows() {
 		out.Settings.MetadataMaxAgeMillis = auditorMetadataMillis // it must learn of new partitions before the end
 	}
@@ -87,6 +95,9 @@ func (c *Cluster) compactionAuditorConfig(identity client.Identity) client.Consu
 	}
 	return out
 }
+
+// Begin says that everything has settled: from now on the auditors request every end each second.
+func (f *FinalRead) Begin() { f.begun = true }
 
 // readerOf is the auditor that does the final read of a topic.
 func (f *FinalRead) readerOf(topic int32) int32 {

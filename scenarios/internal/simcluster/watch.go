@@ -17,10 +17,17 @@ type metadata struct {
 	term      int32
 	// coordinatorChanged is when the leader of each partition of __consumer_offsets last changed.
 	coordinatorChanged map[int32]clock.Instant
+	brokerViews        map[netsim.HostID]*brokerView
+}
+
+// brokerView is the topics that the metadata checker has seen of one broker process, by topic index.
+type brokerView struct {
+	process int32
+	topics  []*meta.Topic
 }
 
 func newMetadata() metadata {
-	return metadata{committed: meta.Empty(), last: meta.Empty(), term: -1, coordinatorChanged: map[int32]clock.Instant{}}
+	return metadata{committed: meta.Empty(), last: meta.Empty(), term: -1, coordinatorChanged: map[int32]clock.Instant{}, brokerViews: map[netsim.HostID]*brokerView{}}
 }
 
 // coordinatorSince is a group's coordinator, and since when it has been that; 0 is from the start.
@@ -52,7 +59,7 @@ func (c *Cluster) observeController(now clock.Instant, host netsim.HostID) {
 		}
 	}
 	for _, t := range image.Topics {
-		if old := m.committed.Topic(t.Name); old != nil && old.ID == t.ID {
+		if old := m.committed.Topic(t.Name); old != nil && old != t && old.ID == t.ID {
 			c.compareTopic(now, old, t)
 		}
 	}
@@ -106,16 +113,26 @@ func (c *Cluster) compareTopic(now clock.Instant, old, t *meta.Topic) {
 // a version has one value.
 func (c *Cluster) observeBroker(host netsim.HostID, image *meta.Image) {
 	h, process := c.History, int32(host)<<12|int32(c.World.Boots(host)&0xfff)
+	view := c.metadata.brokerViews[host]
+	if view == nil || view.process != process {
+		view = &brokerView{process: process, topics: make([]*meta.Topic, len(h.Topics))}
+		c.metadata.brokerViews[host] = view
+	}
 	for t := range int32(len(h.Topics)) {
 		if h.Topics[t].Former >= 0 {
 			id, _ := identify(image, h.Topics[t].Name)
 			h.BrokerSees(c.Hosts[host].NodeID, t, id)
 		}
 		topic := image.Topic(h.Topics[t].Name)
-		if topic == nil || h.TopicIndex(topic.Name, topic.ID) != t {
+		before := view.topics[t]
+		if topic == nil || topic == before || h.TopicIndex(topic.Name, topic.ID) != t {
 			continue
 		}
+		view.topics[t] = topic
 		for i, p := range topic.Partitions {
+			if before != nil && i < len(before.Partitions) && before.Partitions[i] == p {
+				continue
+			}
 			version := lin.MetadataVersion{LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch}
 			h.Checkers.Metadata.Observed(process, history.At(t, int32(i)), version, hashOf(p), h.Event())
 		}
