@@ -32,6 +32,8 @@ type chartData struct {
 
 	Faults []chartFault `json:"faults"`
 	Curves []curves     `json:"curves"`
+
+	Timeline *Timeline `json:"timeline"` // nil for a real run
 }
 
 // maybe is a figure, or null where nothing was measured.
@@ -65,7 +67,7 @@ type curve struct {
 
 func newChartData(r *Result) chartData {
 	points, every := thin(r.Series, chartPointsMax)
-	d := chartData{Every: every, Faults: []chartFault{}, Curves: []curves{}}
+	d := chartData{Every: every, Faults: []chartFault{}, Curves: []curves{}, Timeline: r.Timeline}
 	failed := slices.ContainsFunc(points, func(p SeriesPoint) bool { return p.Errors != 0 })
 	for _, p := range points {
 		over := float64(min(every, r.Series[len(r.Series)-1].Second+1-p.Second)) // the last one may stand for fewer

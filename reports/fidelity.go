@@ -25,9 +25,13 @@ func (f *Fidelity) Notes() (notes []string) {
 		notes = append(notes, "This run predicts Windtunnel's broker (cluster.behavior). Apache Kafka is slower or less safe in places.")
 	}
 	for _, d := range f.NotModelled {
-		notes = append(notes, "Not modelled ("+d.Name+"), in Apache Kafka: "+strings.ReplaceAll(d.Kafka, "`", ""))
+		notes = append(notes, d.note())
 	}
 	return notes
+}
+
+func (d Difference) note() string {
+	return "Not modelled (" + d.Name + "), in Apache Kafka: " + strings.ReplaceAll(d.Kafka, "`", "")
 }
 
 func (t *terminal) fidelity(indent string, f *Fidelity) {

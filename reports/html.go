@@ -23,6 +23,12 @@ var pageCSS string
 //go:embed assets/page.js
 var pageJS string
 
+//go:embed assets/timeline.css
+var timelineCSS string
+
+//go:embed assets/timeline.js
+var timelineJS string
+
 // Every page is a copy of uPlot, so every page carries its licence.
 var uplotJS, uplotCSS, uplotLicence = uplot.JS, uplot.CSS, uplot.License
 
@@ -56,6 +62,10 @@ type pageView struct {
 	Icon, Verdict  string
 	Seed           string
 	Lede           string
+	Notes          []string // about fidelity
+	NotModelled    []tile
+	Causes         []causeRow
+	CausesMore     int
 	Tiles          []tile
 	ClaimsHeld     string
 	Claims         []markedRow
@@ -80,9 +90,9 @@ type pageView struct {
 	SeriesRows     []seriesRow
 	Data           chartData
 
-	CSS, UplotCSS template.CSS
-	JS, UplotJS   template.JS
-	UplotVersion  string
+	CSS, TimelineCSS, UplotCSS template.CSS
+	JS, TimelineJS, UplotJS    template.JS
+	UplotVersion               string
 }
 
 // tile is a figure with its name; Bad colours it.
@@ -117,7 +127,7 @@ func newAnomalyRow(a *Anomaly) anomalyRow {
 	row := anomalyRow{Kind: a.Kind, Text: strings.TrimSpace(strings.TrimPrefix(a.sentence(), a.Kind))}
 	claim, event, picture := "", "", ""
 	if a.Claim != "" {
-		claim = "contradicts " + a.Claim
+		claim = "violates " + a.Claim
 	}
 	if a.Event > 0 {
 		event = "at " + clockText(a.AtSeconds) + ", event " + count(int64(a.Event))
@@ -146,7 +156,7 @@ type seriesRow struct{ Cells []string }
 func newPageView(r *Result) *pageView {
 	v := &pageView{
 		R: r, Icon: r.Verdict.mark().sign, Verdict: strings.ToUpper(string(r.Verdict)), Seed: SeedText(r.Seed),
-		CSS: template.CSS(pageCSS), UplotCSS: template.CSS(uplotCSS),
+		CSS: template.CSS(pageCSS), TimelineCSS: template.CSS(timelineCSS), UplotCSS: template.CSS(uplotCSS), TimelineJS: template.JS(timelineJS),
 		JS: template.JS(pageJS), UplotJS: template.JS("/*\n" + uplotLicence + "*/\n" + uplotJS), UplotVersion: uplotVersion,
 	}
 	speed := speedText(r.VirtualSeconds, r.CPUSeconds)
@@ -158,6 +168,8 @@ func newPageView(r *Result) *pageView {
 	if r.Real {
 		v.Lede = secondsText(r.VirtualSeconds) + " on real processes"
 	}
+	v.fidelity(r.Fidelity)
+	v.causes(r)
 	v.judgements(r)
 	v.faults(r)
 	v.tiles(r)
@@ -169,6 +181,19 @@ func newPageView(r *Result) *pageView {
 	v.Data = newChartData(r)
 	v.series(r)
 	return v
+}
+
+// fidelity separates the differences from Apache Kafka, which the page names and explains on request, from the other notes.
+func (v *pageView) fidelity(f *Fidelity) {
+	if f == nil {
+		return
+	}
+	others := *f
+	others.NotModelled = nil
+	v.Notes = others.Notes()
+	for _, d := range f.NotModelled {
+		v.NotModelled = append(v.NotModelled, tile{Name: d.Name, Note: d.note()})
+	}
 }
 
 // class is how the style sheet calls a mark.
@@ -194,12 +219,15 @@ func (v *pageView) judgements(r *Result) {
 			}
 		}
 	}
-	v.ThresholdsHeld = fmt.Sprintf("%d of %d passed", r.thresholdTally(), len(r.Thresholds))
+	v.ThresholdsHeld = fmt.Sprintf("%d of %d met", r.thresholdTally(), len(r.Thresholds))
 	for _, h := range r.Thresholds {
 		m := r.thresholdMark(&h)
 		row := thresholdRow{m.class(), m.sign, m.word, h}
-		if m == markFailed {
+		switch m {
+		case markFailed:
 			row.Word = "missed"
+		case markHeld:
+			row.Word = "met"
 		}
 		v.Thresholds = append(v.Thresholds, row)
 	}
@@ -224,26 +252,26 @@ func (v *pageView) faults(r *Result) {
 
 func (v *pageView) tiles(r *Result) {
 	n := &r.Records
-	lost := tile{"lost", count(n.Lost), "acknowledged, and gone", n.Lost > 0}
+	lost := tile{"lost", count(n.Lost), "after being acknowledged", n.Lost > 0}
 	switch p := r.PermittedLoss; {
 	case r.lossPermitted():
-		lost = tile{"lost, as permitted", count(n.Lost), "and exactly as predicted", false}
+		lost = tile{"lost, as permitted", count(n.Lost), "exactly as predicted", false}
 		if p.Unpredictable {
 			lost.Note = "which cannot be predicted"
 		}
 	case p != nil && n.Lost == 0 && p.Predicted == 0:
-		lost.Note = "though the configuration permits it"
+		lost.Note = "although the configuration permits loss"
 	case p != nil:
 		lost.Note, lost.Bad = "but predicted "+count(p.Predicted), true
 	}
 	v.Tiles = []tile{
 		{"records acked", shortCount(n.Acked), "of " + count(n.Offered) + " offered", false},
 		lost,
-		r.unlessClaimed("no_broker_duplicates", tile{"duplicated", count(n.Duplicated), "at two offsets of a log", n.Duplicated > 0}),
-		r.unlessClaimed("no_reorder", tile{"reordered", count(n.Reordered), "against their producer", n.Reordered > 0}),
+		r.unlessClaimed("no_broker_duplicates", tile{"duplicated", count(n.Duplicated), "stored at two offsets", n.Duplicated > 0}),
+		r.unlessClaimed("no_reorder", tile{"reordered", count(n.Reordered), "compared with the send order", n.Reordered > 0}),
 	}
 	if u, ok := r.worst(); ok {
-		v.Tiles = append(v.Tiles, tile{"longest outage", secondsText(u.length), "no produce on " + u.partition + " from " + clockText(u.from) + u.cause(), false})
+		v.Tiles = append(v.Tiles, tile{"longest outage", secondsText(u.length), "no writes to " + u.partition + " from " + clockText(u.from) + u.cause(), false})
 	} else {
 		v.Tiles = append(v.Tiles, tile{"longest outage", "none", r.produceGaps().none, false})
 	}
@@ -259,7 +287,7 @@ func (v *pageView) tiles(r *Result) {
 	}
 	v.Tiles = append(v.Tiles, outside)
 	if !r.Real { // only the simulator measures these
-		v.Tiles = append(v.Tiles, tile{"RTO", r.eventually(r.RTOSeconds), "fault to all served again", r.RTOSeconds < 0 && !r.Partial},
+		v.Tiles = append(v.Tiles, tile{"RTO", r.eventually(r.RTOSeconds), "from the fault to full service", r.RTOSeconds < 0 && !r.Partial},
 			tile{"lag recovery", r.eventually(r.LagRecoverySeconds), "peak " + count(r.PeakLagRecords) + " records", r.LagRecoverySeconds < 0 && !r.Partial})
 		v.Facts = []tile{
 			{Name: "leader elections", Value: count(int64(r.Elections))},
@@ -288,7 +316,7 @@ func (v *pageView) tiles(r *Result) {
 		}
 	}
 	for _, text := range r.frequentErrors(errorsMax) {
-		v.Facts = append(v.Facts, tile{Name: "told " + text, Value: count(r.ClientErrors[text])})
+		v.Facts = append(v.Facts, tile{Name: "client error, " + text, Value: count(r.ClientErrors[text])})
 	}
 }
 
@@ -336,7 +364,7 @@ func (v *pageView) gaps(r *Result) {
 	for i := range list {
 		u := &list[i]
 		if i == pageUnavailabilityMax {
-			v.GapsMore = fmt.Sprintf("and %s, with no outage of produce longer than %s", plural(int64(len(list)-i), "partition", "partitions"), secondsText(u.LongestSeconds))
+			v.GapsMore = fmt.Sprintf("and %s, with no produce outage longer than %s", plural(int64(len(list)-i), "partition", "partitions"), secondsText(u.LongestSeconds))
 			break
 		}
 		row := gapRow{Partition: u.Partition}

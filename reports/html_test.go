@@ -29,7 +29,7 @@ func mustHTML(t interface{ Fatal(...any) }, r *Result) string {
 
 // ours takes what we embed away, so that the rest can be searched.
 func ours(s string) string {
-	for _, known := range []string{uplotJS, uplotCSS, pageJS, pageCSS} {
+	for _, known := range []string{uplotJS, uplotCSS, pageJS, pageCSS, timelineJS, timelineCSS} {
 		s = strings.Replace(s, known, "", 1)
 	}
 	return s
@@ -39,7 +39,7 @@ func TestHTMLHasEverything(t *testing.T) {
 	s := mustHTML(t, failed())
 	for _, want := range []string{"FAIL", "zone-failure", "0xdeadbeefcafe", "--seed 0xdeadbeefcafe", "no_lost_acks", "violated",
 		"p99&lt;20ms", "31.2ms", "zone_outage", "power_loss", "orders-3@42", "orders-20",
-		"b-controller", "⚡1 ↻2", "no space left on device", "told produce: INVALID_TIMESTAMP</dt><dd>8,112", "2 starts", "contradicts no_lost_acks", "4 of 5 passed", "2.17 GB", "9,842", "9f3c2a71e0b45d88", "uPlot " + uplotVersion, "Permission is hereby granted", `id="data"`} {
+		"b-controller", "⚡1 ↻2", "no space left on device", "client error, produce: INVALID_TIMESTAMP</dt><dd>8,112", "2 starts", "violates no_lost_acks", "4 of 5 met", "waiting for the controller to fence b-1", "simrun sweep scenarios/zone-failure.yaml", "2.17 GB", "9,842", "9f3c2a71e0b45d88", "uPlot " + uplotVersion, "Permission is hereby granted", `id="data"`} {
 		if !strings.Contains(s, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -83,6 +83,8 @@ func poison(text string) *Result {
 	r.Stalls = []Stall{{text, 1, 1}}
 	r.Causes = []Cause{{Kind: CauseFencing, Text: text, Sweep: shorten(text, 40), Explains: []Symptom{{SymptomThreshold, text, text}}, Parts: []CausePart{{Text: text}, {Text: text}}}}
 	r.Halts = []Halt{{text, 1, text}}
+	spans := []Span{{ToSeconds: 1, State: SpanState(text), Text: text, Leader: text, ISR: []string{text}}}
+	r.Timeline = &Timeline{Lanes: []Lane{{Kind: LanePartition, Name: text, Spans: spans, Marks: spans}}, Utilisation: []Utilisation{{Node: text}}}
 	r.ClientErrors = map[string]int64{text: 1}
 	r.PartitionLatency = []PartitionLatency{{Partition: text, Kind: text, Phases: r.Latency.Produce}}
 	r.ZoneTraffic = []ZoneTraffic{{text, text, 5}, {text, text + "2", 7}}

@@ -17,7 +17,7 @@ func TestRealRunSaysWhatWasMeasured(t *testing.T) {
 	}
 	text := Text(r, false)
 	for _, absent := range []string{"RTO", "<dt>RPO", "lag recovery", "peak lag", "controller election", "ISR ", "no fetch", "produce retries", "acked within"} {
-		if strings.Contains(text, absent) || strings.Contains(string(page), absent) {
+		if strings.Contains(text, absent) || strings.Contains(ours(string(page)), absent) {
 			t.Errorf("%q is told", absent)
 		}
 	}

@@ -1,17 +1,10 @@
 (function () {
   "use strict";
-  var data = JSON.parse(document.getElementById("data").textContent);
+  var data = timeline.data;
   var root = document.documentElement;
   var charts = [];
 
   function color(name) { return getComputedStyle(root).getPropertyValue("--" + name).trim(); }
-  function two(n) { return (n < 10 ? "0" : "") + n; }
-  function clock(s) {
-    if (s == null) return "–";
-    s = Math.round(s);
-    var h = Math.floor(s / 3600), m = Math.floor(s % 3600 / 60);
-    return h > 0 ? h + "h" + two(m) + "m" + (s % 60 ? two(s % 60) + "s" : "") : m + "m" + two(s % 60) + "s";
-  }
   function short(n) {
     if (n == null) return "–";
     var units = ["", "k", "M", "G", "T"], i = 0;
@@ -110,6 +103,7 @@
     o.height = width < 500 ? 170 : c.chart.height || 210;
     o.legend = { live: true };
     c.plot = new uPlot(o, c.chart.data, c.body);
+    if (c.chart.overTime) follow(c);
   }
   function drawAll(width) {
     charts.forEach(function (c) {
@@ -118,20 +112,67 @@
     });
   }
 
+  // A chart over time takes its zoom and its cursor from the timeline, and passes on what the pointer does in it.
+  function follow(c) {
+    var u = c.plot;
+    function timeOf(event) { return u.posToVal(event.clientX - u.over.getBoundingClientRect().left, "x"); }
+    var pressed;
+    u.over.addEventListener("mousemove", function (event) { timeline.hover(timeOf(event), u); });
+    u.over.addEventListener("mousedown", function (event) { pressed = event.clientX; });
+    u.over.addEventListener("mouseup", function (event) {
+      if (Math.abs(event.clientX - pressed) <= 4) timeline.pin(timeOf(event), !timeline.pinned);
+    });
+    u.over.addEventListener("mouseleave", function () { requestAnimationFrame(function () { moveCursor(u); }); });
+    u.over.addEventListener("dblclick", function () { timeline.zoom(0, timeline.end); });
+  }
+  function moveCursor(u) { u.setCursor({ left: u.valToPos(timeline.cursor, "x"), top: 0 }); }
+  function zoomToSelection(u) {
+    var s = u.select, from = u.posToVal(s.left, "x"), to = u.posToVal(s.left + s.width, "x"), dragged = s.width > 4;
+    u.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
+    if (dragged) timeline.zoom(from, to);
+  }
+  function eachOverTime(f) { charts.forEach(function (c) { if (c.chart.overTime && c.plot) f(c.plot); }); }
+  timeline.onZoom.push(function () {
+    eachOverTime(function (u) { u.batch(function () { u.setScale("x", { min: timeline.min, max: timeline.max }); }); });
+  });
+  timeline.onCursor.push(function (source) { eachOverTime(function (u) { if (u !== source) moveCursor(u); }); });
+
   function overTime(title, note, series, lines, more) {
-    return { title: title, note: note, data: [data.seconds].concat(series), options: function () {
-      var spell = more && more.spell || short, log = more && more.log;
-      var y = axis(function (u, v) { return v.map(function (x) { return x == null ? "" : spell(x); }); }, 54);
+    more = more || {};
+    return { title: title, note: note, overTime: true, height: more.height || 170, data: [more.seconds || data.seconds].concat(series), options: function () {
+      var spell = more.spell || short, log = more.log;
+      var label = parseInt(getComputedStyle(document.getElementById("time")).getPropertyValue("--label"), 10);
+      var y = axis(function (u, v) { return v.map(function (x) { return x == null ? "" : spell(x); }); }, label);
       var o = { padding: [data.faults.length ? 20 : 8, 12, 0, 0], plugins: [faultsPlugin()],
-        cursor: { sync: { key: "time" }, points: { size: 6 }, drag: { x: true, y: false } },
-        scales: { x: { time: false }, y: log ? { distr: 3, log: 10 } : { range: function (u, lo, hi) { return [0, hi > 0 ? hi * 1.08 : 1]; } } },
-        axes: [axis(function (u, v) { return v.map(clock); }, 30), y],
-        series: [{ label: "at", value: function (u, v) { return clock(v); } }].concat(lines.map(function (l) { return line(l[0], l[1], spell, l[2]); })) };
+        cursor: { y: false, points: { size: 6 }, drag: { x: true, y: false, setScale: false }, bind: { dblclick: function () { return null; } } },
+        hooks: { setSelect: [zoomToSelection], ready: [moveCursor] },
+        scales: { x: { time: false, range: function () { return [timeline.min, timeline.max]; } },
+          y: log ? { distr: 3, log: 10 } : { range: function (u, lo, hi) { return [0, more.most || (hi > 0 ? hi * 1.08 : 1)]; } } },
+        axes: [axis(function (u, v) { return v.map(function (t) { return timeline.clock(t, 3); }); }, 30), y],
+        series: [{ label: "at", value: function (u, v) { return timeline.clock(v, 1); } }].concat(lines.map(function (l) { return line(l[0], l[1], spell, l[2]); })) };
       if (log) logAxis(y);
-      o.axes[0].incrs = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400];
-      o.axes[0].space = 64;
+      o.axes[0].incrs = timeline.steps;
+      o.axes[0].space = 80;
       return o;
     } };
+  }
+
+  // utilisation charts the busiest nodes of some resources. Series with the same step share a chart.
+  var BUSIEST = 8, PALETTE = ["c1", "c3", "c2", "c4"];
+  function utilisation(parent, title, resources) {
+    function sum(u) { return u.percent.reduce(function (a, b) { return a + b; }, 0); }
+    function peak(u) { return u.percent.reduce(function (a, b) { return Math.max(a, b); }, 0); }
+    var all = (data.timeline && data.timeline.utilisation || []).filter(function (u) { return u.resource in resources && u.percent && u.percent.length; });
+    all.sort(function (a, b) { return peak(b) - peak(a) || sum(b) - sum(a); });
+    if (!all.length) return;
+    if (peak(all[0]) === 0) return idle.push(title.toLowerCase());
+    var step = all[0].step_seconds, shown = all.filter(function (u) { return u.step_seconds === step; }).slice(0, BUSIEST);
+    var seconds = Array.from({ length: Math.max.apply(null, shown.map(function (u) { return u.percent.length; })) }, function (_, i) { return i * step; });
+    place(parent, overTime(title, shown.length < all.length ? "the busiest " + shown.length + " of " + all.length : "",
+      shown.map(function (u) { return seconds.map(function (_, i) { return i < u.percent.length ? u.percent[i] : null; }); }),
+      shown.map(function (u, i) {
+        return [u.node + resources[u.resource], PALETTE[i % 4], { dash: i < 4 ? undefined : [5, 3], paths: uPlot.paths.stepped({ align: 1 }) }];
+      }), { seconds: seconds, height: 150, most: 104, spell: function (n) { return n == null ? "–" : n + " %"; } }));
   }
 
   function curve(c) {
@@ -163,6 +204,14 @@
     if (data.lag) place(time, overTime("Consumer lag", "records", [data.lag], [["lag", "c4", { fill: color("fault") }]]));
     if (data.under) place(time, overTime("Under-replicated partitions", "", [data.under], [["under-replicated", "c3", { paths: uPlot.paths.stepped({ align: 1 }) }]]));
   }
+  var idle = [];
+  if (time) {
+    utilisation(time, "Disk utilisation", { disk: "" });
+    utilisation(time, "Disk space used", { disk_space: "" });
+    utilisation(time, "Link utilisation", { network_in: " in", network_out: " out" });
+    utilisation(time, "Processor utilisation", { processor: "" });
+  }
+  if (idle.length) Object.assign(time.appendChild(document.createElement("p")), { className: "empty", textContent: "Below 1 % on every node: " + idle.join(", ") + "." });
   if (curves) data.curves.forEach(function (c) { place(curves, curve(c)); });
   drawAll();
 

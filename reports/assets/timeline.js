@@ -1,0 +1,222 @@
+// The shared time axis, the timeline's lanes, and the panel that shows the cluster at the cursor.
+// All text from the run is set with textContent.
+var timeline = (function () {
+  "use strict";
+  var data = JSON.parse(document.getElementById("data").textContent);
+  var recorded = data.timeline || { lanes: [] }, lanes = recorded.lanes || [], utilisation = recorded.utilisation || [];
+  var seconds = data.seconds || [];
+  var end = Math.max(recorded.to_seconds || 0, seconds.length ? seconds[seconds.length - 1] : 0, 1);
+  var NARROWEST = 0.01, PANEL_ROWS = 12;
+  var KINDS = { fault: "Faults", node: "Nodes", partition: "Partitions", group: "Groups" };
+  var WORDS = { fault: "fault", in_sync: "in sync", under_replicated: "under-replicated", under_min_isr: "below min ISR",
+    offline: "no leader", produce_stall: "writes stall", fetch_stall: "reads stall", lost: "records lost" };
+  var RESOURCES = { disk: "disk", disk_space: "disk space", network_in: "network in", network_out: "network out", processor: "CPU" };
+  var HEALTHY = { up: true, in_sync: true, stable: true };
+
+  // axis is what the lanes and all charts have in common.
+  var axis = { data: data, end: end, min: 0, max: end, cursor: 0, pinned: false, onZoom: [], onCursor: [] };
+  axis.zoom = function (min, max) {
+    min = Math.max(0, Math.min(min, end - NARROWEST));
+    axis.min = min;
+    axis.max = Math.min(end, Math.max(max, min + NARROWEST));
+    axis.onZoom.forEach(function (f) { f(); });
+    axis.point(axis.cursor);
+  };
+  axis.point = function (t, source) {
+    axis.cursor = Math.max(axis.min, Math.min(axis.max, t));
+    axis.onCursor.forEach(function (f) { f(source); });
+  };
+  axis.hover = function (t, source) { if (!axis.pinned) axis.point(t, source); };
+  axis.pin = function (t, pinned) { axis.pinned = pinned; axis.point(t); };
+
+  function two(n) { return (n < 10 ? "0" : "") + n; }
+  // clock spells a moment as the summary does, with up to so many decimals.
+  axis.clock = function (t, decimals) {
+    if (t == null) return "–";
+    var unit = Math.pow(10, decimals || 0), ticks = Math.round(t * unit), whole = Math.floor(ticks / unit);
+    var fraction = ticks % unit ? (ticks % unit / unit).toFixed(decimals).slice(1).replace(/0+$/, "") : "";
+    var h = Math.floor(whole / 3600), m = Math.floor(whole % 3600 / 60);
+    return (h > 0 ? h + "h" + two(m) : m) + "m" + two(whole % 60) + fraction + "s";
+  };
+  axis.steps = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 43200, 86400, 604800];
+
+  function element(parent, tag, className, text) {
+    var e = parent.appendChild(document.createElement(tag));
+    if (className) e.className = className;
+    if (text != null) e.textContent = text;
+    return e;
+  }
+  function word(state) { return WORDS.hasOwnProperty(state) ? WORDS[state] : String(state).replace(/_/g, " "); }
+  function describe(span) {
+    var parts = [word(span.state)];
+    if (span.leader) parts.push("leader " + span.leader);
+    if (span.isr) parts.push("ISR " + span.isr.map(function (name) { return name.replace(/^broker-/, ""); }).join(", "));
+    if (span.text) parts.push(span.text);
+    return parts.join(" · ");
+  }
+
+  var reset = document.getElementById("reset");
+  if (reset) {
+    reset.addEventListener("click", function () { axis.zoom(0, end); });
+    axis.onZoom.push(function () { reset.hidden = axis.min === 0 && axis.max === end; });
+  }
+  var board = document.getElementById("lanes");
+  if (!board) return axis;
+
+  // Spans are placed by CSS from their own times and the board's, so a zoom sets two properties.
+  function drawSpan(track, lane, span, className) {
+    var instant = span.to_seconds <= span.from_seconds;
+    var e = element(track, "i", className + (instant ? " instant" : ""));
+    e.dataset.state = span.state;
+    e.style.setProperty("--from", span.from_seconds);
+    e.style.setProperty("--to", span.to_seconds);
+    e.title = lane.name + ": " + describe(span) + " · " + axis.clock(span.from_seconds, 3) + (instant ? "" : " – " + axis.clock(span.to_seconds, 3));
+    if (className === "span" && !instant) e.textContent = span.leader || (lane.kind === "fault" ? span.text || "" : HEALTHY[span.state] ? "" : word(span.state));
+  }
+
+  function drawLanes() {
+    var states = new Map(), kind;
+    lanes.forEach(function (lane) {
+      if (lane.kind !== kind) element(board, "div", "lanekind", KINDS[kind = lane.kind] || kind);
+      var row = element(board, "div", "lane");
+      row.dataset.kind = lane.kind;
+      element(row, "span", "lanename", lane.name).title = lane.name + (lane.zone ? ", zone " + lane.zone : "") + (lane.truncated ? "; some changes were not kept" : "");
+      var track = element(row, "div", "track");
+      (lane.spans || []).forEach(function (span) { drawSpan(track, lane, span, "span"); states.set(span.state, "span"); });
+      (lane.marks || []).forEach(function (span) { drawSpan(track, lane, span, "mark"); states.set(span.state, "mark"); });
+    });
+    var legend = document.getElementById("legend");
+    states.forEach(function (className, state) {
+      var item = element(legend, "span");
+      element(item, "i", className).dataset.state = state;
+      item.append(word(state));
+    });
+  }
+
+  var ruler = element(element(board, "div", "lane ruler"), "div", "track");
+  drawLanes();
+  var overlay = element(board, "div", "overlay"), cursor = element(overlay, "div", "cursor"), selection = element(overlay, "div", "selection");
+  selection.hidden = true;
+
+  function share(t) { return 100 * (t - axis.min) / (axis.max - axis.min) + "%"; }
+  function drawRuler() {
+    var length = axis.max - axis.min, most = Math.max(2, ruler.clientWidth / 80);
+    var step = axis.steps.find(function (s) { return length / s <= most; }) || length;
+    ruler.replaceChildren();
+    for (var n = Math.ceil(axis.min / step); n * step < axis.max; n++) element(ruler, "span", "", axis.clock(n * step, 3)).style.left = share(n * step);
+  }
+  axis.onZoom.push(function () {
+    board.style.setProperty("--min", axis.min);
+    board.style.setProperty("--max", axis.max);
+    drawRuler();
+  });
+  window.addEventListener("resize", drawRuler);
+
+  function timeOf(event) {
+    var box = ruler.getBoundingClientRect();
+    return axis.min + (axis.max - axis.min) * Math.max(0, Math.min(1, (event.clientX - box.left) / box.width));
+  }
+  var drag = null;
+  board.addEventListener("pointerdown", function (event) {
+    if (event.button !== 0 || !event.target.closest(".track")) return;
+    drag = { t: timeOf(event), x: event.clientX };
+    board.setPointerCapture(event.pointerId);
+  });
+  board.addEventListener("pointermove", function (event) {
+    var t = timeOf(event);
+    if (!drag) return axis.hover(t);
+    selection.hidden = false;
+    selection.style.left = share(Math.min(t, drag.t));
+    selection.style.width = share(axis.min + Math.abs(t - drag.t));
+  });
+  function endDrag() { drag = null; selection.hidden = true; }
+  board.addEventListener("pointerup", function (event) {
+    var t = timeOf(event);
+    if (drag && Math.abs(event.clientX - drag.x) > 4) axis.zoom(Math.min(t, drag.t), Math.max(t, drag.t));
+    else if (drag) axis.pin(t, !axis.pinned);
+    endDrag();
+  });
+  board.addEventListener("pointercancel", endDrag);
+  board.addEventListener("dblclick", function () { axis.zoom(0, end); });
+  board.parentNode.addEventListener("keydown", function (event) {
+    var length = axis.max - axis.min, t = axis.cursor;
+    switch (event.ctrlKey || event.metaKey || event.altKey ? "" : event.key) {
+      case "ArrowLeft": axis.pin(t - length / 100, true); break;
+      case "ArrowRight": axis.pin(t + length / 100, true); break;
+      case "+": axis.zoom(t - length / 4, t + length / 4); break;
+      case "-": axis.zoom(t - length, t + length); break;
+      case "0": axis.zoom(0, end); break;
+      default: return;
+    }
+    event.preventDefault();
+  });
+
+  // An instant counts for as long as it is drawn wide.
+  function active(spans) {
+    var t = Math.min(axis.cursor, end - 1e-9), slack = (axis.max - axis.min) / 300;
+    return (spans || []).filter(function (s) {
+      return s.to_seconds > s.from_seconds ? s.from_seconds <= t && t < s.to_seconds : Math.abs(t - s.from_seconds) <= slack;
+    });
+  }
+  function busiest(node) {
+    var facts = [];
+    utilisation.forEach(function (u) {
+      var percent = u.node === node && u.percent && u.percent[Math.floor(axis.cursor / u.step_seconds)];
+      if (percent >= 50) facts.push((RESOURCES[u.resource] || u.resource) + " " + percent + " %");
+    });
+    return facts;
+  }
+  function momentOf(lane) {
+    var spans = active(lane.spans), span = spans[spans.length - 1], marks = active(lane.marks);
+    var facts = span ? [lane.kind === "fault" ? span.text : describe(span)] : ["not recorded"];
+    facts = facts.concat(marks.map(describe), lane.kind === "node" ? busiest(lane.name) : []).filter(Boolean);
+    return { lane: lane, span: span, marks: marks, facts: facts, notable: !span || !HEALTHY[span.state] || facts.length > 1 };
+  }
+
+  // A long list shows what is not healthy first, and counts the rest.
+  var panel = document.getElementById("moment");
+  function drawPanel() {
+    panel.replaceChildren();
+    element(element(panel, "h3", "", "At " + axis.clock(axis.cursor, axis.max - axis.min < 10 ? 3 : 1)), "small", "", axis.pinned ? " pinned" : "");
+    Object.keys(KINDS).forEach(function (kind) {
+      var rows = lanes.filter(function (lane) { return lane.kind === kind; }).map(momentOf);
+      if (kind === "fault") rows = rows.filter(function (row) { return row.span; });
+      if (!rows.length) return;
+      var shown = rows;
+      if (rows.length > PANEL_ROWS) shown = rows.filter(function (row) { return row.notable; }).slice(0, 4 * PANEL_ROWS);
+      element(panel, "h4", "", KINDS[kind]);
+      var list = element(panel, "ul");
+      shown.forEach(function (row) {
+        var item = element(list, "li");
+        var worst = row.lane.kind === "partition" && row.marks[0] || row.span;
+        element(item, "i", "span").dataset.state = worst ? worst.state : "";
+        element(item, "b", "", row.lane.name);
+        item.append(" " + row.facts.join(" · "));
+      });
+      var troubled = rows.filter(function (row) { return row.notable && shown.indexOf(row) < 0; }).length, healthy = rows.length - shown.length - troubled;
+      if (troubled) element(list, "li", "empty", troubled + " more in the lanes");
+      if (healthy) element(list, "li", "empty", healthy + (shown.length ? " more" : "") + " healthy");
+    });
+  }
+  axis.onCursor.push(function () {
+    cursor.style.left = share(axis.cursor);
+    drawPanel();
+  });
+
+  var buttons = document.querySelectorAll("button[data-from]");
+  buttons.forEach(function (button) {
+    button.hidden = false;
+    button.addEventListener("click", function () {
+      var from = +button.dataset.from, to = +button.dataset.to, margin = Math.max(1, (to - from) / 4);
+      axis.zoom(from - margin, to + margin);
+      axis.pin((from + to) / 2, false);
+      board.parentNode.scrollIntoView({ block: "nearest" });
+    });
+  });
+
+  // The cursor starts in the first cause, or else in the first fault.
+  var first = buttons.length ? { from: +buttons[0].dataset.from, to: +buttons[0].dataset.to } : data.faults[0];
+  axis.cursor = first ? (first.from + first.to) / 2 : 0;
+  axis.zoom(0, end);
+  return axis;
+})();
