@@ -140,7 +140,19 @@ func (g *generator) add(faults []fault, from []verb, where focus) []fault {
 	}
 	f := slices.MinFunc(choices, func(a, b fault) int { return g.drawn[a.kind()] - g.drawn[b.kind()] })
 	g.drawn[f.kind()]++
-	return append(slices.Clip(faults), f)
+	return g.repeat(f, append(slices.Clip(faults), f))
+}
+
+// repeat appends further occurrences of a fault that is over in an instant. It meets only the requests that are in
+// flight just then, so one alone seldom has an effect.
+func (g *generator) repeat(f fault, faults []fault) []fault {
+	for f.event.Fault != "" && f.end() == f.event.At && len(faults) < faultsMax && g.chance(75) {
+		if f.event.At += g.time(shortest, 3*time.Second); f.event.At > g.to || !g.hunt.fits(f, faults) {
+			break
+		}
+		faults = append(faults, f)
+	}
+	return faults
 }
 
 func (g *generator) verb(from []verb) *verb {

@@ -247,10 +247,10 @@ func TestReturnsToAState(t *testing.T) {
 			{FromSeconds: 40, ToSeconds: 41, State: reports.StateUnderMinISR, Leader: "broker-2", ISR: []string{"broker-2"}},
 		}},
 	}}
-	list := moments(timeline, nil)
+	list := moments(&reports.Result{Timeline: timeline, Series: []reports.SeriesPoint{{Acked: 1}, {Second: 1}, {Second: 2}}}, nil)
 	want := Moment{State: "partition under_min_isr: leader(recovering)", From: 40 * time.Second, To: 41 * time.Second, Nodes: []string{"broker-2", "broker-2"}, Stress: 2}
-	if diff := cmp.Diff(want, list[len(list)-1]); diff != "" {
-		t.Fatal(diff)
+	if diff := cmp.Diff(want, list[len(list)-1]); diff != "" || len(list) != 4 || list[1].State != "clients (no writes) after ()" {
+		t.Fatalf("%+v\n%s", list, diff)
 	}
 	next := g.extend(plan, &want)
 	before := slices.DeleteFunc(slices.Clone(plan.faults), func(f fault) bool { return f.event.At > want.From })

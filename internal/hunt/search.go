@@ -152,7 +152,7 @@ func (k *searcher) run(c candidate, reducing bool) (t Trial, err error) {
 		}
 		t = newTrial(result, k.baseline.Failures)
 		t.Search, t.Step, t.Reducing, t.Hash, t.Faults = k.Number, k.steps, reducing, hash, len(c.faults)
-		t.States = slices.DeleteFunc(moments(result.Timeline, c.faults), func(m Moment) bool { return k.reached[m.State] })
+		t.States = slices.DeleteFunc(moments(result, c.faults), func(m Moment) bool { return k.reached[m.State] })
 		if len(t.Failures) > 0 || k.worst[Writes].matchedBy(t.Outages[Writes]) || k.worst[Reads].matchedBy(t.Outages[Reads]) {
 			t.Scenario = string(c.text)
 		}

@@ -11,8 +11,8 @@ import (
 
 // Moment is a time in which a run was in some state.
 type Moment struct {
-	// State describes one lane of the timeline and what surrounds it. It has no names and no times, so that runs which
-	// differ only in those reach the same states.
+	// State describes what clients experience, or one lane of the timeline and its nodes. It has no names and no times, so
+	// that runs which differ only in those reach the same states.
 	State string        `json:"state"`
 	From  time.Duration `json:"from"`
 	To    time.Duration `json:"to"`
@@ -29,7 +29,41 @@ type observer struct {
 }
 
 // moments lists the first occurrence of each state of a run.
-func moments(timeline *reports.Timeline, faults []fault) (list []Moment) {
+func moments(r *reports.Result, faults []fault) []Moment {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(append(clientMoments(r.Series, faults), laneMoments(r.Timeline, faults)...), func(m Moment) bool {
+		again := seen[m.State]
+		seen[m.State] = true
+		return again
+	})
+}
+
+// clientMoments are the seconds in which what clients experience changes.
+func clientMoments(series []reports.SeriesPoint, faults []fault) (list []Moment) {
+	before := ""
+	for _, p := range series {
+		var symptoms []string
+		for i, present := range []bool{p.Acked == 0, p.Delivered == 0 && p.Lag > 0, p.Errors > 0, p.UnderReplicated > 0} {
+			if present {
+				symptoms = append(symptoms, [...]string{"no writes", "no reads", "errors", "under-replicated"}[i])
+			}
+		}
+		now, from := "("+strings.Join(symptoms, ", ")+")", time.Duration(p.Second)*time.Second
+		if now == before {
+			continue
+		}
+		m := Moment{State: "clients " + now + " after " + before, From: from, To: from + time.Second, Stress: len(symptoms)}
+		for i := range faults {
+			if f := &faults[i]; f.event.At < m.To && from <= f.end() {
+				m.Nodes = appendNew(m.Nodes, names(f.victims)...)
+			}
+		}
+		list, before = append(list, m), now
+	}
+	return list
+}
+
+func laneMoments(timeline *reports.Timeline, faults []fault) (list []Moment) {
 	if timeline == nil {
 		return nil
 	}
@@ -39,19 +73,13 @@ func moments(timeline *reports.Timeline, faults []fault) (list []Moment) {
 			o.nodes[lane.Name] = lane
 		}
 	}
-	seen := map[string]bool{}
 	for i := range timeline.Lanes {
 		lane := &timeline.Lanes[i]
 		if lane.Kind == reports.LaneFault {
 			continue
 		}
 		for s := range lane.Spans {
-			for _, m := range o.ofSpan(lane, s) {
-				if !seen[m.State] {
-					seen[m.State] = true
-					list = append(list, m)
-				}
-			}
+			list = append(list, o.ofSpan(lane, s)...)
 		}
 	}
 	return list
