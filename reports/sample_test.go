@@ -79,7 +79,7 @@ func sample() *Result {
 			fmt.Sprintf("orders-%d", i), 9.84 - 0.21*float64(i%7), 180.2, 10.1 - 0.2*float64(i%5), 180.4, []string{"request.timeout.ms", ""}[i%2],
 		})
 	}
-	r.Groups = []Group{{"billing", 61.5, 2, 210, 1, 0, 0, 0}, {"audit", 0, 0, 0, 0, 0, 0, 12}, {"jobs", 0, 0, 9, 0, 9, 2, 0}}
+	r.Groups = []Group{{"billing", 61.5, 2, 210, 1, 0, 0, 0, nil}, {"audit", 0, 0, 0, 0, 0, 0, 12, nil}, {"jobs", 0, 0, 9, 0, 9, 2, 0, nil}}
 	r.Transactions = &Transactions{Committed: 400, Aborted: 3, TimedOut: 1, Unknown: 2, AbortedRecords: 70}
 	r.Clients = []Client{{"checkout", 3 << 20, 0}, {"tenant", 1 << 20, 3.46}}
 	r.Stalls = []Stall{{"group billing not stable", 0, 0}, {"a partition under-replicated", 192.3, 189.1}}
