@@ -30,6 +30,7 @@ type Variant struct {
 	thresholds []*thresholdTally
 	builds     []string
 	notes      []string
+	notChecked []string // by one run that passed; the figures in the texts differ by seed
 }
 
 type variantRun struct {
@@ -66,8 +67,8 @@ func (v *Variant) Add(r *Result, report string) {
 	v.runs = slices.Insert(v.runs, at, run)
 	v.builds = appendNew(v.builds, r.Build)
 	v.notes = appendNew(v.notes, r.Fidelity.Notes()...)
-	for _, text := range r.NotChecked {
-		v.notes = appendNew(v.notes, "Not checked: "+text)
+	if r.Verdict == Pass && len(v.notChecked) == 0 {
+		v.notChecked = r.NotChecked
 	}
 	if r.Real {
 		v.notes = appendNew(v.notes, "Runs on real processes are included. Their figures vary from one run to the next.")
@@ -206,7 +207,35 @@ func (c *Comparison) allNotes() []string {
 	if incomplete > 0 {
 		notes = append(notes, "The figures leave out "+plural(int64(incomplete), "run", "runs")+" that did not complete.")
 	}
-	return append(notes, shared...)
+	return slices.Concat(notes, shared, c.notCheckedNotes())
+}
+
+// notCheckedNotesMax keeps the notes of a large grid from hiding its table.
+const notCheckedNotesMax = 4
+
+// notCheckedNotes says what the passing runs did not check, and in which variants.
+func (c *Comparison) notCheckedNotes() (notes []string) {
+	var texts []string
+	variants := map[string][]string{}
+	for i, v := range c.Variants {
+		for _, text := range v.notChecked {
+			if variants[text] == nil {
+				texts = append(texts, text)
+			}
+			variants[text] = append(variants[text], fmt.Sprintf("#%d", i+1))
+		}
+	}
+	for i, text := range texts {
+		switch {
+		case i == notCheckedNotesMax:
+			return append(notes, "The reports of the runs list more that was not checked.")
+		case len(variants[text]) == len(c.Variants):
+			notes = append(notes, "Not checked: "+text)
+		default:
+			notes = append(notes, "Not checked in "+strings.Join(variants[text], ", ")+": "+text)
+		}
+	}
+	return notes
 }
 
 // pathLabels shortens each path to its Kafka property or its last two keys, if that is unique.

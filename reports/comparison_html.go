@@ -156,6 +156,9 @@ func (c *Comparison) plots(metrics []metricColumn) comparisonPlots {
 	}
 	plots.Plots = []comparisonPlot{}
 	for _, m := range metrics {
+		if m.isConstant() {
+			continue
+		}
 		plot := comparisonPlot{Title: m.label, Unit: m.unit}
 		for i, s := range m.spreads {
 			if len(s) > 0 {

@@ -112,3 +112,12 @@ func TestComparisonPlotsAGridAsLines(t *testing.T) {
 		t.Errorf("%+v, %+v", plots, places)
 	}
 }
+
+func TestComparisonSaysWhatAPassDoesNotCover(t *testing.T) {
+	c, r := outageComparison(), outageRun(4, 1, 1)
+	r.NotChecked = []string{"your program"}
+	c.Variants[0].Add(r, "")
+	if got := c.Text(false); !strings.Contains(got, "Not checked in #1: your program") {
+		t.Error(got)
+	}
+}

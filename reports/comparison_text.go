@@ -94,13 +94,17 @@ func (c *Comparison) labelColumns() []textColumn {
 	return append(columns, verdicts)
 }
 
-// twoLines breaks a heading at the space, dot or hyphen that is nearest to its middle.
+// twoLines breaks a heading at the space, or else the dot or hyphen, that is nearest to its middle.
 func twoLines(text string) comparisonCell {
 	best := comparisonCell{Below: text}
-	const shortEnough = 8
+	const shortEnough = 10
+	breaks := ".-"
+	if strings.Contains(text, " ") {
+		breaks = " "
+	}
 	for i, r := range text {
 		cell := comparisonCell{strings.TrimSpace(text[:min(i+1, len(text))]), text[min(i+1, len(text)):]}
-		if len(text) > shortEnough && strings.ContainsRune(" .-", r) && max(len(cell.Text), len(cell.Below)) < max(len(best.Text), len(best.Below)) {
+		if len(text) > shortEnough && strings.ContainsRune(breaks, r) && max(len(cell.Text), len(cell.Below)) < max(len(best.Text), len(best.Below)) {
 			best = cell
 		}
 	}

@@ -78,7 +78,7 @@
       scales: { x: { time: false, range: [-0.5, data.x.length - 0.5] }, y: { range: [0, top] } },
       axes: [
         axis({ label: data.x_label, labelSize: 18, size: 26, grid: { show: false }, splits: xTicks, values: (u, ticks) => ticks.map((i) => clip(data.x[i])) }),
-        axis({ size: 60, values: (u, ticks) => ticks.map(formats[plot.unit]) }),
+        axis({ size: 60, values: (u, ticks) => ticks.map((n) => (n === 0 ? "0" : formats[plot.unit](n))) }),
       ],
       series: [{}].concat(data.lines.map((label, line) => ({
         label, stroke: color("c" + line), fill: color("c" + line), paths: () => null, points: { show: false },
