@@ -52,6 +52,9 @@ archives:
       - docs
       - { src: bench/workloads/*.yaml, dst: workloads, strip_parent: true } # bench is the program's name
       - deploy/brokerd.service
+      - deploy/simrun.sbatch
+      - deploy/github-matrix.yml
+      - deploy/kubernetes/*.yaml
 
 checksum:
   name_template: checksums.txt

@@ -25,8 +25,15 @@ build: ## every command into bin/
 dist: ## this machine's archive into dist/
 	GO=$(GO) deploy/dist.sh $(DIST)
 
-dist-test: ## unpack that archive elsewhere and use it; also the Compose file's configuration and the Action's script
+dist-test: ## unpack that archive elsewhere and use it; also the Compose file, the Action, and the examples of docs/ci.md and docs/sweep.md
 	$(GO) test -tags dist -count=1 ./deploy
+
+.PHONY: slurm-test kubernetes-test
+slurm-test: ## the Slurm commands of docs/ci.md on a private cluster on loopback; needs Debian's slurmctld, slurmd, slurm-client and munge
+	$(GO) test -tags dist,slurm -count=1 -v -run '^TestSlurm$$' ./deploy
+
+kubernetes-test: ## the manifests of deploy/kubernetes against Kubernetes' API types
+	cd deploy/kubernetes && $(GO) test -count=1 .
 
 cross: ## compile and vet for macOS and Windows; the tests of brokerd's process are for Unix only
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...

@@ -9,10 +9,11 @@ version=$(git describe --tags --always --dirty 2>/dev/null || echo devel)
 name=windtunnel_${version#v}_$("$go" env GOOS)_$("$go" env GOARCH)
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
-mkdir -p "$out" "$stage/$name/deploy"
+mkdir -p "$out" "$stage/$name/deploy/kubernetes"
 CGO_ENABLED=${CGO_ENABLED:-0} "$go" build -trimpath -ldflags '-s -w' -o "$stage/$name/" \
 	./cmd/simrun ./cmd/brokerd ./cmd/brokerctl ./cmd/bench
 cp -R LICENSE README.md docs bench/workloads "$stage/$name/"
-cp deploy/brokerd.service "$stage/$name/deploy/"
+cp deploy/brokerd.service deploy/simrun.sbatch deploy/github-matrix.yml "$stage/$name/deploy/"
+cp deploy/kubernetes/*.yaml "$stage/$name/deploy/kubernetes/"
 tar -czf "$out/$name.tar.gz" -C "$stage" "$name"
 echo "$out/$name.tar.gz"
