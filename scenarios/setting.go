@@ -1,9 +1,11 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -42,6 +44,10 @@ type SettingError struct {
 
 	// parent is the part of the path that exists, and rest is the part that does not.
 	parent, rest string
+	// choices lists what the path could continue with.
+	choices string
+	// alreadyAbsent is set if the setting removes a key that the file does not have.
+	alreadyAbsent bool
 }
 
 // Error returns the setting, the message and the suggestion on one line.
@@ -49,6 +55,8 @@ func (e *SettingError) Error() string {
 	text := e.Setting.Path + "=" + clip(e.Setting.Value) + ": " + e.Message
 	if e.Suggestion != "" {
 		text += fmt.Sprintf("; did you mean %q?", e.Suggestion)
+	} else if e.choices != "" {
+		text += "; choose from: " + e.choices
 	}
 	return strings.Map(printable, text)
 }
@@ -67,12 +75,14 @@ func Apply(data []byte, name string, settings []Setting) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, s := range settings {
-		if problem := e.apply(s); problem != nil {
-			if problem.Suggestion == "" {
-				problem.Suggestion = e.findElsewhere(problem)
+	for _, ofDefaults := range []bool{true, false} { // defaults come first, because apply may write them out
+		for _, s := range settings {
+			if s.isOfDefaults() != ofDefaults {
+				continue
 			}
-			return nil, problem
+			if problem := e.apply(s); problem != nil {
+				return nil, problem
+			}
 		}
 	}
 	return e.validText()
@@ -85,8 +95,6 @@ type editor struct {
 	settings []Setting
 	// origins maps each node that a setting added to its index in settings.
 	origins map[*node]int
-	// explicit is set once root is the loaded scenario written out, whose nodes have no position.
-	explicit bool
 }
 
 func newEditor(data []byte, name string) (*editor, error) {
@@ -105,31 +113,37 @@ func newEditor(data []byte, name string) (*editor, error) {
 	return e, nil
 }
 
-// apply applies one setting. A file may abbreviate what the path addresses, so a path that
-// is not in the file as written is tried again on the loaded scenario.
+// apply applies one setting. A path that is not in the file as written is tried again with the
+// file's defaults and ranges written out.
 func (e *editor) apply(s Setting) *SettingError {
 	problem := e.applyToTree(s)
-	if problem == nil || e.explicit {
-		return problem
+	if problem == nil {
+		return nil
 	}
-	text, _ := printTree(e.root)
-	loaded, err := Load(text, e.file)
-	if err != nil {
-		return problem
+	expanded := e.fork()
+	if root, err := expanded.expand(e.root); err == nil && expanded.allErrors() == nil && !s.isOfDefaults() {
+		expanded.root = root
+		if problem = expanded.applyToTree(s); problem == nil {
+			*e = *expanded
+			return nil
+		}
 	}
-	explicit := e.fork()
-	explicit.root, explicit.explicit = encodeStruct(reflect.ValueOf(loaded).Elem()), true
-	if explicit.applyToTree(s) != nil {
-		return problem
+	if problem.alreadyAbsent {
+		e.settings = append(e.settings, s)
+		return nil
 	}
-	*e = *explicit
-	return nil
+	if problem.Suggestion == "" {
+		problem.Suggestion = expanded.findElsewhere(problem)
+	}
+	return problem
 }
+
+func (s Setting) isOfDefaults() bool { return strings.HasPrefix(s.Path+".", "defaults.") }
 
 // fork returns an editor for a trial. Edits copy the nodes on their path, so trees can be shared.
 func (e *editor) fork() *editor {
 	other := *e
-	other.settings = e.settings[:len(e.settings):len(e.settings)]
+	other.settings, other.expanded = slices.Clip(e.settings), 0
 	return &other
 }
 
@@ -175,8 +189,9 @@ func parseSettingValue(text string) (*node, error) {
 	case text == "" || !strings.ContainsAny(text[:1], `[{"'`):
 		return scalar(text), nil
 	}
-	value, problem := new(source).parse([]byte(text))
-	if problem != nil {
+	var s source
+	value, problem := s.parse([]byte(text))
+	if problem = cmp.Or(problem, s.allErrors()); problem != nil {
 		return nil, errors.New(problem.Message)
 	}
 	return value, nil
@@ -205,11 +220,7 @@ func (e *editor) attribute(problem *Error, lines []printedLine) error {
 		if problem.Line <= len(lines) {
 			n = lines[problem.Line-1].nodeAt(problem.Column)
 		}
-		index, added := e.origins[n]
-		if !added && e.explicit {
-			index, added = len(e.settings)-1, true
-		}
-		if added {
+		if index, added := e.origins[n]; added {
 			return &SettingError{Setting: e.settings[index], Message: problem.Message, Suggestion: problem.Suggestion}
 		}
 		*next = e.fail(n, problem.Message, problem.Got, problem.Suggestion)
@@ -224,7 +235,10 @@ func (e *editor) findElsewhere(problem *SettingError) string {
 	if problem.rest == "" {
 		return ""
 	}
-	for _, path := range candidatePaths(e.root, shape{typ: reflect.TypeFor[Scenario]()}, "", problem) {
+	paths := candidatePaths(e.root, shape{typ: reflect.TypeFor[Scenario]()}, "", problem)
+	// What the file already sets is tried first: it would override the same property at a higher level.
+	isAbsent := func(path string) bool { return e.fork().applyToTree(Setting{path, "null"}) != nil }
+	for _, path := range append(slices.DeleteFunc(slices.Clone(paths), isAbsent), paths...) {
 		trial := e.fork()
 		if trial.applyToTree(Setting{path, problem.Setting.Value}) != nil {
 			continue

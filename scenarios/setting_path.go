@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // Keys, names and Kafka properties all may contain dots, so a path is split at every dot and
@@ -20,7 +22,7 @@ const pathSegmentsMax = 64
 func splitPath(path string) ([]string, error) {
 	segments := strings.Split(strings.NewReplacer("[", ".", "]", "").Replace(path), ".")
 	switch {
-	case slices.Contains(segments, ""):
+	case slices.Contains(segments, "") && !nameRange.MatchString(path):
 		return nil, errors.New("the path has an empty key; join keys with single dots")
 	case len(segments) > pathSegmentsMax:
 		return nil, fmt.Errorf("the path has more than %d keys", pathSegmentsMax)
@@ -30,8 +32,25 @@ func splitPath(path string) ([]string, error) {
 
 // shape is what the loader expects at a place in the tree.
 type shape struct {
-	typ   reflect.Type // nil if only the tree itself tells
-	named bool         // a slice that is written as a mapping from names
+	typ    reflect.Type      // nil if only the tree itself tells
+	named  bool              // a slice that is written as a mapping from names
+	client clientconfig.Role // set for the properties of a client
+}
+
+// defaultsShape describes the key defaults, which the loader writes out before it decodes.
+type defaultsShape struct {
+	Topics    Topic    `key:"topics"`
+	Producers Producer `key:"producers"`
+	Consumers Consumer `key:"consumers"`
+}
+
+// alternativeKeys exclude each other, so a setting of one replaces the others.
+var alternativeKeys = map[reflect.Type][]string{
+	reflect.TypeFor[Brokers]():     {"per_zone", "count", "nodes"},
+	reflect.TypeFor[Controllers](): {"per_zone", "count", "nodes"},
+	reflect.TypeFor[Producer]():    {"spread", "zone"},
+	reflect.TypeFor[Consumer]():    {"spread", "zone"},
+	reflect.TypeFor[Event]():       {"for", "restart_after"},
 }
 
 func (s shape) fields() []field {
@@ -53,7 +72,7 @@ func (s shape) ofField(f field) shape {
 	if typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
-	return shape{typ, f.named}
+	return shape{typ, f.named, configKinds()[s.typ].client}
 }
 
 // entry is the shape of a slice's entries.
@@ -93,7 +112,7 @@ func (p *pathEdit) descend(n *node, s shape, at int) (*node, *SettingError) {
 	}
 	switch {
 	case s.isProperties():
-		return p.setKey(n, p.from(at), shape{}, at)
+		return p.setProperty(n, s, at)
 	case s.isFreeForm():
 		return p.descendFreeForm(n, s, at)
 	case s.named:
@@ -109,7 +128,13 @@ func (p *pathEdit) descend(n *node, s shape, at int) (*node, *SettingError) {
 func (p *pathEdit) descendStruct(n *node, s shape, at int) (*node, *SettingError) {
 	keys := s.keys()
 	if i := p.longestMatch(keys, at); i >= 0 {
+		if others := alternativeKeys[s.typ]; n != nil && n.kind == nodeMapping && p.value != nil && slices.Contains(others, p.from(at)) {
+			n = withoutKeys(n, func(key string) bool { return key != keys[i] && slices.Contains(others, key) })
+		}
 		return p.setKey(n, keys[i], s.ofField(s.fields()[i]), at)
+	}
+	if at == 0 && p.setting.isOfDefaults() {
+		return p.setKey(n, "defaults", shape{typ: reflect.TypeFor[defaultsShape]()}, at)
 	}
 	if i := p.longestMatch(keysOf(n), at); i >= 0 { // so that a wrong key can be removed
 		return p.setKey(n, n.keys[i].text, shape{}, at)
@@ -117,6 +142,66 @@ func (p *pathEdit) descendStruct(n *node, s shape, at int) (*node, *SettingError
 	problem := p.unknown("key", keys, at)
 	problem.parent, problem.rest = p.upTo(at), p.from(at)
 	return nil, problem
+}
+
+// setProperty replaces a Kafka property in any of the forms and names that the loader reads.
+func (p *pathEdit) setProperty(n *node, s shape, at int) (*node, *SettingError) {
+	name := p.from(at)
+	if n != nil {
+		n = propertyMapping(n)
+	}
+	if n != nil && n.kind == nodeMapping {
+		synonym := func(key string) bool { return key != name && s.client.JavaName(key) == s.client.JavaName(name) }
+		if slices.ContainsFunc(keysOf(n), synonym) {
+			if n = withoutKeys(n, synonym); p.value == nil {
+				return n, nil
+			}
+		}
+	}
+	edited, problem := p.setKey(n, name, shape{}, at)
+	if problem != nil && problem.alreadyAbsent { // unless it is a mistyped name
+		problem.Suggestion = p.nearestPath(keysOf(n), at)
+		problem.alreadyAbsent = problem.Suggestion == "" || isPropertyName(name)
+	}
+	return edited, problem
+}
+
+func isPropertyName(name string) bool {
+	for _, kind := range configKinds() {
+		if kind.rows[name] != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// propertyMapping returns properties that are written as name=value as a mapping. What the
+// loader would refuse it returns as it is.
+func propertyMapping(n *node) *node {
+	pairs, items := n.empty(nodeMapping), []*node{n}
+	if n.kind == nodeSequence {
+		items = n.values
+	}
+	for _, item := range items {
+		if item.kind == nodeSequence || !addAssignments(pairs, item) {
+			return n
+		}
+	}
+	for i, key := range pairs.keys {
+		if name, text, found := strings.Cut(key.text, "="); found && pairs.values[i].kind == nodeNull {
+			pairs.keys[i], pairs.values[i] = key.withText(strings.TrimSpace(name)), key.withText(strings.TrimSpace(text))
+		}
+	}
+	return pairs
+}
+
+func withoutKeys(mapping *node, remove func(key string) bool) *node {
+	for _, key := range keysOf(mapping) {
+		if remove(key) {
+			mapping = mapping.with(key, nil)
+		}
+	}
+	return mapping
 }
 
 func (p *pathEdit) descendNamed(n *node, entry shape, at int) (*node, *SettingError) {
@@ -134,7 +219,7 @@ func (p *pathEdit) descendNamed(n *node, entry shape, at int) (*node, *SettingEr
 		key := entry.keys()[p.longestMatch(entry.keys(), end)]
 		complete = !slices.ContainsFunc(entry.fields(), func(f field) bool { return f.required && f.key != key })
 	}
-	if !complete {
+	if !complete || slices.ContainsFunc(names, nameRange.MatchString) { // a range may have the name
 		return nil, p.unknown("entry", names, at)
 	}
 	return p.setKey(n, strings.Join(p.segments[at:end], "."), entry, at)
@@ -175,11 +260,10 @@ func (p *pathEdit) descendFreeForm(n *node, s shape, at int) (*node, *SettingErr
 	key := p.segments[at]
 	if i := p.longestMatch(keysOf(n), at); i >= 0 {
 		key = n.keys[i].text
+	} else if p.value == nil && p.nearestPath(keysOf(n), at) != "" {
+		return nil, p.unknown("key", keysOf(n), at)
 	} else if s.typ == reflect.TypeFor[Target]() { // it has one key, which the new one replaces
 		n = nil
-	}
-	if key == "config" {
-		return p.setKey(n, key, shape{typ: reflect.TypeFor[[]KV]()}, at)
 	}
 	return p.setKey(n, key, shape{}, at)
 }
@@ -192,9 +276,9 @@ func (p *pathEdit) setKey(n *node, key string, s shape, at int) (*node, *Setting
 	}
 	next := at + 1 + strings.Count(key, ".")
 	index := slices.Index(keysOf(mapping), key)
-	if index < 0 && p.value == nil {
-		problem := p.fail("the scenario does not set "+p.upTo(next)+", so there is nothing to remove", "")
-		problem.Suggestion = p.nearestPath(keysOf(mapping), at)
+	if index < 0 && p.value == nil && next == len(p.segments) {
+		problem := p.fail("the scenario does not set this, so there is nothing to remove", "")
+		problem.alreadyAbsent = true
 		return nil, problem
 	}
 	if index < 0 {
@@ -244,16 +328,10 @@ func (p *pathEdit) fail(message, suggestion string) *SettingError {
 	return &SettingError{Setting: p.setting, Message: message, Suggestion: suggestion}
 }
 
-// knownListedMax bounds the keys or names that an error lists.
-const knownListedMax = 16
-
 func (p *pathEdit) unknown(what string, known []string, at int) *SettingError {
-	list := strings.Join(known[:min(len(known), knownListedMax)], ", ")
-	if len(known) > knownListedMax {
-		list += fmt.Sprintf(" and %d more", len(known)-knownListedMax)
-	}
-	message := fmt.Sprintf("%s has no %s %q (it has %s)", cmp.Or(p.upTo(at), "the scenario"), what, p.segments[at], cmp.Or(list, "none"))
-	return p.fail(message, p.nearestPath(known, at))
+	problem := p.fail(fmt.Sprintf("%s has no %s %q", cmp.Or(p.upTo(at), "the scenario"), what, p.segments[at]), p.nearestPath(known, at))
+	problem.choices = listNames(known)
+	return problem
 }
 
 // nearestPath returns the path with its unknown part replaced by a similar key, or "".

@@ -67,10 +67,11 @@ func TestApplyEqualsAnEdit(t *testing.T) {
 		{"timeline.0.for=2s", "for: 5s", "for: 2s"},
 		{"timeline[0].target.zone=b", "node: broker-1", "zone: b"},
 		{"timeline.0=null;timeline.0={at: 1s, for: 5s, fault: pause, target: {node: broker-1}}", "at: 10s", "at: 1s"},
-		{"cluster.brokers.per_zone=null;cluster.brokers.count=4", "brokers: { per_zone: 1", "brokers: { count: 4"},
+		{"cluster.brokers.count=4", "brokers: { per_zone: 1", "brokers: { count: 4"},
 		{"cluster.zones.2=z", "b, c]", "b, z]"},
 		{"expect.thresholds.produce_errors=>=1", "==0", ">=1"},
 		{"description=it's: #1 <ü>", "duration:", "description: \"it's: #1 <ü>\"\nduration:"},
+		{"cluster.disks.flush=null;cluster.brokers.config.broker.session.timeout.ms=null", "", ""},
 		{"seed=2;seed=3", "duration:", "seed: 3\nduration:"},
 	} {
 		t.Run(test.settings, func(t *testing.T) {
@@ -96,10 +97,13 @@ func TestApplyErrors(t *testing.T) {
 		{"topics.orders.replication_factor=3", `did you mean "topics.orders.replication.factor"?`},
 		{"topics.orders.min.insync.replicas=1", `did you mean "topics.orders.config.min.insync.replicas"?`},
 		{"broker.session.timeout.ms=4000", `did you mean "cluster.brokers.config.broker.session.timeout.ms"?`},
+		{"min.insync.replicas=1", `did you mean "topics.orders.config.min.insync.replicas"?`},
+		{"cluster.disks.flsh=null", `did you mean "cluster.disks.flush"?`},
+		{"expect.thresholds.produce_error=null", `did you mean "expect.thresholds.produce_errors"?`},
 		{"linger.ms=1", `did you mean "workload.producers.shop.config.linger.ms"?`},
 		{"partitions=6", `did you mean "topics.orders.partitions"?`},
 		{"workload.producers.shops.rate=1/s", `did you mean "workload.producers.shop.rate"?`},
-		{"timeline.1.for=1s", `timeline has no entry "1" (it has 0)`},
+		{"timeline.1.for=1s", `timeline has no entry "1"; choose from: 0`},
 		{"duration.unit=s", "duration is a single value"},
 		{"topics.orders.config.min.insync.replica=1", `did you mean "min.insync.replicas"?`},
 		{"topics.orders.partitions=many", "topics.orders.partitions=many: partitions must be a whole number"},
@@ -154,5 +158,66 @@ func TestSettingsCanBeApplied(t *testing.T) {
 	}
 	if diff := cmp.Diff(string(Marshal(s)), canonical(t, got)); diff != "" {
 		t.Error(diff)
+	}
+}
+
+const abbreviatedBase = `name: base
+duration: 30s
+cluster: { zones: 3, controllers: 1, brokers: 3 }
+defaults:
+  topics: { partitions: 2, replicationFactor: 3 }
+topics:
+  "t-{1..3}": { config: &shared { retention.ms: 7d } }
+  other: { config: *shared }
+groups:
+  "g-{1..3}": { config: { consumer.session.timeout.ms: 50000 } }
+workload:
+  producers:
+    - name: pasted
+      topic: other
+      rate: 1/s
+      config: |
+        queue.buffering.max.ms=9
+        batch.size=100
+    - { name: listed, topic: other, rate: 1/s, config: [linger.ms=9, batch.size=100] }
+  consumers:
+    - { name: "c-{1..3}", group: "g-{1..3}", topic: "t-{1..3}" }
+`
+
+// A setting reaches what a file abbreviates, and changes nothing else.
+func TestApplyToAnAbbreviatedFile(t *testing.T) {
+	before, err := Load([]byte(abbreviatedBase), "base.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for settings, want := range map[string]string{
+		"cluster.brokers.config.broker.session.timeout.ms=4000": "",
+		"topics.t-2.partitions=5":                               "",
+		"topics.other.config.retention.ms=60000":                "",
+		"groups.g-2.config.consumer.session.timeout.ms=55000":   "",
+		"workload.consumers.c-3.processing_time=1ms":            "",
+		"workload.producers.pasted.config.linger.ms=1":          "",
+		"workload.producers.listed.config.linger.ms=1":          "",
+		"topics.t-{1..3}.partitions=5":                          "topics.t-1.partitions=5;topics.t-2.partitions=5;topics.t-3.partitions=5",
+		"topics.t-1.partitions=2;defaults.topics.partitions=4":  "topics.t-2.partitions=4;topics.t-3.partitions=4;topics.other.partitions=4",
+	} {
+		text, err := applyText(abbreviatedBase, strings.Split(settings, ";")...)
+		if err != nil {
+			t.Errorf("%s: %v", settings, err)
+			continue
+		}
+		after, _ := Load(text, "base.yaml")
+		var changed []string
+		for _, s := range after.Settings() {
+			if !slices.Contains(before.Settings(), s) {
+				changed = append(changed, s.String())
+			}
+		}
+		if want == "" {
+			want = settings
+		}
+		if got := strings.Join(changed, ";"); got != want || len(after.Settings()) < len(before.Settings()) {
+			t.Errorf("%s changed %s", settings, got)
+		}
 	}
 }

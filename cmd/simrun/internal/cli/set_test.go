@@ -15,7 +15,7 @@ func TestSetReachesRunsAndTheirReplay(t *testing.T) {
 }
 
 func TestEveryScenarioCommandChecksSet(t *testing.T) {
-	for _, args := range [][]string{{"smoke"}, {"validate", "smoke"}, {"shrink", "smoke"}, {"exec", "smoke", "--", "true"}} {
+	for _, args := range [][]string{{"smoke"}, {"validate", "smoke"}, {"shrink", "smoke"}, {"hunt", "smoke"}, {"show", "smoke"}, {"exec", "smoke", "--", "true"}} {
 		simrun(t, append([]string{args[0], "--set", "topics.order.partitions=1"}, args[1:]...)...).
 			want(t, exitInput, `did you mean "topics.orders.partitions"?`)
 	}

@@ -58,7 +58,7 @@ func createFile(path string, text []byte) error {
 }
 
 func (a *App) showCommand() *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "show NAME",
 		Short:   "Print a built-in scenario",
 		Long:    "show prints the file of a built-in scenario. simrun list and simrun list --museum show the names.",
@@ -81,10 +81,13 @@ func (a *App) showCommand() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("%w (simrun list shows all)", err)
 			}
-			a.print("%s", text)
-			return nil
+			one, err := a.scenarioFlags.apply(source{args[0], text})
+			a.print("%s", one.text)
+			return err
 		},
 	}
+	a.scenarioFlags.addTo(cmd.Flags())
+	return cmd
 }
 
 // readBuiltIn returns the text of a shipped or museum scenario.

@@ -151,7 +151,11 @@ func (a *App) loadVariants(src source, grid [][]scenarios.Setting, plan *sweepPl
 			}
 			continue
 		}
-		if text := firstLine(err.Error()); !slices.Contains(refusals, text) && len(refusals) < refusalsListedMax {
+		text := firstLine(err.Error())
+		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
+			text = wrong.Setting.Path + wrong.Message // a wrong path is wrong with every value
+		}
+		if !slices.Contains(refusals, text) && len(refusals) < refusalsListedMax {
 			refusals = append(refusals, text)
 			a.warn("simrun: %s is not valid:\n%v\n", plan.label(i), err)
 		}
