@@ -37,6 +37,7 @@ type variantRun struct {
 	seed                          uint64
 	verdict                       Verdict
 	reason, cause, replay, report string
+	traceHash                     string
 	figures                       []float64 // by comparedMetrics; nil if the run did not complete
 }
 
@@ -49,7 +50,7 @@ type thresholdTally struct {
 
 // Add counts a run. report is the URL of its page, relative to the comparison's; it may be empty.
 func (v *Variant) Add(r *Result, report string) {
-	run := variantRun{seed: r.Seed, verdict: r.Verdict, replay: r.Replay, report: report}
+	run := variantRun{seed: r.Seed, verdict: r.Verdict, replay: r.Replay, report: report, traceHash: r.TraceHash}
 	if len(r.Reasons) > 0 {
 		run.reason = r.Reasons[0]
 	}
@@ -169,6 +170,13 @@ func (c *Comparison) haveSameSeeds() bool {
 	})
 }
 
+func (c *Comparison) haveSameTraces() bool {
+	sameTrace := func(a, b variantRun) bool { return a.traceHash != "" && a.traceHash == b.traceHash }
+	return len(c.Variants) > 1 && !slices.ContainsFunc(c.Variants, func(v *Variant) bool {
+		return len(v.runs) == 0 || !slices.EqualFunc(v.runs, c.Variants[0].runs, sameTrace)
+	})
+}
+
 // subtitle says how many variants and which seeds there are.
 func (c *Comparison) subtitle() string {
 	text := plural(int64(len(c.Variants)), "variant", "variants")
@@ -190,6 +198,9 @@ func (c *Comparison) allNotes() []string {
 	notes := slices.Clone(c.Notes)
 	if !c.haveSameSeeds() {
 		notes = append(notes, "The variants did not run on the same seeds, so a small difference may be chance.")
+	}
+	if c.haveSameTraces() {
+		notes = append(notes, "The variants give identical runs. If they differ in a setting, it has no effect here or another setting overrides it.")
 	}
 	var builds, shared []string
 	incomplete := 0

@@ -121,3 +121,14 @@ func TestComparisonSaysWhatAPassDoesNotCover(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestComparisonSaysWhenASettingHasNoEffect(t *testing.T) {
+	for _, hash := range []string{"same", "other"} {
+		c := &Comparison{Variants: []*Variant{{}, {}}}
+		c.Variants[0].Add(&Result{Verdict: Pass, TraceHash: "same"}, "")
+		c.Variants[1].Add(&Result{Verdict: Pass, TraceHash: hash}, "")
+		if got := c.Text(false); strings.Contains(got, "identical runs") != (hash == "same") {
+			t.Error(got)
+		}
+	}
+}
