@@ -58,6 +58,9 @@ type Result struct {
 	// NotChecked lists what the verdict does not cover, one sentence each.
 	NotChecked []string `json:"not_checked,omitempty"`
 
+	// Program is the user's own program under simrun exec. Records and the rest are about the built-in workload.
+	Program *Program `json:"program,omitempty"`
+
 	Records      Records       `json:"records"`
 	Transactions *Transactions `json:"transactions,omitempty"`
 	// PassedOver names the groups that went on behind records which they were never given.

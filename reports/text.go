@@ -26,6 +26,7 @@ const (
 func Text(r *Result, color bool) string {
 	t := &terminal{color: color}
 	t.verdict(r)
+	t.program(r.Program)
 	t.causes(r)
 	t.claims(r)
 	t.thresholds(r)
@@ -189,7 +190,13 @@ func (t *terminal) thresholds(r *Result) {
 
 func (t *terminal) records(r *Result) {
 	n := &r.Records
-	t.section("Records", glued(count(n.Acked)+" acked of "+count(n.Offered)+" offered", count(n.Delivered)+" delivered"))
+	name := "Records"
+	if r.Program != nil {
+		if name = "Built-in load"; n.Offered == 0 && n.Delivered == 0 {
+			return
+		}
+	}
+	t.section(name, glued(count(n.Acked)+" acked of "+count(n.Offered)+" offered", count(n.Delivered)+" delivered"))
 	lost := count(n.Lost) + " lost"
 	if r.lossPermitted() {
 		lost += ", as permitted"

@@ -45,7 +45,8 @@ func (l *loader) check(s *Scenario) {
 	l.report("timeline", l.checkTimeline(s))
 	l.step("cluster/disks", func() *Error { return l.checkMachines(s) }, append([]string{"cluster/brokers/config", "timeline"}, nodePaths...)...)
 	l.step("topics", func() *Error { return l.checkTopicStarts(s) }, "cluster", "workload")
-	l.step("expect", func() *Error { return l.checkExpect(s) }, "cluster", "topics", "workload", "timeline", "duration")
+	l.step("program", func() *Error { return l.checkProgram(s) }, "topics", "workload")
+	l.step("expect", func() *Error { return l.checkExpect(s) }, "program", "cluster", "topics", "workload", "timeline", "duration")
 	if s.Settle == 0 {
 		longest := s.Cluster.Brokers.Settings.ReplicaLagTimeMaxMillis
 		for i := range s.Workload.Consumers {

@@ -29,6 +29,9 @@ func (l *loader) checkHits(s *Scenario) *Error {
 // Misses says why an event does nothing, whatever happens in the run, and by which of
 // its keys, as a path below it; why is "" if it may do something.
 func (s *Scenario) Misses(e *Event) (key, why string) {
+	if s.Program != nil || len(s.Workload.Producers) == 0 || s.IsProgram(&e.Target) || s.IsProgram(&e.From) {
+		return "", "" // only the run shows what the user's program sends
+	}
 	for _, t := range []struct {
 		key    string
 		target *Target

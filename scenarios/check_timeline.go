@@ -53,7 +53,7 @@ func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
 		return l.failAt(n, `an event needs either the key "fault" or the key "operator"`)
 	}
 	v, _ := findVerb(e.Verb())
-	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan}
+	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
 	adds := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator == "add_brokers" })
 	if !l.failed(nodePaths...) && !(adds && l.failed("timeline")) {
 		parts = append(parts, l.checkTargets)
@@ -179,7 +179,7 @@ func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Erro
 	if e.Target.Kind != TargetNone && !slices.Contains(v.kinds, "nodes") && e.Target.Kind != TargetZone {
 		return l.fail(l.at(path+"/target"), v.name+" is aimed at a zone, like { zone: b }", e.Target.Text)
 	}
-	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") {
+	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") && !s.IsProgram(&e.Target) {
 		return l.refuse(path+"/target", v.name+" is aimed at nodes, not at clients")
 	}
 	if e.To.Kind == TargetClients {
@@ -219,7 +219,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 		}
 	case TargetClients:
 		for i, name := range t.Clients {
-			if names := s.Workload.clients(); !slices.Contains(names, name) {
+			if names := append(s.Workload.clients(), s.programNames()...); !slices.Contains(names, name) {
 				return l.refuse(l.item(place, i), "no client of the workload is named so", nearest(name, names))
 			}
 		}
@@ -235,7 +235,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 			return l.failAt(n, topic.Name+" has no followers: its replication.factor is 1")
 		}
 	case TargetCoordinatorOf:
-		if len(s.groupNames()) == 0 {
+		if len(s.groupNames()) == 0 || s.Program != nil {
 			return nil // it is one of somebody's own program: simrun exec
 		}
 		return l.knownGroup(s, t.Group, place)

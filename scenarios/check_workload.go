@@ -55,7 +55,7 @@ func (l *loader) checkChoice(choices []choice, key, word, path string) *Error {
 }
 
 func (l *loader) checkProducers(s *Scenario) {
-	if len(s.Workload.Producers) == 0 && !l.failed("workload") {
+	if len(s.Workload.Producers) == 0 && l.has("workload/producers") && !l.failed("workload") {
 		l.report("workload/producers", l.refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing"))
 	}
 	clients := int64(0)

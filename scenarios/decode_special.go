@@ -56,7 +56,9 @@ func (l *loader) decodeTargetWord(n *node, text string, words []string, out *Tar
 	text = spelled(text, words)
 	for _, form := range targetForms {
 		if form.key == "" && form.word == text {
-			out.Kind, out.Text = form.kind, text
+			if out.Kind, out.Text = form.kind, text; form.kind == TargetClients {
+				out.Clients, out.Text = []string{text}, "clients "+text
+			}
 			return nil
 		}
 	}

@@ -21,6 +21,9 @@ type Event struct {
 	Operator string        `key:"operator" enum:"@operator" doc:"The operator's action, one of the verbs below."`
 	Target   Target        `key:"target" doc:"Whom it hits; see targets below."`
 
+	When   string        `key:"when" enum:"before_produce|after_produce|before_commit|after_commit|after_fetch" doc:"simrun exec only: from 'at' on, wait for this moment on one of the program's connections; see [test-your-own-service.md](test-your-own-service.md#hit-the-exact-moment)."`
+	Within time.Duration `key:"within" default:"0s" min:"0s" max:"720h" doc:"simrun exec only: begin up to this much later than 'at', as the seed decides."`
+
 	Mode         string        `key:"mode" default:"power_loss" enum:"power_loss|network|kill" doc:"zone_outage: power_loss drops unsynced data, network cuts the zone off, kill stops its processes."`
 	RestartAfter time.Duration `key:"restart_after" default:"0s" min:"0s" max:"720h" doc:"kill, power_loss: start the node again after this long; 'for' says the same."`
 

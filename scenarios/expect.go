@@ -21,6 +21,8 @@ type Expect struct {
 	AfterHeal   []Recovery    `key:"after_heal" named:"yes" doc:"What must be reached again after the last fault has healed."`
 	Thresholds  []Assertion   `key:"thresholds" doc:"Assertions about the time outside the faults and the recovery from them."`
 	Minimums    Minimums      `key:"minimums" doc:"A run in which less than this happened proves nothing and is inconclusive."`
+
+	Program ProgramExpect `key:"program" doc:"Which findings about your own program fail a run of simrun exec."`
 }
 
 // Minimums are the least that must have happened.

@@ -91,6 +91,9 @@ var sections = []struct {
 	{"expect", reflect.TypeFor[Expect]()},
 	{"expect.after_heal", reflect.TypeFor[Recovery]()},
 	{"expect.minimums", reflect.TypeFor[Minimums]()},
+	{"expect.program", reflect.TypeFor[ProgramExpect]()},
+	{"program", reflect.TypeFor[Program]()},
+	{"program.work", reflect.TypeFor[Work]()},
 	{"checks", reflect.TypeFor[Checks]()},
 }
 

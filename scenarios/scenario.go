@@ -32,7 +32,8 @@ type Scenario struct {
 	Topics      []Topic       `key:"topics" need:"yes" named:"yes" doc:"The topics, by name."`
 	Quotas      []Quota       `key:"quotas" doc:"What clients may ask of the cluster, from its start; alter_quota changes it."`
 	Groups      []Group       `key:"groups" named:"yes" doc:"What groups of consumers have for themselves, by name; others have what the brokers' config says."`
-	Workload    Workload      `key:"workload" need:"yes" doc:"Who writes and who reads."`
+	Workload    Workload      `key:"workload" doc:"The built-in producers and consumers. Only simrun exec runs without producers."`
+	Program     *Program      `key:"program" doc:"Your own program under simrun exec; see [test-your-own-service.md](test-your-own-service.md)."`
 	Timeline    []Event       `key:"timeline" doc:"Faults and operator actions, in any order."`
 	Expect      Expect        `key:"expect" doc:"What the run must show to pass."`
 	Checks      Checks        `key:"checks" doc:"How much the costly checkers look at."`
@@ -188,7 +189,7 @@ func (s *Scenario) Grows() bool {
 
 // Workload is everything that the clients do.
 type Workload struct {
-	Producers []Producer `key:"producers" need:"yes" doc:"Groups of identical producers."`
+	Producers []Producer `key:"producers" doc:"Groups of identical producers."`
 	Consumers []Consumer `key:"consumers" doc:"Groups of identical consumers."`
 }
 

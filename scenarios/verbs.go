@@ -246,6 +246,7 @@ var targetForms = []struct {
 	{"node", "", TargetNodes, "{ node: broker-1 }", "One node."},
 	{"nodes", "", TargetNodes, "{ nodes: [broker-1, broker-4] }", "Several."},
 	{"clients", "", TargetClients, "{ clients: [billing, checkout-2] }", "Clients of the workload: all of a name, or one of them. kill, pause, partition, reset_connections, dns and hold_rpc (from) take them."},
+	{"", ProgramName, TargetClients, "program", "Your own program under simrun exec. As clients, program-2 is one instance, and program-any one that the seed picks."},
 	{"leader_of", "", TargetLeaderOf, "{ leader_of: orders/3 }", "The broker that leads the partition when the event begins."},
 	{"follower_of", "", TargetFollowerOf, "{ follower_of: orders/3 }", "Its first in-sync follower."},
 	{"coordinator_of", "", TargetCoordinatorOf, "{ coordinator_of: billing }", "The group's coordinator."},

@@ -59,6 +59,9 @@ type Outcome struct {
 // Run runs a scenario with one seed. An error means that the scenario
 // cannot be built; everything that happens within the run is in the result.
 func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
+	if err := s.NeedsProgram(); err != nil {
+		return nil, err
+	}
 	r, err := newRun(s, o)
 	if err != nil {
 		return nil, err
