@@ -21,6 +21,28 @@ func ProgramText(p *Program) string {
 	return strings.TrimPrefix(t.text.String(), "\n")
 }
 
+// programRun is the rest of the summary of simrun exec. The built-in load is only the program's input there, so it gets
+// one section, and its details stay in result.json and the page.
+func (t *terminal) programRun(r *Result) string {
+	t.program(r.Program)
+	t.faults(r)
+	t.halts(r)
+	if n := &r.Records; n.Offered+n.Delivered > 0 {
+		made, held := r.claimTally()
+		t.section("Built-in load", glued(count(n.Acked)+" acked", count(n.Lost)+" lost", fmt.Sprintf("%d of %d guarantees passed", held, made)))
+		if u, ok := r.worst(); ok {
+			t.labelled("", "longest wait of a partition for an acknowledgement: "+secondsText(u.length))
+		}
+	}
+	t.thresholds(r)
+	t.anomalies(r)
+	if r.Replay != "" {
+		t.section("Run again", "")
+		t.command("  ", clean(r.Replay))
+	}
+	return t.text.String()
+}
+
 // known prints a count with its name, or says that it is unknown.
 func known(n *int64, what string) string {
 	if n == nil {
@@ -38,9 +60,6 @@ func unlessZero(n *int64, what string) string {
 }
 
 func (t *terminal) program(p *Program) {
-	if p == nil {
-		return
-	}
 	t.section("Your program", glued(count(p.Acked)+" acked", count(p.Fetched)+" fetched"))
 	t.labelled("produced", glued(known(p.Lost, "lost"), known(p.Duplicated, "duplicated"), known(p.Reordered, "reordered"),
 		unlessZero(p.Failed, "failed"), unlessZero(&p.Unverified, "unverified"), unlessZero(p.Identical, "identical to an earlier record")))

@@ -26,7 +26,9 @@ const (
 func Text(r *Result, color bool) string {
 	t := &terminal{color: color}
 	t.verdict(r)
-	t.program(r.Program)
+	if r.Program != nil {
+		return t.programRun(r)
+	}
 	t.causes(r)
 	t.claims(r)
 	t.thresholds(r)
@@ -190,13 +192,7 @@ func (t *terminal) thresholds(r *Result) {
 
 func (t *terminal) records(r *Result) {
 	n := &r.Records
-	name := "Records"
-	if r.Program != nil {
-		if name = "Built-in load"; n.Offered == 0 && n.Delivered == 0 {
-			return
-		}
-	}
-	t.section(name, glued(count(n.Acked)+" acked of "+count(n.Offered)+" offered", count(n.Delivered)+" delivered"))
+	t.section("Records", glued(count(n.Acked)+" acked of "+count(n.Offered)+" offered", count(n.Delivered)+" delivered"))
 	lost := count(n.Lost) + " lost"
 	if r.lossPermitted() {
 		lost += ", as permitted"

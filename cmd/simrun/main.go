@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerd/embedded"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/cli"
 	"github.com/windtunnel/windtunnel/internal/memory"
 	"github.com/windtunnel/windtunnel/reports"
@@ -14,7 +15,13 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
+// nodeCommand makes simrun act as a brokerd node. Real runs start simrun itself that way.
+const nodeCommand = "__brokerd"
+
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == nodeCommand {
+		os.Exit(embedded.Node(os.Args[2:]))
+	}
 	memory.Tune()
 	app := cli.App{Engine: engine, World: world{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
 	os.Exit(app.Main(os.Args[1:]))
@@ -46,7 +53,7 @@ func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions)
 		}
 		return real.Run(ctx, s, real.Options{Kafka: kafka, Dir: o.Dir, Seed: o.Seed, Progress: o.Progress})
 	}
-	brokerd, err := real.FindBrokerd(o.Brokerd)
+	brokerd, args, err := findBrokerd(o.Brokerd)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +61,16 @@ func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions)
 	if o.Guest != nil {
 		guest = &real.Guest{Zone: o.Guest.Zone, Run: func(ctx context.Context, v *real.Visit) error { return o.Guest.Run(ctx, v) }}
 	}
-	return real.Run(ctx, s, real.Options{Brokerd: brokerd, Dir: o.Dir, Seed: o.Seed, Progress: o.Progress, Guest: guest})
+	return real.Run(ctx, s, real.Options{Brokerd: brokerd, BrokerdArgs: args, Dir: o.Dir, Seed: o.Seed, Progress: o.Progress, Guest: guest})
+}
+
+// findBrokerd returns the brokerd that the user has named, or this program with the arguments that make it one.
+func findBrokerd(named string) (path string, args []string, err error) {
+	if self, err := os.Executable(); err == nil && named == "" {
+		return self, []string{nodeCommand}, nil
+	}
+	path, err = real.FindBrokerd(named)
+	return path, nil, err
 }
 
 func engine(s *scenarios.Scenario, o cli.Options) (*cli.Outcome, error) {

@@ -15,7 +15,7 @@ import (
 // backUp copies the disks of a target as they are an event's age before it. A process
 // stands still while its disk is copied, so that the copy is of one moment.
 func (f *faults) backUp(ctx context.Context, e *scenarios.Event, index int) {
-	if !sleep(f.loading, e.At-e.Age-f.ledger.now()) {
+	if !sleep(f.loading, e.At-e.Age-f.recorder.now()) {
 		return
 	}
 	nodes, err := f.resolve(ctx, &e.Target)
@@ -28,7 +28,7 @@ func (f *faults) backUp(ctx context.Context, e *scenarios.Event, index int) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.missed = append(f.missed, reports.Reason{
-			Kind: reports.EventSkipped, Verb: e.Verb(), Text: fmt.Sprintf("the disks for %s at %v were not copied: %v", e.Verb(), e.At, err),
+			Kind: reports.EventSkipped, Verb: e.Verb(), Text: fmt.Sprintf("the backup for %s at %v failed: %v", e.Verb(), e.At, err),
 		})
 	}
 }

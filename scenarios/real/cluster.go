@@ -232,7 +232,7 @@ func (one *node) wait(ctx context.Context) error {
 	case <-exited:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%s has not ended: %w", one.Name, ctx.Err())
+		return fmt.Errorf("%s has not exited: %w", one.Name, ctx.Err())
 	}
 }
 

@@ -68,7 +68,7 @@ func (s *sightings) OnFetchRecordBuffered(r *kgo.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := lin.Partition{Topic: topic, Index: r.Partition}
-	now := s.workload.ledger.now()
+	now := s.workload.recorder.now()
 	seen := lin.Seen{AskedMillis: (now - s.longest).Milliseconds(), FetchedMillis: now.Milliseconds()}
 	leader, epoch, err := s.client.PartitionLeader(r.Topic, r.Partition)
 	replica := int64(epoch)<<32 | int64(uint32(leader))

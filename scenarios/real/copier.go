@@ -59,13 +59,13 @@ func (c *copier) copy(ctx context.Context, _ *kgo.Client, fetches kgo.Fetches) e
 		return fmt.Errorf("begin a transaction: %w", err)
 	}
 	c.txn = &transaction{first: c.nextID()}
-	c.ledger.begun(c.txn.first)
+	c.recorder.begun(c.txn.first)
 	fetches.EachRecord(func(r *kgo.Record) {
 		if r.Attrs.IsControl() {
 			return
 		}
-		c.ledger.copy(c.reader, c.nextID(), lin.Partition{Topic: c.workload.topic(r.Topic), Index: r.Partition}, r.Offset)
-		c.offer(ctx, c.ledger.now(), nil)
+		c.recorder.copy(c.reader, c.nextID(), lin.Partition{Topic: c.workload.topic(r.Topic), Index: r.Partition}, r.Offset)
+		c.offer(ctx, c.recorder.now(), nil)
 	})
 	err := c.client.Flush(ctx)
 	if err == nil {
@@ -73,20 +73,20 @@ func (c *copier) copy(ctx context.Context, _ *kgo.Client, fetches kgo.Fetches) e
 	}
 	commit := err == nil && !c.txn.failed.Load()
 	if commit {
-		c.ledger.commitAsked(c.txn.first)
+		c.recorder.commitAsked(c.txn.first)
 	}
 	// End waits for a heartbeat, and that for a rebalance that has begun. It aborts then.
 	c.session.Client().AllowRebalance()
 	committed, err := c.session.End(ctx, kgo.TransactionEndTry(commit))
 	if committed {
-		c.ledger.ended(c.txn.first, true)
+		c.recorder.ended(c.txn.first, true)
 		return nil
 	}
 	c.reader.rewinds()
 	return err
 }
 
-// copied tells whether groups that copy have committed what was acknowledged, and has the ledger
+// copied tells whether groups that copy have committed what was acknowledged, and has the recorder
 // know where they stand.
 func (w *workload) copied(ctx context.Context, cl *kgo.Client) error {
 	stands, left := map[groupPartition]int64{}, int64(0)
@@ -97,7 +97,7 @@ func (w *workload) copied(ctx context.Context, cl *kgo.Client) error {
 		}
 		offsets, err := kadm.NewClient(cl).FetchOffsets(kadm.RequireStable(ctx), group.Group)
 		if err = errors.Join(err, offsets.Error()); err != nil {
-			return fmt.Errorf("ask where %s stands: %w", group.Group, err)
+			return fmt.Errorf("fetch the offsets of %s: %w", group.Group, err)
 		}
 		for _, topic := range group.Topics {
 			t := w.topic(topic)
@@ -106,12 +106,12 @@ func (w *workload) copied(ctx context.Context, cl *kgo.Client) error {
 				at := max(0, o.At) // without a commit it stands at the start
 				stands[groupPartition{group.Group, history.At(t, p)}] = at
 				if group.StopAt == 0 {
-					left += w.ledger.behind(lin.Partition{Topic: t, Index: p}, at)
+					left += w.recorder.behind(lin.Partition{Topic: t, Index: p}, at)
 				}
 			}
 		}
 	}
-	w.ledger.copiersCommitted(stands)
+	w.recorder.copiersCommitted(stands)
 	if left > 0 {
 		return fmt.Errorf("groups have not copied %d records", left)
 	}

@@ -1,11 +1,7 @@
-// Package real carries out a scenario against real brokerd processes on this
-// machine: the same load with franz-go, the faults that a machine can apply, the
-// same checkers. It exists so that the simulator can be compared with what it
-// simulates; wherever the two disagree, the simulator learns. Somebody's own program
-// can take part (Guest).
+// Package real runs a scenario on real processes on this machine: brokerd or Apache Kafka behind proxies that inject
+// the network's faults, the workload on real clients, and the same checkers and verdict as a simulation. The user's own
+// program can take part (Guest), and is then checked by the frames on its connections.
 //
-// What a machine cannot do is said and makes the run inconclusive: a power loss
-// is a kill, since the kernel's page cache survives it; clocks are not moved;
-// disks are not damaged. Time passes as it does, so that long quiet times are
-// cut short (Shorten).
+// What one machine cannot do is reported: a power loss is a kill, because the page cache survives it, and clock and
+// disk faults make the run inconclusive. Time passes at its real pace, so Shorten cuts long quiet periods.
 package real

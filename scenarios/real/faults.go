@@ -3,29 +3,32 @@ package real
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// faults carries out the timeline on processes and proxies.
+// faults runs the timeline on processes and proxies.
 type faults struct {
 	scenario *scenarios.Scenario
 	cluster  *cluster
 	workload *workload
-	ledger   *ledger
+	recorder *recorder
 	admin    *kgo.Client
 	loading  context.Context // once it is over no event begins, and what lasts heals
 	say      func(text string)
+
+	program *supervisor // nil without a program of the user's
+	// busy counts the timeline's events that are due or active. One that waits for its moment is neither.
+	busy atomic.Int64
 
 	rolls sync.Mutex // held by who changes the software of nodes
 
@@ -38,119 +41,27 @@ type faults struct {
 	notes    []string         // what was carried out differently, each once
 }
 
-// run lets every event happen at its time, and returns when the last has healed.
-func (f *faults) run(ctx context.Context) {
-	var all sync.WaitGroup
-	for i := range f.scenario.Timeline {
-		e := &f.scenario.Timeline[i]
-		all.Go(func() {
-			if e.Operator == "restore_backup" {
-				f.backUp(ctx, e, i)
-			}
-			err := errGuestGone
-			if sleep(f.loading, e.At-f.ledger.now()) {
-				err = f.carryOut(ctx, e, i)
-			}
-			if err != nil && ctx.Err() == nil {
-				f.miss(e.Verb(), e.At, err)
-			}
-		})
-	}
-	all.Wait()
-}
-
-// miss says why an event did not happen, or made no difference.
-func (f *faults) miss(verb string, at time.Duration, err error) {
-	kind, how := reports.EventSkipped, "was not carried out"
-	if idle := metNothing(""); errors.As(err, &idle) {
-		kind, how = reports.NoEffect, "met nothing"
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.missed = append(f.missed, reports.Reason{Kind: kind, Verb: verb, Text: fmt.Sprintf("%s at %v %s: %v", verb, at, how, err)})
-}
-
-// carryOut makes one event happen and heals it.
-func (f *faults) carryOut(ctx context.Context, e *scenarios.Event, index int) error {
-	h, err := f.begin(ctx, e, index)
-	if err != nil {
-		return err
-	}
-	if h.heal != nil {
-		sleep(f.loading, max(e.For, e.RestartAfter))
-	}
-	return h.end()
-}
-
-// happening is an event that has begun; heal is nil if that was all.
-type happening struct {
-	f      *faults
-	verb   string
-	fault  bool // and no operator's action
-	target string
-	from   time.Duration
-	over   func() // closes its window
-	heal   func() error
-}
-
-// begin makes an event happen.
-func (f *faults) begin(ctx context.Context, e *scenarios.Event, index int) (*happening, error) {
-	apply, err := f.plan(e, index)
-	if err != nil {
-		return nil, err
-	}
-	// What an operator does has begun before it is done.
-	h := &happening{f: f, verb: e.Verb(), fault: e.Fault != "", over: f.ledger.faultBegins(e), from: f.ledger.now()}
-	if h.target, h.heal, err = apply(ctx); err != nil {
-		h.over()
-		return nil, err
-	}
-	f.say(fmt.Sprintf("%v %s %s", h.from.Round(time.Millisecond), h.verb, h.target))
-	return h, nil
-}
-
-// end heals what has happened.
-func (h *happening) end() error {
-	defer h.over()
-	if h.heal != nil {
-		if err := h.heal(); err != nil {
-			return err
-		}
-		h.f.say(fmt.Sprintf("%v %s %s is over", h.f.ledger.now().Round(time.Millisecond), h.verb, h.target))
-	}
-	h.f.mu.Lock()
-	defer h.f.mu.Unlock()
-	if h.fault {
-		h.f.injected++
-	}
-	h.f.done = append(h.f.done, reports.Fault{Name: h.verb, Target: h.target, FromSeconds: h.from.Seconds(), ToSeconds: h.f.ledger.now().Seconds()})
-	return nil
-}
-
-// metNothing says why a fault that was carried out made no difference: a run in which
-// nothing happened proves nothing.
-type metNothing string
-
-func (m metNothing) Error() string { return string(m) }
-
 // action begins a fault and returns whom it hit and how it heals; nil heal is an
 // instant, or a fault that lasts.
 type action func(ctx context.Context) (target string, heal func() error, err error)
 
 func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
+	if f.scenario.IsProgram(&e.Target) && (e.Fault == "kill" || e.Fault == "pause" || e.Operator != "") {
+		return f.program.fault(e), nil
+	}
 	if e.Target.Kind == scenarios.TargetClients {
 		switch e.Fault {
 		case "kill":
 			return f.killClients(e), nil
 		case "pause":
-			return nil, errors.New("the clients here are no processes of their own")
+			return nil, errors.New("the built-in clients run inside simrun and cannot be paused; use stalls")
 		}
 	}
 	if e.LosesPower() {
-		f.note("A power loss is carried out as kill -9: the kernel keeps what was written and not synced.")
+		f.note("A power loss runs as kill -9, so unsynced data survives in the page cache.")
 	}
 	if e.ChangeIP && e.Operator != "" {
-		return nil, errors.New("a process here returns on the same loopback address; leave out change_ip")
+		return nil, errors.New("a real node restarts on the same loopback address; leave out change_ip")
 	}
 	if e.TakesDown() {
 		return f.onNodes(e, f.kill), nil
@@ -166,7 +77,7 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 		return f.slowLink(e)
 	case "disk":
 		if !e.Full || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 {
-			return nil, errors.New("a disk can be full here, but neither slow nor broken: brokerd writes to the machine's own file system")
+			return nil, errors.New("a real run supports only a full disk, because brokerd writes to this machine's file system")
 		}
 		f.note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")
 		return f.onNodes(e, f.fill), nil
@@ -177,7 +88,7 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 	case "dns":
 		return f.dns(e), nil
 	case "stress":
-		f.note("A processor's share is taken by stopping the process for so much of every 20 ms.")
+		f.note("CPU stress pauses the process for its share of every 20 ms.")
 		return f.onNodes(e, func(_ context.Context, nodes []*node) (func() error, error) { return stress(nodes, e.CPU), nil }), nil
 	case "restore_backup":
 		return f.onNodes(e, func(_ context.Context, nodes []*node) (func() error, error) {
@@ -221,13 +132,13 @@ func (f *faults) plan(e *scenarios.Event, index int) (action, error) {
 	case "recreate_topic":
 		return nil, errRecreated
 	case "clock":
-		return nil, errors.New("all processes here have the machine's clock, and brokerd no other")
+		return nil, errors.New("a real run cannot change clocks: all processes use this machine's")
 	}
-	return nil, errors.New("this machine has no means to do it")
+	return nil, errors.New("only the simulator supports it")
 }
 
 // errRecreated: clients name topics, and do not say which of two they mean.
-var errRecreated = errors.New("recreate_topic is for the simulator: of real clients nobody could tell which of the two topics of a name they have written or read")
+var errRecreated = errors.New("recreate_topic is for the simulator: real clients do not say which of the two topics they wrote or read")
 
 func (f *faults) note(text string) {
 	f.mu.Lock()
@@ -245,7 +156,7 @@ func (f *faults) onNodes(e *scenarios.Event, apply func(context.Context, []*node
 			return "", nil, err
 		}
 		if needsLife(e) && !slices.ContainsFunc(nodes, (*node).running) {
-			return "", nil, metNothing(names(nodes) + " did not run")
+			return "", nil, noEffect(names(nodes) + " was not running")
 		}
 		heal, err := apply(ctx, nodes)
 		if e.For == 0 && e.RestartAfter == 0 {
@@ -330,155 +241,3 @@ const (
 	stopLimit = time.Minute
 	syncLimit = 2 * time.Minute
 )
-
-// awaitInSync waits until every replica of every topic is in sync.
-func (f *faults) awaitInSync(ctx context.Context, limit time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	for {
-		m, err := f.metadata(ctx)
-		if err == nil && inSync(m) {
-			return nil
-		}
-		if !sleep(ctx, 200*time.Millisecond) {
-			return fmt.Errorf("not every replica came in sync within %v", limit)
-		}
-	}
-}
-
-func inSync(m *kmsg.MetadataResponse) bool {
-	for _, t := range m.Topics {
-		for _, p := range t.Partitions {
-			if p.ErrorCode != 0 || len(p.ISR) != len(p.Replicas) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func (f *faults) metadata(ctx context.Context) (*kmsg.MetadataResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	return f.metadataRequest().RequestWith(ctx, f.admin)
-}
-
-// metadataRequest asks for the scenario's topics.
-func (f *faults) metadataRequest() *kmsg.MetadataRequest {
-	req := kmsg.NewPtrMetadataRequest()
-	for i := range f.scenario.Topics {
-		t := kmsg.NewMetadataRequestTopic()
-		t.Topic = kmsg.StringPtr(f.scenario.Topics[i].Name)
-		req.Topics = append(req.Topics, t)
-	}
-	return req
-}
-
-// parties are those of a set of names: nodes, clients, or zones with all of both.
-func (f *faults) parties(set []string) (out []string) {
-	for _, name := range set {
-		for _, n := range f.cluster.nodes {
-			if n.Name == name || n.Zone == name {
-				out = append(out, partyOf(n.Node))
-			}
-		}
-		for i, client := range f.workload.names {
-			if client == name || f.workload.zones[i] == name {
-				out = append(out, client)
-			}
-		}
-	}
-	return out
-}
-
-// between lists the directions from the first set to the second, the other way,
-// or both, as an event says.
-func between(a, b []string, direct string) (out []direction) {
-	for _, x := range a {
-		for _, y := range b {
-			if direct != "to" {
-				out = append(out, direction{x, y})
-			}
-			if direct != "from" {
-				out = append(out, direction{y, x})
-			}
-		}
-	}
-	return out
-}
-
-const errNoPacket = metNothing("no packet came its way")
-
-// heals withdraws a fault that counts what it meets.
-func heals(withdraw func() (met int), nothing metNothing) func() error {
-	return func() error {
-		if withdraw() == 0 {
-			return nothing
-		}
-		return nil
-	}
-}
-
-func (f *faults) cut(directions []direction, target string) action {
-	return func(context.Context) (string, func() error, error) {
-		return target, heals(shut(f.cluster.net, &f.cluster.net.cuts, directions), errNoPacket), nil
-	}
-}
-
-// isolate cuts a zone off from everybody else.
-func (f *faults) isolate(e *scenarios.Event) action {
-	inside := f.parties([]string{e.Target.Zone})
-	return f.cut(between(inside, f.outside(inside), "both"), e.Target.Zone)
-}
-
-func (f *faults) outside(inside []string) []string {
-	return slices.DeleteFunc(f.parties(f.scenario.Cluster.Zones), func(p string) bool { return slices.Contains(inside, p) })
-}
-
-func (f *faults) partition(e *scenarios.Event) (action, error) {
-	zones := f.scenario.Cluster.Zones
-	switch {
-	case len(e.Between) == 2:
-		return f.cut(between(f.parties(e.Between[0]), f.parties(e.Between[1]), e.Direction), fmt.Sprint(e.Between)), nil
-	case e.Shape == "isolate":
-		return func(ctx context.Context) (string, func() error, error) {
-			inside, err := f.hit(ctx, &e.Target)
-			if err != nil {
-				return "", nil, err
-			}
-			return f.cut(between(inside, f.outside(inside), e.Direction), strings.Join(inside, ","))(ctx)
-		}, nil
-	case e.Shape == "bridge" && len(zones) == 3:
-		ends := [][]string{{zones[0]}, {zones[2]}}
-		return f.cut(between(f.parties(ends[0]), f.parties(ends[1]), "both"), fmt.Sprint(ends)), nil
-	case (e.Shape == "halves" || e.Shape == "majority") && len(zones) > 1:
-		order := shuffled(f, zones)
-		small, large := order[:len(order)/2], order[len(order)/2:]
-		return f.cut(between(f.parties(small), f.parties(large), e.Direction), fmt.Sprint(small, large)), nil
-	}
-	return nil, fmt.Errorf("the shape %s over %d zones is not built here", e.Shape, len(zones))
-}
-
-func (f *faults) slowLink(e *scenarios.Event) (action, error) {
-	if e.Duplicate > 0 || e.Reorder > 0 {
-		return nil, errors.New("a proxy of connections sees no packets that it could double or reorder")
-	}
-	sets := e.Between
-	if len(e.Zones) == 2 {
-		sets = [][]string{{e.Zones[0]}, {e.Zones[1]}}
-	}
-	if len(sets) != 2 {
-		return nil, errors.New("link needs two sets")
-	}
-	if e.LostPackets() > 0 {
-		f.note("What a link loses arrives 200 ms later, as TCP sends it again.")
-	}
-	return func(context.Context) (string, func() error, error) {
-		var ends []func() int
-		for _, way := range []string{"to", "from"} { // each has the bandwidth for itself
-			w := &weather{latency: e.Latency, jitter: e.Jitter, loss: e.LostPackets(), bandwidth: e.Bandwidth}
-			ends = append(ends, f.cluster.net.worsen(between(f.parties(sets[0]), f.parties(sets[1]), way), w))
-		}
-		return fmt.Sprint(sets), heals(func() int { return ends[0]() + ends[1]() }, errNoPacket), nil
-	}, nil
-}

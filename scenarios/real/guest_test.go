@@ -79,7 +79,7 @@ timeline:
 	if res.AnomaliesTotal > 0 || res.Records.Acked < 500 || res.Records.Acked > 5000 || res.FaultsInjected != 3 {
 		t.Errorf("%d acked, %d faults, %v", res.Records.Acked, res.FaultsInjected, res.Anomalies)
 	}
-	if said := strings.Join(res.Reasons, "; "); res.Verdict != reports.Fail || said != "I have seen enough; kill at 4m0s was not carried out: the program had ended" {
+	if said := strings.Join(res.Reasons, "; "); res.Verdict != reports.Fail || said != "I have seen enough; kill at 4m0s was skipped: the program had already ended" {
 		t.Errorf("%s: %s", res.Verdict, said)
 	}
 }

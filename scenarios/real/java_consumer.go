@@ -13,7 +13,7 @@ import (
 // javaMember runs a KafkaConsumer from one time to another, as member runs franz-go. It
 // returns when the consumer is to be started again.
 func (w *workload) javaMember(ctx context.Context, app *application, from, to time.Duration) time.Duration {
-	if !sleep(ctx, from-w.ledger.now()) {
+	if !sleep(ctx, from-w.recorder.now()) {
 		return to
 	}
 	app.reader.rewinds()
@@ -29,12 +29,12 @@ func (w *workload) javaMember(ctx context.Context, app *application, from, to ti
 		w.java.fail(fmt.Errorf("make the KafkaConsumer %s: %w", app.name, explained(err)))
 		return to
 	}
-	feed := &javaFeed{workload: w, reader: app.reader, since: w.ledger.now()}
-	for err == nil && w.ledger.now() < to {
+	feed := &javaFeed{workload: w, reader: app.reader, since: w.recorder.now()}
+	for err == nil && w.recorder.now() < to {
 		err = w.pollOnce(calls, consumer, app, feed, to)
 	}
 	if life.Err() != nil {
-		return w.ledger.now() // another process takes its place
+		return w.recorder.now() // another process takes its place
 	}
 	_ = consumer.Close(calls) // Java logs what goes wrong on the way out
 	return to
@@ -43,7 +43,7 @@ func (w *workload) javaMember(ctx context.Context, app *application, from, to ti
 // pollOnce polls, processes and commits. An exception is counted and the application goes on;
 // an error means that the process or the run has ended.
 func (w *workload) pollOnce(ctx context.Context, consumer *kafkajvm.Consumer, app *application, feed *javaFeed, to time.Duration) error {
-	group, now := app.group, w.ledger.now()
+	group, now := app.group, w.recorder.now()
 	if stall := stallOf(group, now); stall > 0 {
 		sleep(ctx, min(stall, to-now))
 		return ctx.Err()
@@ -67,7 +67,7 @@ const exceptionPause = 100 * time.Millisecond
 // survive counts a Java exception, and returns any other error.
 func (w *workload) survive(what string, err error) error {
 	if e := (*kafkajvm.Exception)(nil); errors.As(err, &e) {
-		w.ledger.told(what, e)
+		w.recorder.callFailed(what, e)
 		return nil
 	}
 	return err
@@ -96,13 +96,13 @@ type javaFeed struct {
 func (f *javaFeed) add(ctx context.Context, polled *kafkajvm.Polled) {
 	f.reader.forget(f.workload, polled.Moved)
 	for _, generation := range polled.Generations {
-		f.ledger.rebalanced(f.reader.group, generation)
+		f.recorder.rebalanced(f.reader.group, generation)
 	}
 	for _, r := range polled.Records {
 		p := lin.Partition{Topic: f.topic(r.Topic), Index: r.Partition}
 		i, err := readRecord(r, p)
 		if err != nil {
-			f.ledger.broken(f.reader, p, r.Offset, err.Error())
+			f.recorder.broken(f.reader, p, r.Offset, err.Error())
 			continue
 		}
 		d := &delivery{identity: i, offset: r.Offset, from: f.reach(ctx, p, r.Offset, r.Offset+1), producer: -1}
@@ -110,8 +110,8 @@ func (f *javaFeed) add(ctx context.Context, polled *kafkajvm.Polled) {
 			d.producer = 0 // only the final read needs the real id
 		}
 		// A replica number that no other record has keeps the compaction checker from comparing replicas.
-		d.seen = lin.Seen{AskedMillis: f.since.Milliseconds(), FetchedMillis: f.ledger.now().Milliseconds(), Replica: -1 - r.Offset}
-		f.ledger.delivered(f.reader, d)
+		d.seen = lin.Seen{AskedMillis: f.since.Milliseconds(), FetchedMillis: f.recorder.now().Milliseconds(), Replica: -1 - r.Offset}
+		f.recorder.delivered(f.reader, d)
 	}
 	for _, next := range polled.Positions {
 		f.reach(ctx, lin.Partition{Topic: f.topic(next.Topic), Index: next.Partition}, next.Offset, next.Offset)
@@ -126,12 +126,12 @@ func (f *javaFeed) reach(ctx context.Context, p lin.Partition, offset, next int6
 	switch {
 	case from == offset:
 	case f.scenario.Transactional(topic.Name):
-		f.ledger.skipped(f.reader, p, from, offset)
+		f.recorder.skipped(f.reader, p, from, offset)
 		return offset
 	case from >= 0 && from < offset && !topic.Compacted():
 		// Retention may explain the jump. If it does not, the checker reports it.
 		if starts, err := f.list(ctx, f.admin, -2, uncommitted); err == nil {
-			f.ledger.logStart(p, starts[p])
+			f.recorder.logStart(p, starts[p])
 		}
 	}
 	return from
@@ -151,7 +151,7 @@ func (f *javaFeed) inTransaction(id lin.BatchID) bool {
 
 // skipped records that a reader moved to an offset without being delivered what lies before
 // it. The final read must find only markers and aborted records there.
-func (l *ledger) skipped(r *reader, p lin.Partition, from, to int64) {
+func (l *recorder) skipped(r *reader, p lin.Partition, from, to int64) {
 	defer l.observe()()
 	l.arrives(&reader{number: r.number, group: r.group, earliest: r.earliest, committed: true}, p, from, to)
 }

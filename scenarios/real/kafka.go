@@ -100,7 +100,7 @@ func (f *faults) applyDistances() {
 	for _, from := range c.Zones {
 		for _, to := range c.Zones {
 			link := linkBetween(&c.Network, from, to)
-			w := &weather{latency: link.Latency, jitter: link.Jitter, loss: link.Loss, bandwidth: link.Bandwidth}
+			w := &impairment{latency: link.Latency, jitter: link.Jitter, loss: link.Loss, bandwidth: link.Bandwidth}
 			for _, d := range link.Delays {
 				w.latency += d / time.Duration(len(link.Delays))
 			}
@@ -112,7 +112,7 @@ func (f *faults) applyDistances() {
 			} else {
 				f.note("The proxies add the latency of links, but they end TCP, so socket buffers do not limit the throughput over a distance.")
 			}
-			f.cluster.net.worsen(between(f.parties([]string{from}), f.parties([]string{to}), "from"), w)
+			f.cluster.net.impair(between(f.parties([]string{from}), f.parties([]string{to}), "from"), w)
 		}
 	}
 }

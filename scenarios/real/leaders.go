@@ -24,7 +24,7 @@ func (f *faults) watchLeaders(ctx context.Context) {
 		if cancel(); err != nil {
 			continue // the broker is down, or too busy
 		}
-		unlock := f.ledger.observe()
+		unlock := f.recorder.observe()
 		for _, t := range m.Topics {
 			for _, p := range t.Partitions {
 				was, seen := known[partition{t.TopicID, p.Partition}]
@@ -32,7 +32,7 @@ func (f *faults) watchLeaders(ctx context.Context) {
 					continue // no news, or a broker with stale metadata
 				}
 				if seen && p.Leader >= 0 && p.Leader != was.Leader {
-					f.ledger.Count(&f.ledger.Cluster.LeaderElections)
+					f.recorder.Count(&f.recorder.Cluster.LeaderElections)
 				}
 				known[partition{t.TopicID, p.Partition}] = p
 			}

@@ -82,7 +82,7 @@ func (f *faults) killClients(e *scenarios.Event) action {
 		start, met := f.workload.lives.kill(names)
 		if met == 0 {
 			start()
-			return nil, metNothing(target + " did not run")
+			return nil, noEffect(target + " was not running")
 		}
 		if f.workload.java != nil {
 			for _, name := range names {

@@ -92,7 +92,7 @@ func (f *faults) empty(ctx context.Context, m *kadm.Metadata, n *node) (bool, er
 	}
 	moving, err := kadm.NewClient(f.admin).ListPartitionReassignments(ctx, held)
 	if err != nil {
-		return false, fmt.Errorf("ask what moves: %w", err)
+		return false, fmt.Errorf("list reassignments: %w", err)
 	}
 	for _, p := range held.IntoList() {
 		for _, index := range p.Partitions {

@@ -20,23 +20,22 @@ import (
 // calling, and of a client's connection before, and holds, delays or resets what passes in either direction. What is
 // held arrives when the cut heals, as TCP would retransmit it.
 type network struct {
-	mu      sync.Mutex
-	changed *sync.Cond
-	cuts    barrier[direction]
-	holds   barrier[held]
-	names   barrier[string] // of parties whose questions for names get no answer
-	weather map[direction][]*weather
-	random  *rand.Rand
-	links   map[*link]bool
-	callers map[string]string // by the address that a client's connection comes from
-	aliases map[string]string // the parties of Java clients, by client id
-	nodes   map[string]bool
-	kafka   bool     // the nodes are Apache Kafka's
-	unknown []string // client ids on a Kafka cluster that belong to no party
-	guest   string   // who everybody is that is not known; empty: they are what their client ids say
-	proxies []net.Listener
-	life    context.Context // until it is closed
-	end     context.CancelFunc
+	mu         sync.Mutex
+	changed    *sync.Cond
+	cuts       barrier[direction]
+	holds      barrier[held]
+	names      barrier[string] // of parties whose questions for names get no answer
+	impairment map[direction][]*impairment
+	random     *rand.Rand
+	links      map[*link]bool
+	callers    map[string]string // by the address that a client's connection comes from
+	aliases    map[string]string // the parties of Java clients, by client id
+	nodes      map[string]bool
+	kafka      bool     // the nodes are Apache Kafka's
+	unknown    []string // client ids on a Kafka cluster that belong to no party
+	proxies    []net.Listener
+	life       context.Context // until it is closed
+	end        context.CancelFunc
 }
 
 // direction is from one party to another, by the names of the scenario.
@@ -47,7 +46,29 @@ type link struct {
 	caller, node string
 	client, back net.Conn
 	opened       time.Time
-	deaf         bool // nothing passes any more, in either direction
+	deaf         bool   // nothing passes any more, in either direction
+	onReset      func() // may be nil
+}
+
+// reset aborts both halves of the connection.
+func (k *link) reset() {
+	if k.onReset != nil {
+		k.onReset()
+	}
+	reset(k.client)
+	reset(k.back)
+}
+
+// track lets faults find a link, until untrack is called.
+func (n *network) track(k *link) (untrack func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.links[k] = true
+	return func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		delete(n.links, k)
+	}
 }
 
 const (
@@ -62,7 +83,7 @@ const (
 
 func newNetwork(seed uint64) *network {
 	n := &network{cuts: newBarrier[direction](), holds: newBarrier[held](), names: newBarrier[string](),
-		weather: map[direction][]*weather{}, links: map[*link]bool{}, callers: map[string]string{}, aliases: map[string]string{}, nodes: map[string]bool{}, random: rand.New(rand.NewPCG(seed, 1))}
+		impairment: map[direction][]*impairment{}, links: map[*link]bool{}, callers: map[string]string{}, aliases: map[string]string{}, nodes: map[string]bool{}, random: rand.New(rand.NewPCG(seed, 1))}
 	n.changed = sync.NewCond(&n.mu)
 	n.life, n.end = context.WithCancel(context.Background())
 	return n
@@ -105,14 +126,17 @@ func (n *network) callerOf(c net.Conn, clientID string) string {
 		return kafkaParty(clientID)
 	case n.kafka && !slices.Contains(n.unknown, clientID):
 		n.unknown = append(n.unknown, clientID)
-	case n.guest != "" && !n.nodes[clientID]:
-		return n.guest
 	}
 	return clientID
 }
 
 // serve opens a proxy to a node and returns its address.
 func (n *network) serve(node, backend string) (address string, err error) {
+	return n.listen(node, func(c net.Conn) { n.pass(c, node, backend) })
+}
+
+// listen opens a port for a node, and handles each connection in a goroutine.
+func (n *network) listen(node string, handle func(net.Conn)) (address string, err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", fmt.Errorf("open the proxy of %s: %w", node, err)
@@ -126,7 +150,7 @@ func (n *network) serve(node, backend string) (address string, err error) {
 			if err != nil {
 				return
 			}
-			go n.pass(c, node, backend)
+			go handle(c)
 		}
 	}()
 	return l.Addr().String(), nil
@@ -150,14 +174,7 @@ func (n *network) pass(client net.Conn, node, backend string) {
 		return
 	}
 	k := &link{caller: caller, node: node, client: client, back: back, opened: time.Now()}
-	n.mu.Lock()
-	n.links[k] = true
-	n.mu.Unlock()
-	defer func() {
-		n.mu.Lock()
-		delete(n.links, k)
-		n.mu.Unlock()
-	}()
+	defer n.track(k)()
 	var both sync.WaitGroup
 	both.Go(func() {
 		n.flow(k, direction{caller, node}, io.MultiReader(strings.NewReader(string(hello)), client), back, &frames{})
@@ -300,8 +317,7 @@ func (n *network) reset(party string) (count int) {
 	defer n.mu.Unlock()
 	for k := range n.links {
 		if k.caller == party || k.node == party {
-			reset(k.client)
-			reset(k.back)
+			k.reset()
 			count++
 		}
 	}

@@ -36,7 +36,7 @@ func (f *faults) hit(ctx context.Context, t *scenarios.Target) (out []string, er
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("%s is nobody", t.Text)
+		return nil, fmt.Errorf("%s matches no node or client", t.Text)
 	}
 	return out, nil
 }
@@ -55,7 +55,7 @@ func (f *faults) holdRPC(e *scenarios.Event) action {
 		}
 		release := shut(f.cluster.net, &f.cluster.net.holds, requestsOf(e.APIKey(), between(from, to, "from")))
 		return fmt.Sprintf("%s %s → %s", e.API, strings.Join(from, ","), strings.Join(to, ",")),
-			heals(release, metNothing(fmt.Sprintf("%s sent %s no %s", e.From.Text, e.To.Text, e.API))), nil
+			heals(release, noEffect(fmt.Sprintf("%s sent %s no %s", e.From.Text, e.To.Text, e.API))), nil
 	}
 }
 
@@ -64,12 +64,12 @@ func (f *faults) dns(e *scenarios.Event) action {
 	return f.onParties(e, func(parties []string, target string) (func() error, error) {
 		if e.ChangeIP {
 			if f.cluster.net.move(parties) == 0 {
-				return nil, metNothing(target + " had no connection")
+				return nil, noEffect(target + " had no connection")
 			}
 			return nil, nil
 		}
-		f.note("A name that is not looked up is a connection that opens, and is reset after ten seconds in which nothing passes.")
-		return heals(shut(f.cluster.net, &f.cluster.net.names, parties), metNothing(target+" looked up no name")), nil
+		f.note("A failed DNS lookup appears as a connection that stays silent for ten seconds and is then reset.")
+		return heals(shut(f.cluster.net, &f.cluster.net.names, parties), noEffect(target+" made no DNS lookup")), nil
 	})
 }
 
@@ -81,7 +81,7 @@ func (f *faults) resetConnections(e *scenarios.Event) action {
 			met += f.cluster.net.reset(p)
 		}
 		if met == 0 {
-			return nil, metNothing(target + " had no connection")
+			return nil, noEffect(target + " had no connection")
 		}
 		return nil, nil
 	})
@@ -153,12 +153,12 @@ func (f *faults) addPartitions(e *scenarios.Event) action {
 		req.Topics = append(req.Topics, t)
 		resp, err := req.RequestWith(ctx, f.admin)
 		if err != nil {
-			return "", nil, fmt.Errorf("ask for %d partitions of %s: %w", e.Partitions, e.Topic, err)
+			return "", nil, fmt.Errorf("request %d partitions for %s: %w", e.Partitions, e.Topic, err)
 		}
 		for _, t := range resp.Topics {
 			// A second attempt is refused where the answer to the first was lost.
 			if err := kerr.ErrorForCode(t.ErrorCode); err != nil && err != kerr.InvalidPartitions { //nolint:errorlint // franz-go's own values
-				return "", nil, fmt.Errorf("ask for %d partitions of %s: %w", e.Partitions, e.Topic, err)
+				return "", nil, fmt.Errorf("request %d partitions for %s: %w", e.Partitions, e.Topic, err)
 			}
 		}
 		for {
@@ -167,7 +167,7 @@ func (f *faults) addPartitions(e *scenarios.Event) action {
 				return e.Change(), nil, nil
 			}
 			if !sleep(ctx, 100*time.Millisecond) {
-				return "", nil, fmt.Errorf("%s had not %d partitions with leaders within %v", e.Topic, e.Partitions, growLimit)
+				return "", nil, fmt.Errorf("%s did not have %d partitions with leaders within %v", e.Topic, e.Partitions, growLimit)
 			}
 		}
 	}

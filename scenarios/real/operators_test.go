@@ -222,23 +222,23 @@ timeline:
 	for _, n := range s.Cluster.Nodes() {
 		c.nodes = append(c.nodes, &node{Node: n, boots: 1})
 	}
-	l := newLedger(s)
+	l := newRecorder(s)
 	l.origin = time.Now()
-	f := &faults{scenario: s, cluster: c, workload: &workload{}, ledger: l, loading: t.Context(), say: func(string) {}}
-	f.run(t.Context())
+	f := &faults{scenario: s, cluster: c, workload: &workload{}, recorder: l, loading: t.Context(), say: func(string) {}}
+	f.startTimeline(t.Context(), 1).Wait()
 	var missed []string
 	for _, reason := range f.missed {
 		missed = append(missed, reason.Text)
 	}
 	slices.Sort(missed)
 	want := []string{
-		"dns at 0s met nothing: broker-2 had no connection",
-		"dns at 0s met nothing: broker-2 looked up no name",
-		"hold_rpc at 0s met nothing: node broker-2 sent node broker-1 no Fetch",
-		"kill at 0s met nothing: broker-2 did not run",
-		"link at 0s met nothing: no packet came its way",
-		"partition at 0s met nothing: no packet came its way",
-		"reset_connections at 0s met nothing: broker-2 had no connection",
+		"dns at 0s had no effect: broker-2 had no connection",
+		"dns at 0s had no effect: broker-2 looked up no name",
+		"hold_rpc at 0s had no effect: node broker-2 sent node broker-1 no Fetch",
+		"kill at 0s had no effect: broker-2 did not run",
+		"link at 0s had no effect: no traffic crossed it",
+		"partition at 0s had no effect: no traffic crossed it",
+		"reset_connections at 0s had no effect: broker-2 had no connection",
 	}
 	if diff := cmp.Diff(want, missed); diff != "" || len(f.done) > 0 {
 		t.Errorf("%d were carried out (-want +got):\n%s", len(f.done), diff)

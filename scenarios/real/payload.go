@@ -41,7 +41,7 @@ func readPayload(b []byte, at lin.Partition) (id lin.BatchID, intended time.Dura
 	}
 	be := binary.BigEndian
 	if got, want := sum(b), be.Uint32(b[24:]); got != want {
-		return 0, 0, fmt.Errorf("the value has checksum %08x and says %08x", got, want)
+		return 0, 0, fmt.Errorf("the value has checksum %08x instead of %08x", got, want)
 	}
 	if p := (lin.Partition{Topic: int32(be.Uint32(b[16:])), Index: int32(be.Uint32(b[20:]))}); p != at {
 		return 0, 0, fmt.Errorf("the value was sent to partition %d of topic %d", p.Index, p.Topic)

@@ -3,7 +3,6 @@ package real
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // reader is who is given records.
@@ -74,7 +72,7 @@ func (w *workload) consumes(ctx context.Context, app *application) {
 	}
 	stop := group.StopAt
 	if stop == 0 {
-		stop = w.scenario.Duration + 2*settleTime + auditWait // the context ends it before
+		stop = w.scenario.Duration + 2*settleTime + finalReadWait // the context ends it before
 	}
 	w.memberUntil(ctx, app, from, stop)
 }
@@ -96,7 +94,7 @@ func (w *workload) memberUntil(ctx context.Context, app *application, from, to t
 // Java's consumer leaves its group then; franz-go knows no such property, and has to
 // be told to.
 func (w *workload) member(ctx context.Context, app *application, from, to time.Duration) time.Duration {
-	if !sleep(ctx, from-w.ledger.now()) {
+	if !sleep(ctx, from-w.recorder.now()) {
 		return to
 	}
 	group := app.group
@@ -105,27 +103,27 @@ func (w *workload) member(ctx context.Context, app *application, from, to time.D
 	defer w.lives.leave(app.name)
 	cl, err := app.join(app.name, append(slices.Clip(app.options), kgo.WithContext(life))...)
 	if err != nil {
-		w.ledger.told("consume", err)
+		w.recorder.callFailed("consume", err)
 		return to
 	}
 	leave := sync.OnceFunc(cl.CloseAllowingRebalance)
 	defer leave()
 	defer context.AfterFunc(life, leave)()
 	over := ctx
-	ctx, cancel := context.WithTimeout(life, max(0, to-w.ledger.now()))
+	ctx, cancel := context.WithTimeout(life, max(0, to-w.recorder.now()))
 	defer cancel()
 	defer context.AfterFunc(over, cancel)()
 	limit := time.Duration(group.Settings.MaxPollIntervalMillis) * time.Millisecond
 	for ctx.Err() == nil {
-		if back := w.rest(ctx, limit, stallOf(group, w.ledger.now())); back > 0 {
+		if back := w.rest(ctx, limit, stallOf(group, w.recorder.now())); back > 0 {
 			return back
 		}
-		poll, end := context.WithTimeout(ctx, untilStall(group, w.ledger.now()))
+		poll, end := context.WithTimeout(ctx, untilStall(group, w.recorder.now()))
 		fetches := cl.PollRecords(poll, int(group.Settings.MaxPollRecords))
 		end()
 		for _, e := range fetches.Errors() {
 			if ctx.Err() == nil && !errors.Is(e.Err, context.DeadlineExceeded) {
-				w.ledger.told("consume", e.Err)
+				w.recorder.callFailed("consume", e.Err)
 			}
 		}
 		pill := w.stumbles(group, fetches)
@@ -140,23 +138,23 @@ func (w *workload) member(ctx context.Context, app *application, from, to time.D
 		}
 		if len(pill) > 0 {
 			if err := cl.CommitRecords(ctx, fetches.Records()...); err != nil && ctx.Err() == nil {
-				w.ledger.told("commit", err)
+				w.recorder.callFailed("commit", err)
 			}
 			cl.SetOffsets(pill)
-			return w.ledger.now() + runner.RestartAfterExit
+			return w.recorder.now() + runner.RestartAfterExit
 		}
 		if app.conclude != nil {
 			if err := app.conclude(ctx, cl, fetches); err != nil && ctx.Err() == nil {
-				w.ledger.told("commit", err)
+				w.recorder.callFailed("commit", err)
 				if group.CopyTo != "" { // what was not copied must come again
-					return w.ledger.now() + beginPause
+					return w.recorder.now() + beginPause
 				}
 			}
 		}
 		cl.AllowRebalance()
 	}
 	if life.Err() != nil {
-		return w.ledger.now() // another process takes its place
+		return w.recorder.now() // another process takes its place
 	}
 	return to
 }
@@ -222,7 +220,7 @@ func (w *workload) rest(ctx context.Context, limit, d time.Duration) (back time.
 	if d <= limit {
 		return 0
 	}
-	return w.ledger.now() + d - limit
+	return w.recorder.now() + d - limit
 }
 
 // stallOf is how much longer a consumer does not poll, 0 if it does.
@@ -235,7 +233,7 @@ func stallOf(group *scenarios.Consumer, now time.Duration) time.Duration {
 	return 0
 }
 
-// readerOf is a member of a group as the ledger knows it.
+// readerOf is a member of a group as the recorder knows it.
 func (w *workload) readerOf(group *scenarios.Consumer, number int32) *reader {
 	return &reader{number: number, group: group.Group, committed: group.Settings.Isolation != clientconfig.ReadUncommitted,
 		earliest: w.scenario.FromTheStart(group), copies: group.CopyTo != "", shares: group.Share, at: map[lin.Partition]int64{}}
@@ -260,7 +258,7 @@ func (w *workload) memberOptions(group *scenarios.Consumer, name, zone string, a
 		kgo.OnPartitionsAssigned(func(_ context.Context, member *kgo.Client, added map[string][]int32) {
 			at.forget(w, added) // a session that copies does not tell of every loss
 			_, generation := member.GroupMetadata()
-			w.ledger.rebalanced(group.Group, generation)
+			w.recorder.rebalanced(group.Group, generation)
 		}),
 		kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) { at.forget(w, lost) }),
 		kgo.OnPartitionsLost(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) { at.forget(w, lost) }),
@@ -297,7 +295,7 @@ func (w *workload) memberOptions(group *scenarios.Consumer, name, zone string, a
 	return append(opts, kgo.Balancers(balancers...))
 }
 
-// hand gives the ledger what a reader got, and returns how many records applications see
+// hand gives the recorder what a reader got, and returns how many records applications see
 // of that. A partition is read on from where it was; only what has been assigned anew may
 // begin elsewhere.
 func (w *workload) hand(to *reader, fetches kgo.Fetches) (n int) {
@@ -306,160 +304,31 @@ func (w *workload) hand(to *reader, fetches kgo.Fetches) (n int) {
 		if p.Topic < 0 {
 			return // an error of the client itself
 		}
-		if int(p.Index) >= len(w.ledger.Topics[p.Topic].Partitions) {
+		if int(p.Index) >= len(w.recorder.Topics[p.Topic].Partitions) {
 			return // a guest has added it, and only he writes to it
 		}
-		w.ledger.logStart(p, f.LogStartOffset)
+		w.recorder.logStart(p, f.LogStartOffset)
 		for _, r := range f.Records {
 			if r.Attrs.IsControl() {
-				w.ledger.marked(to, p, to.moves(p, r.Offset), r)
+				w.recorder.marked(to, p, to.moves(p, r.Offset), r)
 				continue
 			}
 			i, err := readRecord(r, p)
-			if err != nil && w.ledger.guest {
-				w.ledger.foreign(to, p, r, to.moves(p, r.Offset))
+			if err != nil && w.recorder.guest {
+				w.recorder.foreign(to, p, r, to.moves(p, r.Offset))
 				continue
 			}
 			if err != nil {
-				w.ledger.broken(to, p, r.Offset, err.Error())
+				w.recorder.broken(to, p, r.Offset, err.Error())
 				continue
 			}
 			d := &delivery{identity: i, offset: r.Offset, from: to.moves(p, r.Offset), producer: -1, seen: seenOf(r)}
 			if r.Attrs.IsTransactional() {
 				d.producer = r.ProducerID
 			}
-			w.ledger.delivered(to, d)
+			w.recorder.delivered(to, d)
 			n++
 		}
 	})
 	return n
-}
-
-// auditWait bounds how long the auditor reads without getting on.
-const auditWait = 30 * time.Second
-
-// audit reads every partition from its first record to its end, after everything
-// has come to rest. Without it a lost record would not be noticed.
-func (w *workload) audit(ctx context.Context) error {
-	at := &reader{number: w.readers, auditor: true, at: map[lin.Partition]int64{}}
-	w.readers++
-	admin, err := w.client("auditor")
-	if err != nil {
-		return err
-	}
-	starts, err := w.list(ctx, admin, -2, uncommitted)
-	if err != nil {
-		return err
-	}
-	ends, err := w.listStrictly(ctx, admin, at.number)
-	if err != nil {
-		return err
-	}
-	from := map[string]map[int32]kgo.Offset{}
-	left := 0
-	for p, start := range starts {
-		w.ledger.logStart(p, start)
-		unlock := w.ledger.observe()
-		w.ledger.Checkers.Log.ReaderReset(at.number, p, start, w.ledger.Event())
-		unlock()
-		at.at[p] = start
-		if ends[p] > start {
-			topic := w.scenario.Topics[p.Topic].Name
-			if from[topic] == nil {
-				from[topic] = map[int32]kgo.Offset{}
-			}
-			from[topic][p.Index] = kgo.NewOffset().At(start)
-			left++
-		}
-	}
-	if left > 0 {
-		cl, err := w.reader("auditor", kgo.ConsumePartitions(from))
-		if err != nil {
-			return err
-		}
-		if err := w.readTo(ctx, cl, at, ends); err != nil {
-			return err
-		}
-	}
-	defer w.ledger.observe()()
-	for p, end := range ends {
-		w.ledger.Checkers.Log.Drained(at.number, p, end, w.ledger.Event())
-	}
-	return nil
-}
-
-func (w *workload) readTo(ctx context.Context, cl *kgo.Client, at *reader, ends map[lin.Partition]int64) error {
-	missing := func() int64 {
-		var sum int64
-		for p, end := range ends {
-			sum += max(0, end-at.at[p])
-		}
-		return sum
-	}
-	for missing() > 0 {
-		poll, cancel := context.WithTimeout(ctx, auditWait)
-		fetches := cl.PollFetches(poll)
-		cancel()
-		w.hand(at, fetches)
-		if fetches.NumRecords() == 0 {
-			return fmt.Errorf("the auditor got nothing for %v with %d records left", auditWait, missing())
-		}
-	}
-	return nil
-}
-
-// listStrictly asks for the ends, which must cover what was acknowledged before
-// (KIP-207).
-func (w *workload) listStrictly(ctx context.Context, cl *kgo.Client, reader int32) (map[lin.Partition]int64, error) {
-	unlock := w.ledger.observe()
-	for t := range w.scenario.Topics {
-		if w.scenario.HoldsLetters(w.scenario.Topics[t].Name) {
-			continue
-		}
-		for p := range int32(w.scenario.PartitionsAtEnd(&w.scenario.Topics[t])) {
-			w.ledger.Checkers.Log.InvokeRead(reader, lin.Partition{Topic: int32(t), Index: p}, w.ledger.Event())
-		}
-	}
-	unlock()
-	ends, err := w.list(ctx, cl, -1, uncommitted)
-	defer w.ledger.observe()()
-	for p, end := range ends {
-		w.ledger.Checkers.Log.HighWatermark(reader, p, end, -1, true, w.ledger.Event())
-	}
-	return ends, err
-}
-
-// list asks every leader for its offsets, but of dead-letter queues, whose records no producer of ours has sent: -1 for the end, or that of what is stable for
-// readers of committed records, -2 for the start.
-func (w *workload) list(ctx context.Context, cl *kgo.Client, timestamp int64, isolation int8) (map[lin.Partition]int64, error) {
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID, req.IsolationLevel = -1, isolation
-	for t := range w.scenario.Topics {
-		if w.scenario.HoldsLetters(w.scenario.Topics[t].Name) {
-			continue
-		}
-		topic := kmsg.NewListOffsetsRequestTopic()
-		topic.Topic = w.scenario.Topics[t].Name
-		for p := range int32(w.scenario.PartitionsAtEnd(&w.scenario.Topics[t])) {
-			part := kmsg.NewListOffsetsRequestTopicPartition()
-			part.Partition, part.Timestamp = p, timestamp
-			topic.Partitions = append(topic.Partitions, part)
-		}
-		req.Topics = append(req.Topics, topic)
-	}
-	out := map[lin.Partition]int64{}
-	for _, shard := range cl.RequestSharded(ctx, req) {
-		if shard.Err != nil {
-			return nil, fmt.Errorf("list offsets: %w", shard.Err)
-		}
-		for _, topic := range shard.Resp.(*kmsg.ListOffsetsResponse).Topics {
-			for _, p := range topic.Partitions {
-				if p.ErrorCode != 0 {
-					return nil, fmt.Errorf("list offsets of %s-%d: error %d", topic.Topic, p.Partition, p.ErrorCode)
-				}
-				out[lin.Partition{Topic: w.topic(topic.Topic), Index: p.Partition}] = p.Offset
-			}
-		}
-	}
-	return out, nil
 }

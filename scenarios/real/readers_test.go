@@ -81,8 +81,8 @@ workload:
 	}
 	cluster.ControlKey(int16(kmsg.JoinGroup), note("join"))
 	cluster.ControlKey(int16(kmsg.LeaveGroup), note("leave"))
-	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s), lives: newLives(t.Context())}
-	w.ledger.origin = time.Now()
+	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), recorder: newRecorder(s), lives: newLives(t.Context())}
+	w.recorder.origin = time.Now()
 	defer w.close()
 	ctx, cancel := context.WithTimeout(t.Context(), s.Duration)
 	defer cancel()
@@ -114,8 +114,8 @@ workload:
 		interrupt()
 		return nil, nil, true
 	})
-	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), ledger: newLedger(s), lives: newLives(ctx)}
-	w.ledger.origin = time.Now()
+	w := &workload{scenario: s, seeds: cluster.ListenAddrs(), recorder: newRecorder(s), lives: newLives(ctx)}
+	w.recorder.origin = time.Now()
 	defer w.close()
 	if err := w.startProducers(ctx); err != nil {
 		t.Fatal(err)

@@ -228,7 +228,7 @@ func TestNetwork(t *testing.T) {
 	}
 	// Delay holds each direction back.
 	both := between([]string{"producer-1"}, []string{"broker-1"}, "both")
-	heal := n.worsen(both, &weather{latency: 200 * time.Millisecond})
+	heal := n.impair(both, &impairment{latency: 200 * time.Millisecond})
 	begin := time.Now()
 	n.write(cut, ping)
 	if err := n.read(cut, len(ping), readLimit); err != nil || time.Since(begin) < 400*time.Millisecond {
@@ -237,21 +237,8 @@ func TestNetwork(t *testing.T) {
 	if met := heal(); met != 2 {
 		t.Errorf("the delay has met %d chunks, want a question and its answer", met)
 	}
-	if w := n.weather[both[0]]; len(w) != 0 {
+	if w := n.impairment[both[0]]; len(w) != 0 {
 		t.Errorf("%d faults are left after the heal", len(w))
-	}
-	// A guest's clients are one party, whatever they call themselves; nodes stay what they are.
-	n.receive(guestName)
-	guest, node := n.dial("somebody's"), n.dial("broker-1")
-	open = shut(n.network, &n.cuts, between([]string{guestName}, []string{"broker-1"}, "to"))
-	defer open()
-	n.write(guest, ping)
-	n.write(node, ping)
-	if err := n.read(node, len(ping), readLimit); err != nil {
-		t.Errorf("a node was taken for the guest: %v", err)
-	}
-	if err := n.read(guest, len(ping), 50*time.Millisecond); err == nil {
-		t.Error("an answer to the guest came through the cut")
 	}
 }
 
@@ -327,7 +314,7 @@ func TestWeather(t *testing.T) {
 	n := newNetwork(1)
 	defer n.close()
 	now := time.Unix(0, 0)
-	narrow := &weather{latency: time.Second, bandwidth: 8000}
+	narrow := &impairment{latency: time.Second, bandwidth: 8000}
 	for i, want := range []time.Duration{2, 3, 4} {
 		if got := n.through(narrow, now, 1000).Sub(now); got != want*time.Second {
 			t.Errorf("the kilobyte %d arrives after %v, want %v s", i, got, int64(want))
@@ -338,13 +325,13 @@ func TestWeather(t *testing.T) {
 	}
 	counts := map[time.Duration]int{}
 	for range 10_000 {
-		counts[n.through(&weather{loss: 100_000}, now, 1).Sub(now)]++
+		counts[n.through(&impairment{loss: 100_000}, now, 1).Sub(now)]++
 	}
 	if at, once, twice := counts[0], counts[200*time.Millisecond], counts[600*time.Millisecond]; at < 8_800 || at > 9_200 || once < 800 || once > 1_000 || twice < 50 || twice > 130 {
 		t.Errorf("of 10,000 with a loss of 10%%, %d, %d and %d were sent once, twice and thrice", at, once, twice)
 	}
 	for range 100 {
-		if got := n.through(&weather{latency: time.Second, jitter: time.Second}, now, 1).Sub(now); got < time.Second || got >= 2*time.Second {
+		if got := n.through(&impairment{latency: time.Second, jitter: time.Second}, now, 1).Sub(now); got < time.Second || got >= 2*time.Second {
 			t.Errorf("a jitter of a second beside a latency of one: %v", got)
 		}
 	}
@@ -428,7 +415,7 @@ workload:
 `)
 	n := newNetwork(1)
 	defer n.close()
-	c, err := newCluster(s, brokerdServer(""), t.TempDir(), n)
+	c, err := newCluster(s, brokerdServer{}, t.TempDir(), n)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,7 +69,7 @@ func (f *faults) nodeIDs(t *scenarios.Target) (ids []int32, err error) {
 	for _, name := range t.Nodes {
 		nodes := f.where(func(n *node) bool { return n.Name == name })
 		if len(nodes) == 0 {
-			return nil, fmt.Errorf("%s does not belong to the cluster now", name)
+			return nil, fmt.Errorf("%s is not in the cluster at that time", name)
 		}
 		ids = append(ids, nodes[0].ID)
 	}
@@ -116,7 +116,7 @@ func (f *faults) assign(ctx context.Context, topic string, index int32, to []int
 		err = resp.Error()
 	}
 	if err != nil {
-		return fmt.Errorf("ask to move %s/%d to %v: %w", topic, index, to, err)
+		return fmt.Errorf("reassign %s/%d to %v: %w", topic, index, to, err)
 	}
 	return nil
 }
@@ -141,7 +141,7 @@ func (f *faults) moveLeader(e *scenarios.Event) action {
 				_, err := kadm.NewClient(f.admin).ElectLeaders(ctx, kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {index: {}}})
 				return false, err
 			case !slices.Contains(p.Replicas, leader):
-				return false, fmt.Errorf("%s is no replica of %s", nodes[0].Name, e.Partition)
+				return false, fmt.Errorf("%s is not a replica of %s", nodes[0].Name, e.Partition)
 			}
 			order := append([]int32{leader}, slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == leader })...)
 			if err := f.assign(ctx, topic, index, order); err != nil {

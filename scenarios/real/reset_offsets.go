@@ -20,7 +20,7 @@ func (f *faults) resetOffsets(e *scenarios.Event) action {
 				if to, err = newOffsets(ctx, adm, e); err != nil {
 					return false, err
 				}
-				f.ledger.offsetsReset(e.Group, to)
+				f.recorder.offsetsReset(e.Group, to)
 			}
 			err = adm.CommitAllOffsets(ctx, e.Group, to)
 			return err == nil, err

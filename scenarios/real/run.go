@@ -15,9 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Options are what a run needs besides its scenario.
@@ -29,6 +27,8 @@ type Options struct {
 	Guest    *Guest            // nil: there is none
 	// Kafka runs the scenario on Apache Kafka and its Java clients; nil runs it on Brokerd and franz-go.
 	Kafka *Kafka
+	// BrokerdArgs come before a node's own arguments, for a program that has brokerd as a subcommand.
+	BrokerdArgs []string
 	// BeforeLoad is called when the cluster is ready; the clients start when it returns. It may be nil.
 	BeforeLoad func()
 }
@@ -51,11 +51,14 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 	}
 	if o.Kafka != nil {
 		if o.Guest != nil {
-			return nil, errors.New("a run against Apache Kafka takes no guest")
+			return nil, errors.New("a run against Apache Kafka cannot include a program of your own")
 		}
 		if err := CheckForKafka(s); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.NeedsProgram(); err != nil && o.Guest == nil {
+		return nil, err
 	}
 	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, errRecreated)
@@ -73,10 +76,10 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 	if dir == "" {
 		var err error
 		if dir, err = os.MkdirTemp("", "windtunnel-real-"); err != nil {
-			return nil, fmt.Errorf("make a folder for the cluster: %w", err)
+			return nil, fmt.Errorf("create a directory for the cluster: %w", err)
 		}
 	} else if err := emptyFolder(dir); err != nil {
-		return nil, fmt.Errorf("make a folder for the cluster: %w", err)
+		return nil, fmt.Errorf("create a directory for the cluster: %w", err)
 	}
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -106,7 +109,7 @@ func emptyFolder(dir string) error {
 	}
 	entries, err := os.ReadDir(dir)
 	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("%s holds the cluster of an earlier run: remove it, or name another folder", dir)
+		err = fmt.Errorf("%s holds the cluster of an earlier run: remove it, or choose another directory", dir)
 	}
 	return err
 }
@@ -126,15 +129,15 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	}
 	loading, endLoad := context.WithCancel(ctx)
 	defer endLoad()
-	l := newLedger(s)
-	w := &workload{scenario: s, seeds: c.seeds(), net: c.net, ledger: l, seed: o.Seed, lives: newLives(ctx), replicas: newReplicaWatch()}
+	l := newRecorder(s)
+	w := &workload{scenario: s, seeds: c.seeds(), net: c.net, recorder: l, seed: o.Seed, lives: newLives(ctx), replicas: newReplicaWatch()}
 	defer w.close()
 	admin, err := w.client("admin")
 	if err != nil {
 		return nil, err
 	}
 	w.admin = admin
-	f := &faults{scenario: s, cluster: c, workload: w, ledger: l, admin: admin, random: rand.New(rand.NewPCG(o.Seed, 0)),
+	f := &faults{scenario: s, cluster: c, workload: w, recorder: l, admin: admin, random: rand.New(rand.NewPCG(o.Seed, 0)),
 		loading: loading, say: o.Progress}
 	if err := f.prepare(ctx); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, c.lastWords())
@@ -151,7 +154,9 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	if o.BeforeLoad != nil {
 		o.BeforeLoad()
 	}
-	l.origin = time.Now().Add(warmUp)
+	if l.origin = time.Now().Add(warmUp); o.Guest != nil && len(s.Workload.Consumers) == 0 {
+		l.origin = time.Now() // no group has to join first
+	}
 	reading, stopReading := context.WithCancel(ctx)
 	defer stopReading()
 	if slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share }) {
@@ -159,7 +164,10 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 	}
 	w.consuming.Go(func() { f.watchLeaders(reading) })
 	if o.Guest != nil {
-		n.receive(w.party(guestName, o.Guest.Zone))
+		if f.program, err = newSupervisor(ctx, f, o.Guest, dir); err != nil {
+			return nil, err
+		}
+		defer f.program.checker.Close()
 		l.guest = true
 	}
 	watcher, err := w.client("admin")
@@ -179,25 +187,30 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 		f.noteFranzGo()
 	}
 	loaded := make(chan struct{})
-	go func() { f.run(ctx); w.producing.Wait(); close(loaded) }()
-	var refused error
-	if o.Guest != nil && sleep(ctx, -l.now()) {
-		v := &Visit{bootstrap: w.seeds, ctx: ctx, faults: f, begun: map[int]func() error{}}
-		refused = o.Guest.Run(ctx, v)
-		endLoad()
-		v.ends.Wait()
+	if f.program != nil {
+		f.program.startAll()
+	}
+	timeline := f.startTimeline(ctx, o.Seed)
+	produced := make(chan struct{})
+	go func() { w.producing.Wait(); close(produced); timeline.Wait(); close(loaded) }()
+	if f.program != nil {
+		f.program.run(produced, endLoad)
 	}
 	watch(l, s.Duration, o.Progress, loaded)
 	var failures []string
 	if ctx.Err() == nil {
 		failures = f.settle(ctx, o.Progress)
 	}
+	var checked *reports.Program
+	if f.program != nil {
+		checked = f.program.check()
+	}
 	stopReading()
 	w.consuming.Wait()
 	if o.Kafka != nil {
 		failures = append(failures, w.kafkaFailures()...)
 	}
-	res := f.result(failures, refused)
+	res := f.result(failures, checked)
 	w.replicas.report(res)
 	if o.Kafka != nil {
 		res.Against = o.Kafka.String()
@@ -208,7 +221,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options, dir string) (*re
 // settle waits until everything has come to rest, and audits. It returns what
 // did not come to pass.
 func (f *faults) settle(ctx context.Context, progress func(string)) (failures []string) {
-	progress("settling")
+	progress("waiting for the cluster to recover")
 	if err := f.awaitInSync(ctx, settleTime); err != nil {
 		failures = append(failures, err.Error())
 	}
@@ -216,9 +229,9 @@ func (f *faults) settle(ctx context.Context, progress func(string)) (failures []
 	if err := f.awaitReaders(ctx, limit); err != nil {
 		failures = append(failures, fmt.Sprintf("%v within %v", err, limit))
 	}
-	progress("auditing")
-	if err := f.workload.audit(ctx); err != nil {
-		failures = append(failures, "the audit: "+err.Error())
+	progress("reading all topics back")
+	if err := f.workload.finalRead(ctx); err != nil {
+		failures = append(failures, "the final read failed: "+err.Error())
 	}
 	return failures
 }
@@ -243,7 +256,7 @@ func (f *faults) awaitReaders(ctx context.Context, limit time.Duration) error {
 }
 
 // watch tells how far the load is, once a second.
-func watch(l *ledger, total time.Duration, progress func(string), loaded <-chan struct{}) {
+func watch(l *recorder, total time.Duration, progress func(string), loaded <-chan struct{}) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	for {
@@ -255,7 +268,7 @@ func watch(l *ledger, total time.Duration, progress func(string), loaded <-chan 
 			acked := l.Counts.Acked
 			unlock()
 			if now := l.now().Round(time.Second); now < 0 {
-				progress(fmt.Sprintf("clients join, the load begins in %v", -now))
+				progress(fmt.Sprintf("consumers are joining; the load begins in %v", -now))
 			} else {
 				progress(fmt.Sprintf("%v of %v · %d acked", now, total, acked))
 			}
@@ -263,84 +276,9 @@ func watch(l *ledger, total time.Duration, progress func(string), loaded <-chan 
 	}
 }
 
-// prepare waits for the brokers and makes the topics.
-func (f *faults) prepare(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, f.cluster.readyTime())
-	defer cancel()
-	want := len(f.cluster.brokers())
-	for have := 0; have < want; {
-		for _, n := range f.cluster.members() {
-			if !n.running() {
-				return fmt.Errorf("%s has ended", n.Name)
-			}
-		}
-		m, err := f.metadata(ctx)
-		if err == nil {
-			have = len(m.Brokers)
-		}
-		if have < want && !sleep(ctx, 200*time.Millisecond) {
-			return fmt.Errorf("%d of %d brokers were ready within %v", have, want, f.cluster.readyTime())
-		}
-	}
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.TimeoutMillis = int32(readyTime / time.Millisecond)
-	for i := range f.scenario.Topics {
-		t := &f.scenario.Topics[i]
-		topic := kmsg.NewCreateTopicsRequestTopic()
-		topic.Topic, topic.NumPartitions, topic.ReplicationFactor = t.Name, int32(t.Partitions), int16(t.ReplicationFactor)
-		for _, kv := range t.Config {
-			c := kmsg.NewCreateTopicsRequestTopicConfig()
-			c.Name, c.Value = kv.Name, kmsg.StringPtr(kv.Value)
-			topic.Configs = append(topic.Configs, c)
-		}
-		placeReplicas(&topic, t)
-		req.Topics = append(req.Topics, topic)
-	}
-	resp, err := req.RequestWith(ctx, f.admin)
-	if err != nil {
-		return fmt.Errorf("create the topics: %w", err)
-	}
-	for _, t := range resp.Topics {
-		if err := kerr.ErrorForCode(t.ErrorCode); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-			return fmt.Errorf("create topic %s: %w", t.Topic, err)
-		}
-	}
-	quotas := f.scenario.StartingQuotas("admin", "auditor", "witness")
-	for i := range quotas {
-		if err := f.setQuota(ctx, &quotas[i]); err != nil {
-			return err
-		}
-	}
-	for i := range f.scenario.Groups {
-		if err := f.setConfig(ctx, kmsg.ConfigResourceTypeGroupConfig, f.scenario.Groups[i].Name, f.scenario.Groups[i].Config); err != nil {
-			return err
-		}
-	}
-	if err := f.awaitInSync(ctx, readyTime); err != nil {
-		return err
-	}
-	return f.identify(ctx)
-}
-
-// identify has the clients' ledger know topics and brokers by what requests call them.
-func (f *faults) identify(ctx context.Context) error {
-	m, err := f.metadata(ctx)
-	if err != nil {
-		return fmt.Errorf("ask for the topics' ids: %w", err)
-	}
-	f.workload.ids, f.workload.brokers = map[[16]byte]int32{}, map[string]int32{}
-	for _, t := range m.Topics {
-		f.workload.ids[t.TopicID] = f.workload.topic(*t.Topic)
-	}
-	for _, n := range f.cluster.nodes {
-		f.workload.brokers[n.address] = n.ID
-	}
-	return nil
-}
-
 // result collects what is known of the cluster, and gets the verdict. unsettled is what did not come to rest, and
-// guestErr the error of the guest, if there is one.
-func (f *faults) result(unsettled []string, guestErr error) *reports.Result {
+// checked is nil without a program of the user's.
+func (f *faults) result(unsettled []string, checked *reports.Program) *reports.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	res := &reports.Result{Faults: append([]reports.Fault{}, f.done...), FaultsInjected: len(f.done), NotChecked: machinesNotChecked(f.scenario)}
@@ -355,10 +293,14 @@ func (f *faults) result(unsettled []string, guestErr error) *reports.Result {
 	for _, text := range unsettled {
 		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.NotSettled, Text: text})
 	}
-	if guestErr != nil {
-		run.RootCauses = []reports.Reason{{Kind: reports.ProgramFailed, Text: guestErr.Error()}}
+	if checked != nil {
+		f.program.addReasons(&run, checked)
+		res.Program, res.NotChecked = checked, append(res.NotChecked, checked.NotChecked...)
 	}
-	f.ledger.decide(run, res)
+	f.recorder.decide(run, res)
+	if w := &f.scenario.Workload; len(w.Producers)+len(w.Consumers) == 0 {
+		res.Claims, res.NotChecked = []reports.Claim{}, slices.Clone(checked.NotChecked) // guarantees are about the workload
+	}
 	res.Description = strings.TrimSpace(res.Description + " " + strings.Join(f.notes, " "))
 	return res
 }

@@ -2,7 +2,9 @@ package real
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,24 +31,51 @@ func serverOf(o *Options) server {
 	if o.Kafka != nil {
 		return kafkaServer{o.Kafka}
 	}
-	return brokerdServer(o.Brokerd)
+	return brokerdServer{o.Brokerd, o.BrokerdArgs, o.Guest != nil}
 }
 
-// brokerdServer is the path of brokerd.
-type brokerdServer string
+type brokerdServer struct {
+	path    string
+	args    []string
+	program bool // the user's program runs
+}
 
-func (brokerdServer) properties(s *scenarios.Scenario, _ *node) []string {
+func (b brokerdServer) properties(s *scenarios.Scenario, one *node) (lines []string) {
 	if s.BehavesAsKafka() {
-		return []string{"windtunnel.behavior=apache-kafka"}
+		lines = append(lines, "windtunnel.behavior=apache-kafka")
 	}
-	return nil // brokerd's default
+	if b.program {
+		lines = append(lines, internalTopicDefaults(s, one)...)
+	}
+	return lines
 }
+
+// internalTopicDefaults fits the internal topics to a cluster of one or two brokers. The loader cannot know that the
+// program has groups or transactions, which would wait forever for three replicas.
+func internalTopicDefaults(s *scenarios.Scenario, one *node) (lines []string) {
+	brokers := len(slices.DeleteFunc(s.Cluster.Nodes(), func(n scenarios.Node) bool { return n.Controller || !atStart(n) }))
+	if brokers >= 3 {
+		return nil
+	}
+	for _, name := range []string{"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
+		"share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr"} {
+		value := brokers
+		if strings.HasSuffix(name, "min.isr") {
+			value = 1
+		}
+		if !slices.ContainsFunc(s.Cluster.Machine(one.Node).Config, func(kv scenarios.KV) bool { return kv.Name == name }) {
+			lines = append(lines, fmt.Sprintf("%s=%d", name, value))
+		}
+	}
+	return lines
+}
+
 func (brokerdServer) escape(line string) string             { return line }
 func (brokerdServer) format(context.Context, []*node) error { return nil }
 func (brokerdServer) readyTime(int) time.Duration           { return readyTime }
 
 func (b brokerdServer) command(one *node) *exec.Cmd {
-	return exec.Command(string(b), "--config", one.config, "--cluster-id", clusterID)
+	return exec.Command(b.path, append(slices.Clip(b.args), "--config", one.config, "--cluster-id", clusterID)...)
 }
 
 func (brokerdServer) lastWords(log string) string {

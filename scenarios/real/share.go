@@ -100,11 +100,11 @@ type shareRequest struct {
 func (s *sharer) asks(broker int32, req kmsg.Request) (answered func(kmsg.Response), lost func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := &shareRequest{sharer: s, broker: broker, asked: s.ledger.now()}
+	r := &shareRequest{sharer: s, broker: broker, asked: s.recorder.now()}
 	switch req := req.(type) {
 	case *kmsg.ShareFetchRequest:
 		if s.sessions[broker] == nil || req.ShareSessionEpoch == 0 {
-			s.sessions[broker] = &shareSession{s.ledger.moment(), map[lin.Partition]bool{}}
+			s.sessions[broker] = &shareSession{s.recorder.moment(), map[lin.Partition]bool{}}
 		}
 		r.fetches(s.sessions[broker], req)
 	case *kmsg.ShareAcknowledgeRequest:
@@ -119,8 +119,8 @@ func (s *sharer) asks(broker int32, req kmsg.Request) (answered func(kmsg.Respon
 	if now := s.sessions[broker]; now != nil {
 		r.session = now.number
 	}
-	s.ledger.acknowledging(r)
-	return r.answered, func() { s.ledger.unanswered(r) }
+	s.recorder.acknowledging(r)
+	return r.answered, func() { s.recorder.unanswered(r) }
 }
 
 func (r *shareRequest) fetches(in *shareSession, req *kmsg.ShareFetchRequest) {
@@ -178,7 +178,7 @@ func (r *shareRequest) answered(resp kmsg.Response) {
 			}
 		}
 	}
-	r.ledger.shareAnswered(a)
+	r.recorder.shareAnswered(a)
 }
 
 // shareAnswer is what a broker says in a session.
@@ -206,19 +206,19 @@ func (w *workload) done(ctx context.Context, cl *kgo.Client) error {
 		}
 		described, err := kadm.NewClient(cl).DescribeShareGroupOffsets(ctx, group.Group)
 		if err = errors.Join(err, described.Error()); err != nil {
-			return fmt.Errorf("ask what %s has to do: %w", group.Group, err)
+			return fmt.Errorf("describe the offsets of %s: %w", group.Group, err)
 		}
 		for _, topic := range described[group.Group].Offsets {
 			for _, p := range topic {
 				if p.Err != nil || p.Lag < 0 {
-					return fmt.Errorf("nobody knows what %s has to do in %s-%d", group.Group, p.Topic, p.Partition)
+					return fmt.Errorf("the lag of %s in %s-%d is unknown", group.Group, p.Topic, p.Partition)
 				}
 				left += p.Lag
 			}
 		}
 	}
 	if left > 0 {
-		return fmt.Errorf("share groups are not done with %d records", left)
+		return fmt.Errorf("share groups have not acknowledged %d records", left)
 	}
 	return nil
 }

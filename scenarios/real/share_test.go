@@ -143,9 +143,9 @@ workload:
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := listening(s)
-			l.terms.told(1, at, 5, -time.Minute, -time.Minute)
-			l.terms.told(1, at, 5, time.Hour, time.Hour)
-			w := &workload{scenario: s, ledger: l, ids: map[[16]byte]int32{{}: 0}}
+			l.terms.callFailed(1, at, 5, -time.Minute, -time.Minute)
+			l.terms.callFailed(1, at, 5, time.Hour, time.Hour)
+			w := &workload{scenario: s, recorder: l, ids: map[[16]byte]int32{{}: 0}}
 			for i := range 10 {
 				id := lin.BatchID(1<<idShift | i + 1)
 				l.invoked(&identity{id: id, at: at}, true)
@@ -175,7 +175,7 @@ func TestTerms(t *testing.T) {
 		epoch           int32
 		asked, answered time.Duration
 	}{{1, 1, 2}, {1, 5, 6}, {3, 9, 10}, {3, 20, 21}} {
-		x.told(1, at, said.epoch, said.asked, said.answered)
+		x.callFailed(1, at, said.epoch, said.asked, said.answered)
 	}
 	for _, c := range []struct {
 		broker   int32

@@ -138,6 +138,6 @@ func shorten(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note s
 			}
 		}
 	}
-	return &c, fmt.Sprintf("Time is shortened: %v of the scenario pass in %v, quiet stretches in at most %v and faults in at most %v; Kafka's own times are not scaled.",
+	return &c, fmt.Sprintf("Time is shortened: %v of the scenario run in %v. Quiet periods last at most %v and faults at most %v; Kafka's timeouts are unchanged.",
 		s.Duration, to.Round(time.Millisecond), l.Quiet, l.Fault)
 }

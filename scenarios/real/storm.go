@@ -134,11 +134,11 @@ func (s *storm) onDisk(nodes []*node) (left string, err error) {
 		}
 		entries, err := os.ReadDir(n.disk)
 		if err != nil {
-			return "", fmt.Errorf("look for what a storm has left: %w", err)
+			return "", fmt.Errorf("look for leftovers of admin_storm: %w", err)
 		}
 		for _, entry := range entries {
 			if strings.HasPrefix(entry.Name(), s.prefix) {
-				return fmt.Sprintf("%s had %s on its disk, of a topic that has been deleted", n.Name, entry.Name()), nil
+				return fmt.Sprintf("%s still had %s of a deleted topic on its disk", n.Name, entry.Name()), nil
 			}
 		}
 	}

@@ -54,7 +54,7 @@ func (f *faults) resolve(ctx context.Context, t *scenarios.Target) ([]*node, err
 	case scenarios.TargetBrokers, scenarios.TargetPrimaries, scenarios.TargetNone:
 		return brokers, nil
 	}
-	return nil, fmt.Errorf("the target %s is not known here", t.Text)
+	return nil, fmt.Errorf("a real run does not support the target %s", t.Text)
 }
 
 func (f *faults) where(is func(*node) bool) (out []*node) {
@@ -70,7 +70,7 @@ func (f *faults) byID(id int32) ([]*node, error) {
 	if nodes := f.where(func(n *node) bool { return n.ID == id }); len(nodes) > 0 {
 		return nodes, nil
 	}
-	return nil, fmt.Errorf("the cluster names node %d, which is none of the scenario's", id)
+	return nil, fmt.Errorf("the cluster reports node %d, which is not in the scenario", id)
 }
 
 func (f *faults) draw(n int) []*node {
@@ -90,7 +90,7 @@ func shuffled[T any](f *faults, all []T) []T {
 func (f *faults) replica(ctx context.Context, t *scenarios.Target) (int32, error) {
 	m, err := f.metadata(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("ask for the leader of %s/%d: %w", t.Topic, t.Partition, err)
+		return 0, fmt.Errorf("find the leader of %s/%d: %w", t.Topic, t.Partition, err)
 	}
 	for _, topic := range m.Topics {
 		if topic.Topic == nil || *topic.Topic != t.Topic {
@@ -137,12 +137,12 @@ func (f *faults) activeController(ctx context.Context) (int32, error) {
 	req.Topics = append(req.Topics, t)
 	resp, err := req.RequestWith(ctx, f.admin)
 	if err != nil {
-		return 0, fmt.Errorf("ask for the active controller: %w", err)
+		return 0, fmt.Errorf("find the active controller: %w", err)
 	}
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			return p.LeaderID, nil
 		}
 	}
-	return 0, errors.New("the cluster names no active controller")
+	return 0, errors.New("the cluster has no active controller")
 }

@@ -41,7 +41,7 @@ func (t *terms) of(broker int32, p lin.Partition, from, to time.Duration) int32 
 }
 
 // told takes in that a broker leads in an epoch, as it has said between two instants.
-func (t *terms) told(broker int32, p lin.Partition, epoch int32, asked, answered time.Duration) {
+func (t *terms) callFailed(broker int32, p lin.Partition, epoch int32, asked, answered time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	key := ledBy{broker, p}
@@ -68,18 +68,18 @@ func (f *faults) watchTerms(ctx context.Context) {
 		}
 		all.Go(func() {
 			for sleep(ctx, termsEvery) {
-				asked := f.ledger.now()
+				asked := f.recorder.now()
 				limited, cancel := context.WithTimeout(ctx, termsLimit)
 				resp, err := f.admin.Broker(int(n.ID)).Request(limited, f.metadataRequest())
 				cancel()
 				if err != nil {
 					continue // it is down, or too busy
 				}
-				answered := f.ledger.now()
+				answered := f.recorder.now()
 				for _, t := range resp.(*kmsg.MetadataResponse).Topics {
 					for _, p := range t.Partitions {
 						if p.Leader == n.ID && t.Topic != nil {
-							f.ledger.terms.told(n.ID, lin.Partition{Topic: f.workload.topic(*t.Topic), Index: p.Partition}, p.LeaderEpoch, asked, answered)
+							f.recorder.terms.callFailed(n.ID, lin.Partition{Topic: f.workload.topic(*t.Topic), Index: p.Partition}, p.LeaderEpoch, asked, answered)
 						}
 					}
 				}

@@ -33,13 +33,13 @@ func (t *transaction) over(now time.Duration) <-chan time.Time {
 // idle passes the time until the next record is due, and ends the transaction when its
 // own has come.
 func (p *producer) idle(ctx context.Context, until time.Duration) bool {
-	if p.txn != nil && p.txn.due <= max(until, p.ledger.now()) {
-		if !sleep(ctx, p.txn.due-p.ledger.now()) {
+	if p.txn != nil && p.txn.due <= max(until, p.recorder.now()) {
+		if !sleep(ctx, p.txn.due-p.recorder.now()) {
 			return false
 		}
 		p.end()
 	}
-	return sleep(ctx, until-p.ledger.now())
+	return sleep(ctx, until-p.recorder.now())
 }
 
 // transact sees to it that the next record is part of a transaction, if the producer has
@@ -48,18 +48,18 @@ func (p *producer) transact(ctx context.Context) {
 	if p.group.Transaction.Every == 0 {
 		return
 	}
-	if p.txn != nil && p.txn.due <= p.ledger.now() {
+	if p.txn != nil && p.txn.due <= p.recorder.now() {
 		p.end()
 	}
 	if p.txn != nil {
 		return
 	}
 	for err := p.client.BeginTransaction(); err != nil && sleep(ctx, beginPause); err = p.client.BeginTransaction() {
-		p.ledger.told("begin", err)
+		p.recorder.callFailed("begin", err)
 		p.anew()
 	}
-	p.txn = &transaction{first: p.nextID(), due: p.ledger.now() + p.group.Transaction.Every}
-	p.ledger.begun(p.txn.first)
+	p.txn = &transaction{first: p.nextID(), due: p.recorder.now() + p.group.Transaction.Every}
+	p.recorder.begun(p.txn.first)
 }
 
 // end ends the open transaction once the fate of its records is known: with a commit, unless
@@ -77,7 +77,7 @@ func (p *producer) end() {
 	p.pending.Wait()
 	commit := p.random.Int64N(1_000_000) >= int64(p.group.Transaction.Abort) && !t.failed.Load()
 	if commit {
-		p.ledger.commitAsked(t.first)
+		p.recorder.commitAsked(t.first)
 	}
 	if err == nil {
 		err = p.client.EndTransaction(ctx, kgo.TransactionEndTry(commit))
@@ -89,11 +89,11 @@ func (p *producer) end() {
 		return // killed: the next process knows nothing of it
 	}
 	if err != nil {
-		p.ledger.told("end", err)
+		p.recorder.callFailed("end", err)
 		p.anew()
 		return
 	}
-	p.ledger.ended(t.first, commit)
+	p.recorder.ended(t.first, commit)
 }
 
 // anew replaces the producer.
@@ -101,7 +101,7 @@ func (p *producer) anew() {
 	p.client.Close()
 	cl, err := p.newClient()
 	if err != nil {
-		p.ledger.told("produce", err) // it stays closed, and every record fails
+		p.recorder.callFailed("produce", err) // it stays closed, and every record fails
 		return
 	}
 	p.client = cl

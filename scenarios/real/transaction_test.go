@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // load parses a scenario that only judges need.
@@ -17,15 +18,15 @@ func load(t *testing.T, text string) *scenarios.Scenario {
 	return scenariotest.Parse(t, "name: judged\nduration: 20s\ncluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 3 } }\n"+text)
 }
 
-// listening is a ledger to which a test tells what clients have seen.
-func listening(s *scenarios.Scenario) *ledger {
-	l := newLedger(s)
+// listening is a recorder to which a test tells what clients have seen.
+func listening(s *scenarios.Scenario) *recorder {
+	l := newRecorder(s)
 	l.origin = time.Now()
 	return l
 }
 
-// expectFound judges what a ledger has heard: a kind of finding, or none.
-func expectFound(t *testing.T, l *ledger, want string) {
+// expectFound judges what a recorder has heard: a kind of finding, or none.
+func expectFound(t *testing.T, l *recorder, want string) {
 	t.Helper()
 	res := &reports.Result{}
 	l.decide(verdict.Run{}, res)
@@ -84,7 +85,7 @@ workload:
 				l.commitAsked(id)
 				l.ended(id, true)
 				l.delivered(auditor, &delivery{identity: identity{id: id, at: to}, offset: at, from: auditor.moves(to, at), producer: 7})
-				l.marked(auditor, to, at+1, auditor.moves(to, at+1), lin.Marker{ProducerID: 7, Commit: true})
+				l.marked(auditor, to, auditor.moves(to, at+1), markerAt(at+1, true))
 			}
 			l.Checkers.Log.Drained(1, from, 2, l.moment())
 			l.Checkers.Log.Drained(1, to, int64(2*len(c.copies)), l.moment())
@@ -120,7 +121,7 @@ workload:
 
 // Goal: what readers of committed records were given, and what they were not, is held against the
 // log. Method: a producer commits offsets 0 and 1, whose marker is 2, and aborts 3 and 4, whose marker
-// is 5; a member is given 0, 1 and the markers. Each case plants one fault in what the ledger hears.
+// is 5; a member is given 0, 1 and the markers. Each case plants one fault in what the recorder hears.
 func TestTransactionsAreJudged(t *testing.T) {
 	s := load(t, `
 topics: { orders: { partitions: 1, replication.factor: 3, config: { min.insync.replicas: 2 } } }
@@ -161,7 +162,7 @@ workload:
 			read := func(r *reader, offsets []int64) {
 				for _, offset := range offsets {
 					if offset == commit || offset == abort {
-						l.marked(r, at, offset, r.moves(at, offset), lin.Marker{ProducerID: 7, Commit: offset == commit && !c.swapped})
+						l.marked(r, at, r.moves(at, offset), markerAt(offset, offset == commit && !c.swapped))
 						continue
 					}
 					l.delivered(r, &delivery{identity: identity{id: ids[offset], at: at}, offset: offset, from: r.moves(at, offset), producer: 7})
@@ -183,4 +184,13 @@ workload:
 			expectFound(t, l, want)
 		})
 	}
+}
+
+// markerAt is the end of a transaction of producer 7, as franz-go delivers it.
+func markerAt(offset int64, commit bool) *kgo.Record {
+	r := &kgo.Record{Offset: offset, ProducerID: 7, Key: make([]byte, 4)}
+	if commit {
+		r.Key[3] = 1
+	}
+	return r
 }

@@ -29,7 +29,7 @@ type workload struct {
 	java      *jvms    // nil: the clients are franz-go's
 	admin     *kgo.Client
 	replicas  *replicaWatch
-	ledger    *ledger
+	recorder  *recorder
 	seed      uint64
 	names     []string // of every client: the parties of the network, with their zones
 	zones     []string
@@ -65,7 +65,7 @@ func (w *workload) clientBy(create func(...kgo.Opt) (*kgo.Client, error), name s
 	}
 	cl, err := create(append(own, opts...)...)
 	if err != nil {
-		return nil, fmt.Errorf("make client %s: %w", name, err)
+		return nil, fmt.Errorf("create client %s: %w", name, err)
 	}
 	w.mu.Lock()
 	w.clients = append(w.clients, cl)
@@ -79,7 +79,7 @@ func (w *workload) reader(name string, opts ...kgo.Opt) (*kgo.Client, error) {
 }
 
 // reading has a client say where records come from, and hand out the ends of transactions,
-// too, which take offsets that the ledger has to know.
+// too, which take offsets that the recorder has to know.
 func (w *workload) reading() []kgo.Opt {
 	return []kgo.Opt{kgo.KeepControlRecords(), kgo.WithHooks(newSightings(w))}
 }
@@ -145,15 +145,15 @@ func (w *workload) given(ctx context.Context, cl *kgo.Client) error {
 		}
 		for _, topic := range group.Topics {
 			t := w.topic(topic)
-			for i := range int32(len(w.ledger.Topics[t].Partitions)) {
+			for i := range int32(len(w.recorder.Topics[t].Partitions)) {
 				p := history.At(t, i)
-				at := w.ledger.reached(group.Group, p)
-				sum += min(w.ledger.behind(p, at), max(0, ends[p]-at))
+				at := w.recorder.reached(group.Group, p)
+				sum += min(w.recorder.behind(p, at), max(0, ends[p]-at))
 			}
 		}
 	}
 	if sum > 0 {
-		return fmt.Errorf("groups were not given %d records", sum)
+		return fmt.Errorf("groups have not received %d records", sum)
 	}
 	return nil
 }
@@ -297,10 +297,10 @@ func (p *producer) run(ctx context.Context) {
 	from, to := p.group.StartAt, p.scenario.LoadEnd(p.group)
 	defer p.lives.leave(p.name)
 	defer p.pending.Wait()
-	if !sleep(ctx, from-p.ledger.now()) {
+	if !sleep(ctx, from-p.recorder.now()) {
 		return
 	}
-	for since := from; since < to && ctx.Err() == nil; since = p.ledger.now() {
+	for since := from; since < to && ctx.Err() == nil; since = p.recorder.now() {
 		life, end := context.WithCancel(ctx)
 		stop := context.AfterFunc(p.life, end)
 		p.load(life, from, since, to)
@@ -310,10 +310,10 @@ func (p *producer) run(ctx context.Context) {
 			return
 		}
 		p.txn = nil
-		waiting, end := context.WithTimeout(ctx, to-p.ledger.now()) // there may be no other
+		waiting, end := context.WithTimeout(ctx, to-p.recorder.now()) // there may be no other
 		err := p.connect(waiting)
 		if end(); err != nil {
-			p.ledger.told("produce", err)
+			p.recorder.callFailed("produce", err)
 			return
 		}
 	}
@@ -344,8 +344,8 @@ func (p *producer) load(ctx context.Context, from, since, to time.Duration) {
 		p.closed(ctx, to)
 	case "shared-iterations":
 		share := p.group.Records / p.group.Count
-		for p.sent < share && ctx.Err() == nil && p.ledger.now() < to {
-			p.send(ctx, p.ledger.now())
+		for p.sent < share && ctx.Err() == nil && p.recorder.now() < to {
+			p.send(ctx, p.recorder.now())
 		}
 	default:
 		p.open(ctx, from, since, to)
@@ -378,16 +378,16 @@ func (p *producer) closed(ctx context.Context, to time.Duration) {
 	for range p.group.VUs {
 		room <- struct{}{}
 	}
-	for p.ledger.now() < to {
+	for p.recorder.now() < to {
 		select {
 		case <-room:
-		case <-p.txn.over(p.ledger.now()):
+		case <-p.txn.over(p.recorder.now()):
 			p.end()
 			continue
 		case <-ctx.Done():
 			return
 		}
-		p.sendThen(ctx, p.ledger.now(), func() {
+		p.sendThen(ctx, p.recorder.now(), func() {
 			time.AfterFunc(p.group.ThinkTime, func() { room <- struct{}{} })
 		})
 	}
@@ -413,7 +413,7 @@ func (p *producer) offer(ctx context.Context, intended time.Duration, then func(
 	p.sent++
 	i := identity{id, intended, at, lin.Keyed{Key: key, DueMillis: intended.Milliseconds(), Tombstone: p.random.Int64N(1_000_000) < int64(p.group.Tombstones)}}
 	r := newRecord(int(p.group.MessageSize), &i)
-	p.ledger.invoked(&i, p.group.Settings.Acks == clientconfig.AcksAll)
+	p.recorder.invoked(&i, p.group.Settings.Acks == clientconfig.AcksAll)
 	p.pending.Add(1)
 	of := p.txn
 	// The records outlive an interruption: their fate is told all the same.
@@ -423,9 +423,9 @@ func (p *producer) offer(ctx context.Context, intended time.Duration, then func(
 			offset = -1
 		}
 		if errors.Is(err, kgo.ErrClientClosed) || errors.Is(err, context.Canceled) {
-			p.ledger.orphaned(at, id, intended)
+			p.recorder.orphaned(at, id, intended)
 		} else {
-			p.ledger.answered(at, id, intended, offset, err, definite(err), !p.group.Settings.EnableIdempotence)
+			p.recorder.answered(at, id, intended, offset, err, definite(err), !p.group.Settings.EnableIdempotence)
 		}
 		if err != nil && of != nil {
 			of.failed.Store(true)

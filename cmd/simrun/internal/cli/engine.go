@@ -35,17 +35,21 @@ type WorldOptions struct {
 	Guest     *Guest // nil: there is none
 }
 
-// Guest is the user's own program: Run begins with the load, and ends it.
+// Guest is the user's own program. Run is one process of it, which shuts down when the context ends.
 type Guest struct {
-	Zone string // where its clients stand
+	Zone string // of its clients
 	Run  func(ctx context.Context, v Visit) error
 }
 
-// Visit is what a guest can do but for being a client.
+// Visit connects one process of the program with the run.
 type Visit interface {
 	Bootstrap() []string // the addresses of brokers
-	// Begin has an event happen, written as in a timeline without a time. End ends what lasts of
-	// the one with a number, or of all if it is 0.
+	Instance() int
+	ProcessedFile() string
+	// Control says how faults kill, pause and resume the process.
+	Control(kill, pause, resume func())
+	// Begin injects an event, written as in a timeline without a time. End heals the one with a
+	// number, or all if it is 0.
 	Begin(text []byte) (number int, what string, err error)
 	End(number int) error
 }

@@ -2,60 +2,54 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net"
-	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
-	"time"
 
-	"github.com/prometheus/procfs"
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
-	"github.com/windtunnel/windtunnel/cmd/internal/sameorigin"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/spf13/cobra"
-)
-
-const (
-	// bootstrapVariable is where a guest finds the cluster, and eventsVariable where it has
-	// events happen. The guest may run a brokerd, which takes WINDTUNNEL_ for the beginning of a property.
-	bootstrapVariable = "KAFKA_BOOTSTRAP_SERVERS"
-	eventsVariable    = "SIMRUN_EVENTS"
-	// guestGrace is how long a guest may take to end once it has been asked to.
-	guestGrace = 10 * time.Second
 )
 
 // execFlags are those of exec; each of its paths may be left out.
 type execFlags struct {
 	zone, brokerd, out string
+	seed               seedFlag
+	runs               runsFlag
 }
 
+const execHelp = `exec starts the scenario's cluster as real brokers, runs your program against it, and injects the timeline's faults.
+It watches the program's connections, and in the end reads the topics back. It reports the records that the program
+lost, stored twice, reordered, skipped or fetched again. Lost and skipped records fail the run.
+
+The run ends when the program exits. If the scenario has a program section, simrun also stops the program once the
+duration is over and it has caught up.
+
+Your program gets these variables:
+  KAFKA_BOOTSTRAP_SERVERS, KAFKA_URL  the brokers
+  SIMRUN_PROCESSED                    a file; append "topic partition offset" for each record that is processed
+  SIMRUN_INSTANCE                     the number of this instance, from 1
+  SIMRUN_SEED                         the run's seed
+  SIMRUN_EVENTS                       a URL; POST an event without "at" to inject it, DELETE /NUMBER to heal it
+
+Exit status: 0 pass, 1 a check failed or the program exited with an error, 2 bad input, 3 inconclusive, for example
+because a fault had no effect.`
+
 func (a *App) execCommand() *cobra.Command {
-	var f execFlags
+	f := execFlags{runs: runsFlag{count: 1}}
 	cmd := &cobra.Command{
 		Use:   "exec [flags] FILE -- COMMAND [ARGUMENT...]",
-		Short: "Run a program of yours on real brokers while the scenario happens to them",
-		Long: "exec starts the scenario's cluster as brokerd processes, with its topics, and then your program, which finds the\n" +
-			"brokers in " + bootstrapVariable + " and KAFKA_URL. The timeline begins with the program, and the run ends with it. The\n" +
-			"scenario's own load runs beside it and is judged, as with --real.\n\n" +
-			"Your program can also have events happen when it wants them: it posts them, written as in a timeline but\n" +
-			"without a time, to the URL in " + eventsVariable + ". The answer has a number, and DELETE on the URL, or on /NUMBER\n" +
-			"below it, ends what lasts.\n\n" +
-			"Exit status: 0 your program had 0 and every claim held, 1 it had another one or a claim failed, 2 bad input,\n" +
-			"3 inconclusive: a fault met nothing, or had not begun when your program ended.",
-		Example: "  simrun exec zone-failure-quick -- go test ./integration/...\n" +
-			"  simrun exec my-first.yaml -- sh -c 'my-consumer --brokers $" + bootstrapVariable + "'",
+		Short: "Test your own program on real brokers with the scenario's faults",
+		Long:  execHelp,
+		Example: "  simrun exec billing.yaml -- python consumer.py\n" +
+			"  simrun exec --runs 20 billing.yaml -- sh -c 'my-consumer --brokers $KAFKA_BOOTSTRAP_SERVERS'\n" +
+			"  simrun exec zone-failure-quick -- go test ./integration/...",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 || len(args) < 2 {
-				return errors.New("exec takes one scenario and, behind --, a command: simrun exec FILE -- COMMAND")
+				return errors.New("exec takes one scenario and, after --, a command: simrun exec FILE -- COMMAND")
 			}
 			return nil
 		},
@@ -67,132 +61,131 @@ func (a *App) execCommand() *cobra.Command {
 			return a.exec(one, args[1:], &f)
 		},
 	}
-	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVar(&f.zone, "zone", "", "the `zone` of the scenario in which your program stands (default: the first)")
-	cmd.Flags().Var((*pathFlag)(&f.brokerd), "brokerd", "the `brokerd` to run (default: beside simrun, in bin or on the PATH)")
-	cmd.Flags().VarP((*pathFlag)(&f.out), "out", "o", "write a report, with data and logs of the brokers, into this `directory`")
+	set := cmd.Flags()
+	set.SortFlags = false
+	set.Var(&f.seed, "seed", "the first seed, which draws the faults' times (within) and random targets (default: the scenario's)")
+	set.Var(&f.runs, "runs", "the number of consecutive seeds, or all for the scenario's own number")
+	set.StringVar(&f.zone, "zone", "", "the `zone` in which your program runs (default: the scenario's first)")
+	set.Var((*pathFlag)(&f.brokerd), "brokerd", "the `brokerd` to run (default: the one built into simrun)")
+	set.VarP((*pathFlag)(&f.out), "out", "o", "write the report and the brokers' data and logs into this `directory`, with a subdirectory for each of several runs")
 	return cmd
 }
 
 func (a *App) exec(one loaded, command []string, f *execFlags) error {
 	s := one.scenario
-	if f.zone == "" {
-		f.zone = s.Cluster.Zones[0]
-	}
-	if !slices.Contains(s.Cluster.Zones, f.zone) {
+	if f.zone != "" && !slices.Contains(s.Cluster.Zones, f.zone) {
 		return fmt.Errorf("--zone %s: the zones of %s are %s", f.zone, one.name, strings.Join(s.Cluster.Zones, ", "))
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return err
 	}
-	o := WorldOptions{Brokerd: f.brokerd, Seed: uint64(s.Seed), Guest: &Guest{Zone: f.zone, Run: a.guest(command)},
-		Progress: func(text string) { a.warn("simrun: %s\n", text) }}
 	if err := probeDirectory(f.out); err != nil {
 		return err
 	}
-	if f.out != "" {
-		o.Dir = filepath.Join(f.out, "cluster")
+	first, runs := uint64(s.Seed), f.runs.count
+	if f.seed.given {
+		first = f.seed.value
+	}
+	if f.runs.all {
+		runs = uint64(s.Runs)
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	ctx, cancel := a.stop.context()
 	defer cancel()
+	var all reports.Summary
+	var seeds execSeeds
+	for i := range runs {
+		dir := f.out
+		if runs > 1 && dir != "" {
+			dir = filepath.Join(dir, fmt.Sprintf("%s-%d", s.Name, first+i))
+		}
+		res, err := a.execSeed(ctx, one, command, f, first+i, dir)
+		if err != nil {
+			a.print("%s", seeds.text())
+			return fmt.Errorf("%s: %w", one.name, err)
+		}
+		all.Add(res)
+		seeds.add(res)
+	}
+	a.print("%s", seeds.text())
+	a.status = statusOf(all.Verdict())
+	return nil
+}
+
+// execSeed runs the program with one seed, and prints and writes the result.
+func (a *App) execSeed(ctx context.Context, one loaded, command []string, f *execFlags, seed uint64, dir string) (*reports.Result, error) {
+	s := one.scenario
+	guest := &Guest{Zone: s.Cluster.Zones[0], Run: (&userProgram{app: a, command: command, seed: seed, supervised: supervises(s)}).run}
+	replay := "simrun exec " + one.args()
+	if f.zone != "" {
+		guest.Zone, replay = f.zone, replay+" --zone "+shellQuote(f.zone)
+	}
+	if seed != uint64(s.Seed) {
+		replay += " --seed " + reports.SeedText(seed)
+	}
+	replay += " --"
+	for _, word := range command {
+		replay += " " + shellQuote(word)
+	}
+	o := WorldOptions{Brokerd: f.brokerd, Seed: seed, Guest: guest, Progress: func(text string) { a.warn("simrun: %s\n", text) }}
+	if dir != "" {
+		o.Dir = filepath.Join(dir, "cluster")
+	}
 	res, err := a.World.Run(ctx, s, o)
 	if err != nil {
-		return fmt.Errorf("%s: %w", one.name, err)
+		return nil, err
 	}
-	res.File, res.Seed, res.Build = one.name, o.Seed, build.ID()
-	res.Replay = "simrun exec " + one.args() + " --"
-	for _, word := range command {
-		res.Replay += " " + shellQuote(word)
-	}
+	res.File, res.Seed, res.Build, res.Replay = one.name, seed, build.ID(), replay
+	res.Description = strings.TrimSpace(res.Description + " The seed repeats the fault schedule, but real runs do not repeat bit for bit.")
 	a.print("%s", reports.Text(res, a.color))
-	a.status = statusOf(res.Verdict)
-	if f.out == "" {
-		return nil
+	if dir == "" {
+		return res, nil
 	}
-	return writeReport(f.out, &job{Source: one.text}, &Outcome{Result: res})
+	return res, writeReport(dir, &job{Source: one.text}, &Outcome{Result: res})
 }
 
-// guest runs a command until it ends by itself or the context does.
-func (a *App) guest(command []string) func(ctx context.Context, v Visit) error {
-	return func(ctx context.Context, v Visit) error {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return fmt.Errorf("listen for events: %w", err)
+// execSeeds is the closing table of several runs. It counts by verdict and by what was found in the program.
+type execSeeds struct {
+	runs  int
+	names []string // in the order in which they first appeared
+	seeds map[string][]string
+}
+
+// execSeedsMax is how many seeds a row lists.
+const execSeedsMax = 8
+
+func (t *execSeeds) add(res *reports.Result) {
+	names := []string{string(res.Verdict)}
+	if res.Program != nil {
+		for _, f := range res.Program.Findings {
+			names = append(names, "found: "+strings.ReplaceAll(string(f.Kind), "_", " "))
 		}
-		events := &http.Server{Handler: eventsOf(v), ReadHeaderTimeout: guestGrace}
-		go func() { _ = events.Serve(l) }()                                // until it is closed
-		defer func() { _ = events.Shutdown(context.WithoutCancel(ctx)) }() // what has begun to happen does
-		cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-		cmd.Env = append(os.Environ(), bootstrapVariable+"="+strings.Join(v.Bootstrap(), ","), eventsVariable+"=http://"+l.Addr().String())
-		// The certificates are emptied: those of another cluster would turn TLS on.
-		cmd.Env = append(cmd.Env, "KAFKA_URL=kafka://"+strings.Join(v.Bootstrap(), ",kafka://"),
-			"KAFKA_TRUSTED_CERT=", "KAFKA_CLIENT_CERT=", "KAFKA_CLIENT_CERT_KEY=")
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = a.Stdin, a.Stdout, a.Stderr
-		cmd.Cancel = func() error { return terminate(cmd.Process) }
-		cmd.WaitDelay = guestGrace
-		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("%s ended with %w", command[0], err)
+	}
+	if t.runs++; t.seeds == nil {
+		t.seeds = map[string][]string{}
+	}
+	for i, name := range names {
+		if t.seeds[name] == nil {
+			t.names = append(t.names, name)
 		}
-		return nil
+		if !slices.Contains(names[:i], name) {
+			t.seeds[name] = append(t.seeds[name], reports.SeedText(res.Seed))
+		}
 	}
 }
 
-// terminate asks a process to end, and where there is a /proc all that descend from it: a shell,
-// make or go test leave theirs running. A process group would take the terminal from the guest.
-func terminate(root *os.Process) error {
-	children := map[int][]int{}
-	all, _ := procfs.AllProcs()
-	for _, p := range all {
-		if stat, err := p.Stat(); err == nil { // or it has ended
-			children[stat.PPID] = append(children[stat.PPID], p.PID)
-		}
+func (t *execSeeds) text() string {
+	if t.runs < 2 {
+		return ""
 	}
-	err := root.Signal(syscall.SIGTERM)
-	for left := children[root.Pid]; len(left) > 0; left = append(left[1:], children[left[0]]...) {
-		if child, err := os.FindProcess(left[0]); err == nil {
-			_ = errors.Join(child.Signal(syscall.SIGTERM), child.Release()) // it may have ended, too
+	text := fmt.Sprintf("\n%d runs\n", t.runs)
+	for _, name := range t.names {
+		seeds := t.seeds[name]
+		if len(seeds) > execSeedsMax {
+			seeds = append(slices.Clip(seeds[:execSeedsMax]), "...")
 		}
+		text += fmt.Sprintf("  %4d  %-34s seeds %s\n", len(t.seeds[name]), name, strings.Join(seeds, " "))
 	}
-	return err
-}
-
-// eventBytesMax bounds an event that is posted.
-const eventBytesMax = 64 << 10
-
-// eventsOf serves a guest's wishes.
-func eventsOf(v Visit) http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("POST /{$}", func(w http.ResponseWriter, r *http.Request) {
-		text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, eventBytesMax))
-		var number int
-		var what string
-		if err == nil {
-			number, what, err = v.Begin(text)
-		}
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		_ = json.NewEncoder(w).Encode(map[string]any{"event": number, "what": what}) // who is gone needs no answer
-	})
-	end := func(w http.ResponseWriter, r *http.Request) {
-		number := 0
-		var err error
-		if text := r.PathValue("event"); text != "" {
-			if number, err = strconv.Atoi(text); err == nil && number <= 0 {
-				err = errors.New("events are numbered from 1")
-			}
-		}
-		if err == nil {
-			err = v.End(number)
-		}
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-		}
-	}
-	mux.HandleFunc("DELETE /{$}", end)
-	mux.HandleFunc("DELETE /{event}", end)
-	return sameorigin.Protect(mux, sameorigin.IsLoopback)
+	return text
 }

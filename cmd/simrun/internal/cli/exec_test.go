@@ -24,7 +24,7 @@ func TestExec(t *testing.T) {
 	simrun(t, "replay", out).want(t, exitInput, "start a new one with simrun exec "+file)
 	simrun(t, "exec", file, "--", "sh", "-c", "exit 7").want(t, exitFail, "→ sh ended with exit status 7")
 	for want, args := range map[string][]string{
-		"behind --, a command":      {file},
+		"after --, a command":       {file},
 		"executable file not found": {file, "--", filepath.Base(t.TempDir()) + "-is-no-program"},
 		"--zone x: the zones of":    {"--zone", "x", file, "--", "true"},
 	} {

@@ -83,6 +83,10 @@ type toyVisit struct{}
 
 func (toyVisit) Bootstrap() []string { return []string{"one:1", "two:2"} }
 
+func (toyVisit) Instance() int          { return 1 }
+func (toyVisit) ProcessedFile() string  { return "positions" }
+func (toyVisit) Control(_, _, _ func()) {}
+
 func (toyVisit) Begin(text []byte) (int, string, error) {
 	if string(text) != "a fault" {
 		return 0, "", fmt.Errorf("no fault: %s", text)

@@ -19,7 +19,7 @@ type shareLog struct {
 }
 
 // moment is the number of a new event.
-func (l *ledger) moment() uint64 {
+func (l *recorder) moment() uint64 {
 	defer l.observe()()
 	return l.event
 }
@@ -34,7 +34,7 @@ func (w *word) ack(r *shareRequest, at time.Duration) history.ShareAck {
 }
 
 // acknowledging records that a request with acknowledgements is about to be sent.
-func (l *ledger) acknowledging(r *shareRequest) {
+func (l *recorder) acknowledging(r *shareRequest) {
 	defer l.observe()()
 	l.deferred = append(l.deferred, func() {
 		for _, w := range r.words {
@@ -44,7 +44,7 @@ func (l *ledger) acknowledging(r *shareRequest) {
 }
 
 // unanswered records that the response to a request is lost.
-func (l *ledger) unanswered(r *shareRequest) {
+func (l *recorder) unanswered(r *shareRequest) {
 	defer l.observe()()
 	l.deferred = append(l.deferred, func() {
 		for _, w := range r.words {
@@ -57,7 +57,7 @@ func (l *ledger) unanswered(r *shareRequest) {
 }
 
 // shareAnswered records a response. A broker that does not mention an acknowledgement may have stored it.
-func (l *ledger) shareAnswered(a *shareAnswer) {
+func (l *recorder) shareAnswered(a *shareAnswer) {
 	defer l.observe()()
 	event, now, reader := l.event, l.now(), a.reader.number
 	l.deferred = append(l.deferred, func() {
@@ -89,7 +89,7 @@ func (l *ledger) shareAnswered(a *shareAnswer) {
 }
 
 // finishShareGroups gives the history everything that has been kept.
-func (l *ledger) finishShareGroups() []reports.Reason {
+func (l *recorder) finishShareGroups() []reports.Reason {
 	for _, feed := range l.deferred {
 		feed()
 	}
@@ -98,6 +98,6 @@ func (l *ledger) finishShareGroups() []reports.Reason {
 	}
 	return []reports.Reason{{
 		Kind: reports.CheckerUndecided,
-		Text: "no delivery to a share group is known to come from one leader all the time: the run proves nothing about " + lin.ClaimSingleHolder,
+		Text: "the leader may have changed during every delivery to a share group: the run proves nothing about " + lin.ClaimSingleHolder,
 	}}
 }

@@ -22,7 +22,7 @@ func markerOf(r *kgo.Record) lin.Marker {
 // arrives records that a reader is at an offset, coming from another. franz-go does not show what it drops as aborted,
 // but nothing else may be missing on the way: the final read finds out what was there. A member that has just been
 // assigned the partition continues at its group's commit, and so behind nothing that the group has not read.
-func (l *ledger) arrives(r *reader, p lin.Partition, from, offset int64) {
+func (l *recorder) arrives(r *reader, p lin.Partition, from, offset int64) {
 	if r.shares {
 		return // it has no position
 	}
@@ -42,7 +42,7 @@ func (l *ledger) arrives(r *reader, p lin.Partition, from, offset int64) {
 }
 
 // checkWithheld checks a record of the final read against the readers that moved over it.
-func (l *ledger) checkWithheld(d *delivery) {
+func (l *recorder) checkWithheld(d *delivery) {
 	for _, w := range l.withheld[d.at] {
 		if w.from <= d.offset && d.offset < w.to {
 			l.Checkers.Transactions.Withheld(w.reader, d.at, d.id, d.offset, l.Event())
@@ -51,7 +51,7 @@ func (l *ledger) checkWithheld(d *delivery) {
 }
 
 // marked records that a reader has reached the end of a transaction.
-func (l *ledger) marked(r *reader, p lin.Partition, from int64, record *kgo.Record) {
+func (l *recorder) marked(r *reader, p lin.Partition, from int64, record *kgo.Record) {
 	defer l.observe()()
 	l.arrives(r, p, from, record.Offset)
 	l.MarkerRead(history.Marker{Marker: markerOf(record), Reader: r.number, Partition: p, Offset: record.Offset, Fetched: l.Now(), Seen: seenOf(record), FinalRead: r.auditor})
@@ -62,25 +62,25 @@ func transactionOf(first lin.BatchID) history.Transaction {
 }
 
 // begun records that a producer begins a transaction with a record.
-func (l *ledger) begun(first lin.BatchID) {
+func (l *recorder) begun(first lin.BatchID) {
 	defer l.observe()()
 	l.TransactionBegun(transactionOf(first))
 }
 
 // commitAsked records that a producer is about to request a commit.
-func (l *ledger) commitAsked(first lin.BatchID) {
+func (l *recorder) commitAsked(first lin.BatchID) {
 	defer l.observe()()
 	l.TransactionEnding(transactionOf(first), true)
 }
 
 // ended records that a producer knows the outcome of its transaction.
-func (l *ledger) ended(first lin.BatchID, commit bool) {
+func (l *recorder) ended(first lin.BatchID, commit bool) {
 	defer l.observe()()
 	l.TransactionEnded(transactionOf(first), commit)
 }
 
 // copy records that a record is about to be sent that is the copy of another.
-func (l *ledger) copy(r *reader, id lin.BatchID, from lin.Partition, offset int64) {
+func (l *recorder) copy(r *reader, id lin.BatchID, from lin.Partition, offset int64) {
 	defer l.observe()()
 	l.Checkers.Copies.Sent(l.GroupOf(r.number).Number, id, []lin.Copy{{From: from, Offset: offset, Count: 1}})
 }
@@ -91,7 +91,7 @@ type groupPartition struct {
 }
 
 // copiersCommitted records the committed offsets of the groups that copy.
-func (l *ledger) copiersCommitted(offsets map[groupPartition]int64) {
+func (l *recorder) copiersCommitted(offsets map[groupPartition]int64) {
 	defer l.observe()()
 	for key, offset := range offsets {
 		l.SetCommitted(l.Group(key.group).Key(key.at), offset)

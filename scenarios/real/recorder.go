@@ -14,11 +14,12 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// ledger feeds what franz-go's clients observe into the run's history. The checkers need one order of events, so it
+// recorder feeds what franz-go's clients observe into the run's history. The checkers need one order of events, so it
 // has one lock: observations are ordered by when they are reported.
-type ledger struct {
+type recorder struct {
 	*history.History
 	mu      sync.Mutex
 	event   uint64
@@ -28,15 +29,15 @@ type ledger struct {
 	// health is what the last poll of the cluster has shown.
 	health metric.Health
 
-	guest    bool // it writes too: not every record is one of the load
+	guest    bool // the user's program runs, so not every record is the workload's
 	withheld map[lin.Partition][]passage
 	// committedKnown is set once the offsets of the groups that copy have been fetched.
 	committedKnown bool
 	shareLog
 }
 
-func newLedger(s *scenarios.Scenario) *ledger {
-	l := &ledger{withheld: map[lin.Partition][]passage{}, sampled: history.Origin}
+func newRecorder(s *scenarios.Scenario) *recorder {
+	l := &recorder{withheld: map[lin.Partition][]passage{}, sampled: history.Origin}
 	l.terms.list = map[ledBy][]term{}
 	l.History = history.New(history.Config{Scenario: s, Clock: wallClock{&l.origin, &l.event}, Real: true, CleanerSlack: cleanerPass})
 	l.sampler = metric.NewSampler(l.History)
@@ -54,11 +55,11 @@ func (c wallClock) Now() clock.Instant { return history.Origin.Add(time.Since(*c
 func (c wallClock) Event() uint64 { return *c.event }
 
 // now is the time since the load began.
-func (l *ledger) now() time.Duration { return time.Since(l.origin) }
+func (l *recorder) now() time.Duration { return time.Since(l.origin) }
 
 // observe locks the history for the next event, and returns what unlocks it. It first takes the samples that are due,
 // so that each observation counts in its own second.
-func (l *ledger) observe() (unlock func()) {
+func (l *recorder) observe() (unlock func()) {
 	l.mu.Lock()
 	l.event++
 	for ; l.sampled <= l.Now(); l.sampled = l.sampled.Add(time.Second) {
@@ -80,7 +81,7 @@ func batchOf(p lin.Partition, id lin.BatchID, intended time.Duration) *history.B
 }
 
 // invoked records that a record is about to be sent.
-func (l *ledger) invoked(i *identity, acksAll bool) {
+func (l *recorder) invoked(i *identity, acksAll bool) {
 	defer l.observe()()
 	b := batchOf(i.at, i.id, i.intended)
 	b.AcksAll, b.Keys = acksAll, []lin.Keyed{i.Keyed}
@@ -89,14 +90,14 @@ func (l *ledger) invoked(i *identity, acksAll bool) {
 }
 
 // logStart records that a leader's log starts at an offset.
-func (l *ledger) logStart(p lin.Partition, offset int64) {
+func (l *recorder) logStart(p lin.Partition, offset int64) {
 	defer l.observe()()
 	l.LogStarts(p, offset, lin.RetentionReason)
 }
 
 // answered records the outcome of a record: an acknowledgement if err is nil, with its offset or -1. After an error that
 // is not definite the record may be in the log, and may land late if its producer is not idempotent.
-func (l *ledger) answered(p lin.Partition, id lin.BatchID, intended time.Duration, offset int64, err error, definite, late bool) {
+func (l *recorder) answered(p lin.Partition, id lin.BatchID, intended time.Duration, offset int64, err error, definite, late bool) {
 	defer l.observe()()
 	b := batchOf(p, id, intended)
 	if err != nil {
@@ -110,13 +111,13 @@ func (l *ledger) answered(p lin.Partition, id lin.BatchID, intended time.Duratio
 }
 
 // recordBytes is the message_size of a producer.
-func (l *ledger) recordBytes(producer int32) int {
+func (l *recorder) recordBytes(producer int32) int {
 	all := l.Scenario.Workload.Producers
 	return int(all[slices.IndexFunc(all, func(p scenarios.Producer) bool { return p.Name == l.Producers[producer].Name })].MessageSize)
 }
 
 // orphaned records that a record's producer was killed before it knew the outcome.
-func (l *ledger) orphaned(p lin.Partition, id lin.BatchID, intended time.Duration) {
+func (l *recorder) orphaned(p lin.Partition, id lin.BatchID, intended time.Duration) {
 	defer l.observe()()
 	l.Orphaned(batchOf(p, id, intended), true)
 }
@@ -130,7 +131,7 @@ type delivery struct {
 	seen     lin.Seen
 }
 
-func (l *ledger) delivered(r *reader, d *delivery) {
+func (l *recorder) delivered(r *reader, d *delivery) {
 	defer l.observe()()
 	l.arrives(r, d.at, d.from, d.offset)
 	l.Delivered(&history.Delivery{
@@ -143,26 +144,26 @@ func (l *ledger) delivered(r *reader, d *delivery) {
 }
 
 // broken records that a record differs from what was sent, which is always a violation.
-func (l *ledger) broken(r *reader, p lin.Partition, offset int64, what string) {
+func (l *recorder) broken(r *reader, p lin.Partition, offset int64, what string) {
 	defer l.observe()()
 	l.Corrupt(r.number, p, offset, what)
 }
 
-// told counts an error that a client has shown its application, other than that of a record.
-func (l *ledger) told(what string, err error) {
+// callFailed counts an error that a client has shown its application, other than that of a record.
+func (l *recorder) callFailed(what string, err error) {
 	defer l.observe()()
 	l.Counts.CallErrors++
 	l.Counts.Errors[what+": "+err.Error()]++
 }
 
 // rebalanced records that a member has received its partitions in a generation of its group.
-func (l *ledger) rebalanced(group string, generation int32) {
+func (l *recorder) rebalanced(group string, generation int32) {
 	defer l.observe()()
 	l.Rebalanced(l.Group(group), generation)
 }
 
 // faultBegins opens the window of an event, and returns what closes it.
-func (l *ledger) faultBegins(e *scenarios.Event) (ends func()) {
+func (l *recorder) faultBegins(e *scenarios.Event) (ends func()) {
 	defer l.observe()()
 	w := l.Faults.Begin(e, l.Now())
 	return func() {
@@ -172,7 +173,7 @@ func (l *ledger) faultBegins(e *scenarios.Event) (ends func()) {
 }
 
 // offsetsReset records that an operator is about to commit offsets for a group.
-func (l *ledger) offsetsReset(group string, to kadm.Offsets) {
+func (l *recorder) offsetsReset(group string, to kadm.Offsets) {
 	defer l.observe()()
 	g := l.Group(group)
 	to.Each(func(o kadm.Offset) {
@@ -183,19 +184,19 @@ func (l *ledger) offsetsReset(group string, to kadm.Offsets) {
 }
 
 // behind is how many acknowledged records a partition has from an offset on.
-func (l *ledger) behind(p lin.Partition, at int64) int64 {
+func (l *recorder) behind(p lin.Partition, at int64) int64 {
 	defer l.observe()()
 	return max(0, l.Partition(p).AckedEnd-max(at, l.Partition(p).LogStart))
 }
 
 // reached is how far a group has come in a partition.
-func (l *ledger) reached(group string, p lin.Partition) int64 {
+func (l *recorder) reached(group string, p lin.Partition) int64 {
 	defer l.observe()()
 	return l.Group(group).Partition(p).Reached()
 }
 
 // decide completes a result with the verdict. run has what the driver has noticed.
-func (l *ledger) decide(run verdict.Run, res *reports.Result) {
+func (l *recorder) decide(run verdict.Run, res *reports.Result) {
 	defer l.observe()()
 	res.VirtualSeconds, res.Thresholds, res.Anomalies = l.now().Seconds(), []reports.Threshold{}, []reports.Anomaly{}
 	l.sampler.Close(l.health)
@@ -204,13 +205,22 @@ func (l *ledger) decide(run verdict.Run, res *reports.Result) {
 	if l.Guarantees.Made(lin.ClaimExactlyOnce) && !l.committedKnown {
 		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.CheckerUndecided, Text: "the committed offsets of the groups that copy are unknown"})
 	}
-	if l.guest {
-		res.NotChecked = append(res.NotChecked, "your program's own records: only its exit status counts.")
-	}
 	verdict.Decide(&run, res)
 	for i := range res.Claims {
 		if c := &res.Claims[i]; c.Made && c.Name == lin.ClaimSingleHolder {
-			c.Why += fmt.Sprintf(" %d of %d deliveries were checked: for the others it is unknown whether one leader led all the time.", l.certain, l.acquisitions)
+			c.Why += fmt.Sprintf(" %d of %d deliveries were checked: for the others the leader may have changed in between.", l.certain, l.acquisitions)
 		}
 	}
+}
+
+// foreign records that a reader has reached a record of the user's program. A record of the workload that is
+// damaged beyond recognition ends up here too, and is then reported as missing.
+func (l *recorder) foreign(r *reader, p lin.Partition, record *kgo.Record, from int64) {
+	defer l.observe()()
+	if r.shares {
+		return // it has no position to keep up
+	}
+	l.arrives(r, p, from, record.Offset)
+	m := lin.Marker{ProducerID: record.ProducerID, Epoch: record.ProducerEpoch}
+	l.MarkerRead(history.Marker{Marker: m, Reader: r.number, Partition: p, Offset: record.Offset, Fetched: l.Now()})
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-// weather is what one fault adds to the directions that it covers, while it
+// impairment is what one fault adds to the directions that it covers, while it
 // lasts. Their bandwidth is shared.
-type weather struct {
+type impairment struct {
 	latency, jitter time.Duration // the jitter is drawn between zero and this
 	loss            scenarios.PPM // of chunks; lost ones are sent again
 	bandwidth       scenarios.Bandwidth
@@ -24,18 +24,18 @@ const (
 	retransmissionsMax = 6
 )
 
-// worsen begins a fault. The heal ends it and returns how much it has met.
-func (n *network) worsen(directions []direction, w *weather) (heal func() int) {
+// impair begins a fault. The heal ends it and returns how much it has met.
+func (n *network) impair(directions []direction, w *impairment) (heal func() int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, d := range directions {
-		n.weather[d] = append(n.weather[d], w)
+		n.impairment[d] = append(n.impairment[d], w)
 	}
 	return func() int {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		for _, d := range directions {
-			n.weather[d] = slices.DeleteFunc(n.weather[d], func(other *weather) bool { return other == w })
+			n.impairment[d] = slices.DeleteFunc(n.impairment[d], func(other *impairment) bool { return other == w })
 		}
 		return w.met
 	}
@@ -47,13 +47,13 @@ func (n *network) due(d direction, bytes int) time.Time {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	at := time.Now()
-	for _, w := range n.weather[d] {
+	for _, w := range n.impairment[d] {
 		at = n.through(w, at, bytes)
 	}
 	return at
 }
 
-func (n *network) through(w *weather, at time.Time, bytes int) time.Time {
+func (n *network) through(w *impairment, at time.Time, bytes int) time.Time {
 	w.met++
 	if w.bandwidth > 0 {
 		if w.busy.Before(at) {

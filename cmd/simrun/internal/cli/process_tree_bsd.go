@@ -1,0 +1,8 @@
+//go:build unix && !linux
+
+package cli
+
+import "syscall"
+
+// dieWithParent does nothing: here the command outlives a simrun that is killed.
+func dieWithParent(*syscall.SysProcAttr) {}

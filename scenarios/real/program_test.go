@@ -1,0 +1,107 @@
+package real
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// Goal: each instance is known by its connections, a fault hits the one that reaches its moment, and the run ends when
+// the program has caught up. Method: two instances commit before they process, and one is killed after a commit.
+func TestProgramIsKilledAtItsMoment(t *testing.T) {
+	t.Parallel()
+	s := scenariotest.Parse(t, `
+name: moment
+duration: 2s
+cluster:
+  zones: [a]
+  controllers: { count: 1 }
+  brokers: { count: 1, config: { group.initial.rebalance.delay.ms: 0 } }
+topics: { orders: { partitions: 2, replication.factor: 1 } }
+workload: { producers: [{ name: shop, topic: orders, executor: constant-arrival-rate, rate: 50/s }] }
+program: { instances: 2, work: [{ from: orders }] }
+timeline:
+  - { at: 0s, when: after_commit, fault: kill, target: program, restart_after: 100ms }
+`)
+	consume := func(ctx context.Context, v *Visit) error {
+		alive, kill := context.WithCancel(ctx)
+		defer kill()
+		v.Control(kill, nil, nil)
+		file, err := os.OpenFile(v.ProcessedFile(), os.O_WRONLY|os.O_APPEND, 0)
+		if err != nil {
+			return err
+		}
+		cl, err := kgo.NewClient(kgo.SeedBrokers(v.Bootstrap()...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(),
+			kgo.HeartbeatInterval(100*time.Millisecond))
+		if err != nil {
+			return errors.Join(err, file.Close())
+		}
+		defer cl.Close()
+		for alive.Err() == nil {
+			orders := cl.PollFetches(alive).Records()
+			_ = cl.CommitRecords(alive, orders...) // if it fails, they come again
+			for _, r := range orders {
+				if alive.Err() == nil {
+					_, _ = fmt.Fprintln(file, r.Topic, r.Partition, r.Offset)
+				}
+			}
+		}
+		return file.Close()
+	}
+	res, err := Run(t.Context(), s, Options{Brokerd: builtBrokerd(), Dir: filepath.Join(t.TempDir(), "cluster"), Guest: &Guest{Zone: "a", Run: consume}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if w := res.Program.Work[0]; res.Verdict != reports.Fail || !strings.Contains(res.Reasons[0], res.Faults[0].Target+" committed orders/") ||
+		*w.Done+*w.Missing != res.Records.Acked || *res.Program.Skipped != 0 {
+		t.Error(reports.Text(res, false))
+	}
+}
+
+type positionList struct {
+	all []string
+}
+
+func (l *positionList) Processed(topic string, partition int32, offset int64) {
+	l.all = append(l.all, fmt.Sprint(topic, " ", partition, " ", offset))
+}
+
+// Goal: positions are read as people print them, and what is none is reported with its line.
+func TestPositionsFile(t *testing.T) {
+	for _, x := range []struct {
+		text   string
+		killed bool
+		want   []string
+		err    string
+	}{
+		{text: "\ufefforders 3 17\r\n\norders-2/0/5\norders-v2-1@9\nmy.topic,1, 2\nt[4]@6\n('t', 1, 3)\nt-1-2\nt:0:1",
+			want: []string{"orders 3 17", "orders-2 0 5", "orders-v2 1 9", "my.topic 1 2", "t 4 6", "t 1 3", "t 1 2", "t 0 1"}},
+		{text: "t 0 1\nt 0 2", killed: true, want: []string{"t 0 1"}},
+		{text: "t 0 1\n3 17\n", want: []string{"t 0 1"}, err: `:2: "3 17" is not a position`},
+		{text: "t 0 -1\n", err: ":1:"},
+		{text: strings.Repeat("x", 1<<16) + "\nt 0 1\n", want: []string{"t 0 1"}, err: ":1:"},
+	} {
+		var got positionList
+		p, err := createPositionsFile(filepath.Join(t.TempDir(), "processed"), &got)
+		if err == nil {
+			err = os.WriteFile(p.path, []byte(x.text), 0o644)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = p.close(x.killed)
+		if !slices.Equal(got.all, x.want) || (err == nil) != (x.err == "") || err != nil && !strings.Contains(err.Error(), x.err) {
+			t.Errorf("%.80q: %q, %v", x.text, got.all, err)
+		}
+	}
+}
