@@ -47,8 +47,8 @@ func TestArchive(t *testing.T) {
 	})
 	t.Run("the action's script", in.testAction)
 	t.Run("the Compose file's configuration", in.testCompose)
-	t.Run("the commands of docs/ci.md", in.testCIPage)
-	t.Run("the commands of docs/sweep.md", in.testSweepPage)
+	t.Run("the commands of ci.md", in.testCIPage)
+	t.Run("the commands of sweep.md", in.testSweepPage)
 	t.Run("the steps of the CI matrix", in.testMatrix)
 	t.Run("the commands of the Kubernetes Jobs", in.testKubernetes)
 }

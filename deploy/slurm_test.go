@@ -170,7 +170,7 @@ func wantLoopbackOnly(t *testing.T, ports ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sockets, err := proc.NetTCP()
+	sockets, err := proc.NetTCP() //nolint:staticcheck // netlink would be a new dependency for one check
 	if err != nil {
 		t.Fatal(err)
 	}

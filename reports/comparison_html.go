@@ -29,6 +29,8 @@ const (
 	comparisonRunsMax = 20
 	// plotLinesMax is the number of colours. A grid with more lines is plotted by variant number.
 	plotLinesMax = 6
+	// plotLabelMax is the longest value that can label the x axis.
+	plotLabelMax = 16
 )
 
 type comparisonView struct {
@@ -203,7 +205,8 @@ func (c *Comparison) gridLayout() (plots comparisonPlots, places []plotPoint) {
 		}
 		places = append(places, plotPoint{X: indexIn(&plots.X, v.Values[axis]), Line: indexIn(&plots.Lines, cmp.Or(strings.Join(others, ", "), "median"))})
 	}
-	plots.XLabel, plots.Connect = labels[axis], len(plots.Lines) <= plotLinesMax
+	tooLong := slices.ContainsFunc(plots.X, func(value string) bool { return textWidth(value) > plotLabelMax })
+	plots.XLabel, plots.Connect = labels[axis], len(plots.Lines) <= plotLinesMax && !tooLong
 	return plots, places
 }
 

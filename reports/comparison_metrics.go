@@ -26,6 +26,8 @@ const (
 // The first comparedMetricsPinned metrics are in every table.
 const comparedMetricsPinned = 2
 
+const keyUnverified = "unverified_records"
+
 var comparedMetrics = []comparedMetric{
 	{"lost_records", "lost records", unitCount, func(r *Result) float64 { return float64(r.Records.Lost) }},
 	{"produce_outage_seconds", "produce outage", unitSeconds, func(r *Result) float64 {
@@ -46,7 +48,7 @@ var comparedMetrics = []comparedMetric{
 		}
 		return records
 	}},
-	{"unverified_records", "unverified records", unitCount, func(r *Result) float64 { return float64(r.Records.Unverified) }},
+	{keyUnverified, "unverified records", unitCount, func(r *Result) float64 { return float64(r.Records.Unverified) }},
 	{"redelivered_records", "redelivered records", unitCount, func(r *Result) float64 { return float64(r.Records.Redelivered) }},
 	{"acked_records", "acked records", unitCount, func(r *Result) float64 { return float64(r.Records.Acked) }},
 	{"peak_lag_records", "peak lag", unitCount, func(r *Result) float64 { return float64(r.PeakLagRecords) }},
@@ -152,6 +154,9 @@ func (c *Comparison) metricColumns() (columns []metricColumn) {
 		for _, v := range c.Variants {
 			s := v.spread(i)
 			column.spreads, column.cells = append(column.spreads, s), append(column.cells, s.cell(m.unit))
+		}
+		if m.key == keyUnverified { // they may be lost too, so they must stand beside the lost ones
+			column.pinned = slices.ContainsFunc(column.spreads, func(s seedSpread) bool { return len(s) > 0 && s.most() > 0 })
 		}
 		if slices.ContainsFunc(column.spreads, func(s seedSpread) bool { return len(s) > 0 }) {
 			columns = append(columns, column)

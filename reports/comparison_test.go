@@ -132,3 +132,14 @@ func TestComparisonSaysWhenASettingHasNoEffect(t *testing.T) {
 		}
 	}
 }
+
+// Unverified records may be lost, so no table has "0 lost" without them.
+func TestComparisonAlwaysShowsUnverifiedRecords(t *testing.T) {
+	c, r := outageComparison(), outageRun(4, 1, 1)
+	r.Records.Unverified = 7
+	c.Variants[0].Add(r, "")
+	varying, _ := splitConstant(c.metricColumns())
+	if _, hidden := fitMetrics(varying, 0); !slices.Equal(hidden, []string{"RTO"}) {
+		t.Errorf("hidden: %q", hidden)
+	}
+}

@@ -81,7 +81,9 @@ func (c *Comparison) labelColumns() []textColumn {
 	}
 	for p, label := range c.pathLabels() {
 		columns = append(columns, column(twoLines(clean(label)), func(_ int, v *Variant) comparisonCell {
-			return comparisonCell{Text: ellipsis(clean(v.Values[p]), comparisonValueMax)}
+			value := clean(v.Values[p])
+			first := shorten(value, comparisonValueMax)
+			return comparisonCell{first, ellipsis(value[len(first):], comparisonValueMax)}
 		}))
 	}
 	verdicts := column(comparisonCell{Below: "verdict"}, func(_ int, v *Variant) comparisonCell { return v.verdictCell() })
