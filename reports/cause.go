@@ -1,6 +1,9 @@
 package reports
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Cause explains one or more symptoms of a simulated run from the state that the simulator recorded. Incidents
 // of the same kind, on the same node and with the same setting are one Cause; it describes the worst of them.
@@ -25,6 +28,8 @@ type Cause struct {
 
 	// Setting governs the cause; nil if none does.
 	Setting *Setting `json:"setting,omitempty"`
+	// With lists other settings that must change too, each to the first value that it has to try.
+	With []Setting `json:"with,omitempty"`
 	// Sweep is the shell command that runs the scenario with other values of Setting.
 	Sweep string `json:"sweep,omitempty"`
 }
@@ -94,6 +99,19 @@ const (
 	CauseUnsyncedData       CauseKind = "unsynced_data"
 	CauseUncleanElection    CauseKind = "unclean_election"
 	CauseRetention          CauseKind = "retention"
+	CauseQuorum             CauseKind = "quorum"
+	CauseDowntime           CauseKind = "downtime"
+	CauseCatchUp            CauseKind = "catch_up"
+	CauseNetworkFault       CauseKind = "network_fault"
+	CauseNetworkLatency     CauseKind = "network_latency"
+	CauseSocketBuffer       CauseKind = "socket_buffer"
+	CauseBatching           CauseKind = "batching"
+	CauseApplication        CauseKind = "application"
+	CauseUnreplicated       CauseKind = "unreplicated"
+	CauseDiskDamage         CauseKind = "disk_damage"
+	CauseRetry              CauseKind = "retry"
+	CauseRejected           CauseKind = "rejected"
+	CauseBrokerBug          CauseKind = "broker_bug"
 )
 
 // CauseKinds lists every kind of cause but CauseUnknown.
@@ -102,6 +120,8 @@ func CauseKinds() []CauseKind {
 		CauseFencing, CauseElection, CauseISRShrink, CauseMinISR, CauseClientTimeout, CauseClientBackoff, CauseProducerBuffer,
 		CauseDiskSaturated, CauseLinkSaturated, CauseProcessorSaturated, CauseDiskFull, CauseCoordinator, CauseRebalance,
 		CauseOpenTransaction, CauseThrottle, CauseLogRecovery, CauseUnsyncedData, CauseUncleanElection, CauseRetention,
+		CauseQuorum, CauseDowntime, CauseCatchUp, CauseNetworkFault, CauseNetworkLatency, CauseSocketBuffer, CauseBatching,
+		CauseApplication, CauseUnreplicated, CauseDiskDamage, CauseRetry, CauseRejected, CauseBrokerBug,
 	}
 }
 
@@ -111,3 +131,38 @@ func (c *Cause) Fails() bool {
 		return s.Kind == SymptomThreshold || s.Kind == SymptomGuarantee || s.Kind == SymptomFinding
 	})
 }
+
+// SetSweeps writes the Sweep command of every cause whose setting has values to try. scenario is how a command line
+// names the scenario: its file and any --set flags, quoted for a shell. Causes is replaced by a copy.
+func (r *Result) SetSweeps(scenario string) {
+	r.Causes = slices.Clone(r.Causes)
+	for i := range r.Causes {
+		c := &r.Causes[i]
+		if c.Setting == nil || len(c.Setting.Try) == 0 {
+			continue
+		}
+		c.Sweep = "simrun sweep " + scenario + " --seed " + SeedText(r.Seed)
+		for _, with := range c.With {
+			c.Sweep += " --set " + ShellWord(with.Path+"="+with.Try[0])
+		}
+		c.Sweep += " --vary " + ShellWord(c.Setting.Path+"="+c.Setting.Value+","+strings.Join(c.Setting.Try, ","))
+	}
+}
+
+// ShellWord quotes a text as one word for a POSIX shell.
+func ShellWord(s string) string {
+	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=:,+@%"
+	if s != "" && strings.Trim(s, safe) == "" {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// SecondsText spells a length of time as reports do: 310ms, 9.8s, 3m07s.
+func SecondsText(seconds float64) string { return secondsText(seconds) }
+
+// ClockText spells a time of the scenario as reports do: 0m28.3s.
+func ClockText(seconds float64) string { return clockText(seconds) }
+
+// CountText spells an integer as reports do: 1,234,567.
+func CountText(n int64) string { return count(n) }

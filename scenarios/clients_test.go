@@ -37,8 +37,8 @@ func TestMetadataComesFromALiveBroker(t *testing.T) {
 	if _, err := runner.Run(s, runner.Options{Seed: 1, TraceTo: &trace}); err != nil {
 		t.Fatal(err)
 	}
-	// The leader is dead from 20 s of the trace, and its requests time out at 50 s.
-	if !regexp.MustCompile(`(?m)^ *[34]\d\.\d+ shop-1 frame `).Match(trace.Bytes()) {
+	// The leader is dead from 5 s on, and its requests time out at 35 s.
+	if !regexp.MustCompile(`(?m)^(1[5-9]|2\d|3[0-4])\.\d+ shop-1 frame `).Match(trace.Bytes()) {
 		t.Error("the producer got no response while it waited for the dead leader")
 	}
 }

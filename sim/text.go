@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
@@ -19,15 +21,55 @@ type textTrace struct {
 	line    []byte
 	names   []string
 	inbound map[connOf]bool // connections on which requests arrive
+	origin  clock.Instant
+	private map[int16]string
+	pending map[connOf][]request // that have no response yet, oldest first
 }
+
+// request is what the trace needs to name a response.
+type request struct {
+	key         int16
+	correlation uint32
+}
+
+// pendingMax bounds the requests of one connection that are remembered: with acks=0 none gets a response.
+const pendingMax = 1024
 
 type connOf struct {
 	host netsim.HostID
 	conn edge.ConnID
 }
 
-func newTextTrace(w io.Writer, names []string) *textTrace {
-	return &textTrace{w: w, names: names, inbound: map[connOf]bool{}}
+func newTextTrace(cfg *Config, names []string) *textTrace {
+	return &textTrace{w: cfg.TraceTo, names: names, origin: cfg.TraceOrigin, private: cfg.RequestNames, pending: map[connOf][]request{}, inbound: map[connOf]bool{}}
+}
+
+func (t *textTrace) requestName(key int16) string {
+	return cmp.Or(t.private[key], kmsg.NameForKey(key))
+}
+
+// appendFrame names the request that a frame is, or responds to.
+func (t *textTrace) appendFrame(conn connOf, frame []byte, isRequest bool) {
+	pending := t.pending[conn]
+	switch {
+	case isRequest && len(frame) >= 8:
+		r := request{int16(binary.BigEndian.Uint16(frame)), binary.BigEndian.Uint32(frame[4:])}
+		t.pending[conn] = append(pending[max(0, len(pending)+1-pendingMax):], r)
+		t.line = fmt.Appendf(t.line, ", request %s v%d correlation %d", t.requestName(r.key), binary.BigEndian.Uint16(frame[2:]), r.correlation)
+	case len(frame) >= 4:
+		t.line = append(t.line, ", response"...)
+		correlation := binary.BigEndian.Uint32(frame)
+		if i := slices.IndexFunc(pending, func(r request) bool { return r.correlation == correlation }); i >= 0 {
+			t.line = append(append(t.line, ' '), t.requestName(pending[i].key)...)
+			t.pending[conn] = slices.Delete(pending, i, i+1)
+		}
+		t.line = fmt.Appendf(t.line, " correlation %d", correlation)
+	}
+}
+
+func (t *textTrace) forget(conn connOf) {
+	delete(t.inbound, conn)
+	delete(t.pending, conn)
 }
 
 func (t *textTrace) start(now clock.Instant, h netsim.HostID) {
@@ -35,7 +77,11 @@ func (t *textTrace) start(now clock.Instant, h netsim.HostID) {
 	if h >= 0 {
 		name = t.names[h]
 	}
-	t.line = fmt.Appendf(t.line[:0], "%d.%09d %s ", now/1e9, now%1e9, name)
+	sign, since := "", now-t.origin
+	if since < 0 {
+		sign, since = "-", -since
+	}
+	t.line = fmt.Appendf(t.line[:0], "%s%d.%09d %s ", sign, since/1e9, since%1e9, name)
 }
 
 func (t *textTrace) end() {
@@ -64,26 +110,20 @@ func (t *textTrace) event(now clock.Instant, h netsim.HostID, ev *edge.Event) {
 			t.inbound[key] = true
 			t.line = fmt.Appendf(t.line, "accepted conn %d on listener %d from %s", ev.Conn, ev.Listener, ev.Peer)
 		} else {
-			delete(t.inbound, key) // of an earlier boot, perhaps
+			t.forget(key) // of an earlier boot, perhaps
 			t.line = fmt.Appendf(t.line, "opened conn %d, dial %d", ev.Conn, ev.Dial)
 		}
 	case edge.EventConnFailed:
 		t.line = fmt.Appendf(t.line, "failed dial %d", ev.Dial)
 	case edge.EventConnClosed:
-		delete(t.inbound, key)
+		t.forget(key)
 		t.line = fmt.Appendf(t.line, "closed conn %d", ev.Conn)
 	case edge.EventWritten:
 		t.line = fmt.Appendf(t.line, "written conn %d", ev.Conn)
 	case edge.EventFrame:
 		b := ev.Frame.Bytes()
 		t.line = fmt.Appendf(t.line, "frame conn %d, %d bytes, hash %016x", ev.Conn, len(b), hashWhole(b))
-		if t.inbound[key] && len(b) >= 8 {
-			api := int16(binary.BigEndian.Uint16(b))
-			t.line = fmt.Appendf(t.line, ", request %s v%d correlation %d",
-				kmsg.NameForKey(api), binary.BigEndian.Uint16(b[2:]), binary.BigEndian.Uint32(b[4:]))
-		} else if len(b) >= 4 {
-			t.line = fmt.Appendf(t.line, ", response correlation %d", binary.BigEndian.Uint32(b))
-		}
+		t.appendFrame(key, b, t.inbound[key])
 	case edge.EventDisk:
 		r := &ev.Disk
 		t.line = fmt.Appendf(t.line, "disk %v %v, length %d, token %d/%d/%d/%d", r.Op, r.Err, r.Length,
@@ -121,6 +161,8 @@ func (t *textTrace) effects(now clock.Instant, h netsim.HostID, e *edge.Effects)
 	for i := range e.Sends {
 		t.start(now, h)
 		t.line = fmt.Appendf(t.line, "  -> send conn %d, %d bytes", e.Sends[i].Conn, sendLength(&e.Sends[i]))
+		conn := connOf{h, e.Sends[i].Conn}
+		t.appendFrame(conn, e.Sends[i].Head[4:], !t.inbound[conn])
 		t.end()
 	}
 	for i := range e.Dials {
@@ -129,7 +171,7 @@ func (t *textTrace) effects(now clock.Instant, h netsim.HostID, e *edge.Effects)
 		t.end()
 	}
 	for _, c := range e.Close {
-		delete(t.inbound, connOf{h, c})
+		t.forget(connOf{h, c})
 		t.start(now, h)
 		t.line = fmt.Appendf(t.line, "  -> close conn %d", c)
 		t.end()

@@ -29,6 +29,10 @@ type Config struct {
 	TraceTo io.Writer
 	// Storage says how the contents of all disks are kept. It changes nothing that happens.
 	Storage disk.Storage
+	// TraceOrigin is the instant that the trace calls 0. Earlier lines have negative times.
+	TraceOrigin clock.Instant
+	// RequestNames names the API keys that Kafka does not have, for the trace.
+	RequestNames map[int16]string
 }
 
 // Timeline is a source of actions on the world. Among sources that are due at
@@ -110,7 +114,7 @@ func New(cfg Config) *World {
 		w.queue.set(w.sourceTimeline(i), t.Next())
 	}
 	if cfg.TraceTo != nil {
-		w.trace.text = newTextTrace(cfg.TraceTo, names)
+		w.trace.text = newTextTrace(&cfg, names)
 	}
 	return w
 }

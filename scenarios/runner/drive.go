@@ -60,6 +60,7 @@ func (r *run) until(at clock.Instant) bool {
 	for w.Now() < at {
 		next := w.Trace().Events() + ProgressEvents
 		for w.Next() <= at && w.Trace().Events() < next {
+			r.recorder.Advance(w.Next())
 			w.StepOne()
 			if o.StopAtEvent != 0 && w.Trace().Events() >= o.StopAtEvent {
 				r.evidence.Partial = true
@@ -71,6 +72,7 @@ func (r *run) until(at clock.Instant) bool {
 			}
 		}
 		if w.Next() > at {
+			r.recorder.Advance(at)
 			w.Run(at)
 		}
 		if o.Progress != nil && !o.Progress(r.progress()) {

@@ -38,7 +38,7 @@ func TestWhoSendsWhat(t *testing.T) {
 			peers[[2]string{m[1], m[2]}] = m[3]
 		}
 		m := request.FindStringSubmatch(lines.Text())
-		if m == nil || m[3] == "Unknown" { // a key of our own
+		if m == nil || m[3] == "MetadataFetch" || m[3] == "Raft" { // our own
 			continue
 		}
 		way := [3]string{role(peers[[2]string{m[1], m[2]}]), role(m[1]), m[3]}

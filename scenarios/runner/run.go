@@ -11,9 +11,11 @@ import (
 	"github.com/windtunnel/windtunnel/internal/memory"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/cause"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
@@ -87,20 +89,22 @@ type run struct {
 	resources  resources
 	faults     *simfault.Injector
 	sampler    *metric.Sampler
+	recorder   *recorder.Recorder
 	nextSample clock.Instant
 	evidence   verdict.Run // what the driver has noticed so far
 }
 
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 	r := &run{Cluster: simcluster.New(s), options: o, nextSample: history.Origin}
-	r.faults = simfault.New(r.Cluster, o.Seed)
+	r.faults, r.recorder = simfault.New(r.Cluster, o.Seed), recorder.New(r.Cluster)
 	err := r.Start(simcluster.Options{
 		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
-		Spill: &r.resources.temp, EagerStorage: o.eagerStorage,
+		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: []sim.Observer{r.recorder},
 	})
 	if err != nil {
 		return nil, err
 	}
+	r.recorder.Start()
 	r.sampler = metric.NewSampler(r.History)
 	r.evidence = verdict.Run{History: r.History, Sampler: r.sampler, Inside: r.Cluster, Measures: metric.Inside}
 	return r, nil
@@ -150,5 +154,7 @@ func (r *run) outcome() *Outcome {
 	}
 	files := verdict.Decide(e, res)
 	res.TempFileBytes = r.resources.temp.Size()
+	r.recorder.Finish()
+	cause.Explain(cause.Run{Cluster: r.Cluster, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
 	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

@@ -11,15 +11,16 @@ import (
 // availability measures when a partition took no writes. Time in which no producer tried does not count: nothing
 // shows when the partition was back.
 type availability struct {
-	Produce Stall
-	pending int               // batches that producers hold for it, sent or not
-	gaveUp  clock.Instant     // when a record was last given up
-	retried clock.Instant     // when the first record since then was due, if none was pending; or 0
-	refused bool              // the broker refused that record whatever the state of the cluster
-	back    clock.Instant     // since when it would take records again, though no producer has tried; or Never
-	wasBack clock.Instant     // the same for the time before it went down once more
-	ready   clock.Instant     // since when it would take writes while a producer waits; or Never
-	offered [phase.Count]bool // whether records were due
+	Produce  Stall
+	pending  int               // batches that producers hold for it, sent or not
+	gaveUp   clock.Instant     // when a record was last given up
+	retried  clock.Instant     // when the first record since then was due, if none was pending; or 0
+	refused  bool              // the broker refused that record whatever the state of the cluster
+	back     clock.Instant     // since when it would take records again, though no producer has tried; or Never
+	wasBack  clock.Instant     // the same for the time before it went down once more
+	ready    clock.Instant     // since when it would take writes while a producer waits; or Never
+	Refusals int               // batches that a broker refused whatever the state of the cluster
+	offered  [phase.Count]bool // whether records were due
 }
 
 // OfferedIn reports whether any record was due in a period.

@@ -137,6 +137,9 @@ type Failure struct {
 func (h *History) Failed(b *Batch, f Failure) {
 	h.Partition(b.Partition).pending--
 	h.produceError(b.Partition, b.Due, f.Reason)
+	if p := h.Partition(b.Partition); f.Permanent {
+		p.Refusals++
+	}
 	h.Partition(b.Partition).refused = f.Permanent
 	if f.Definite {
 		h.Counts.Failed += int64(b.Count)

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
@@ -71,6 +72,7 @@ type Options struct {
 	Spill     disk.Spill // takes old contents of disks and checkers; nil keeps them in memory
 	// EagerStorage packs and spills everything at once, so that a small test covers what only large runs need.
 	EagerStorage bool
+	Observers    []sim.Observer // they see each step after the cluster
 }
 
 // Start builds the world. Its hosts boot with its first step.
@@ -81,7 +83,8 @@ func (c *Cluster) Start(o Options) error {
 	}
 	cfg := sim.Config{
 		Seed: o.Seed, Topology: topology, Start: startOfTime, TraceTo: o.TraceTo,
-		Timelines: append(slices.Clip(o.Timelines), newDeployment(c)), Observers: []sim.Observer{c},
+		Timelines: append(slices.Clip(o.Timelines), newDeployment(c)), Observers: append([]sim.Observer{c}, o.Observers...),
+		TraceOrigin: history.Origin, RequestNames: map[int16]string{controller.KeyMetadataFetch: "MetadataFetch", controller.KeyRaft: "Raft"},
 	}
 	cfg.Storage, c.eagerStorage = disk.Storage{Packer: new(client.BatchPacker), Spill: o.Spill, Eager: o.EagerStorage}, o.EagerStorage
 	for i := range c.Hosts {

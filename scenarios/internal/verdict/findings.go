@@ -115,7 +115,7 @@ func (d *decision) anomaly(f *lin.Finding, picture string) reports.Anomaly {
 			a.Witnesses = append(a.Witnesses, reports.Witness{Action: w.Action, Batch: w.Batch.String(), Offset: w.Offset, Event: w.Event, AtSeconds: at(w.Event)})
 		}
 	}
-	if d.Inside == nil {
+	if d.useNames(&a); d.Inside == nil {
 		return a
 	}
 	if e, found := d.Inside.Election(f.Partition, h.TimeOf(last)); found {

@@ -160,5 +160,8 @@ func lineTime(line string) (nanoseconds int64, ok bool) {
 	}
 	seconds, err1 := strconv.ParseInt(whole, 10, 64)
 	rest, err2 := strconv.ParseInt(fraction, 10, 64)
+	if strings.HasPrefix(whole, "-") { // the warm-up
+		rest = -rest
+	}
 	return seconds*1e9 + rest, err1 == nil && err2 == nil
 }

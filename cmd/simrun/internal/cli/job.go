@@ -1,10 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"runtime/debug"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/reports"
@@ -18,6 +18,8 @@ type job struct {
 	Source []byte `json:"source"`
 	Seed   uint64 `json:"seed"`
 	Replay string `json:"replay"` // the command that repeats it
+	// Args names the scenario on a command line, with its --set flags; "" means File alone.
+	Args string `json:"args,omitempty"`
 	// StopAtEvent ends the run after that many events; 0 is never.
 	StopAtEvent uint64 `json:"stop_at_event,omitempty"`
 	MaxMemory   int64  `json:"max_memory,omitempty"` // bytes; 0 is the default of a single run
@@ -47,7 +49,7 @@ func jobsOf(all []loaded, f *runFlags) ([]job, error) {
 		for i := range count {
 			jobs = append(jobs, job{
 				File: one.name, Source: one.text, Seed: first + i, name: one.scenario.Name, scenario: index,
-				Replay: fmt.Sprintf("simrun %s --seed %s", one.args(), reports.SeedText(first+i)),
+				Args: one.args(), Replay: fmt.Sprintf("simrun %s --seed %s", one.args(), reports.SeedText(first+i)),
 			})
 		}
 	}
@@ -67,13 +69,7 @@ func (f *runFlags) seedsOf(s *scenarios.Scenario) (first, count uint64) {
 }
 
 // shellQuote makes one word of any text for a POSIX shell.
-func shellQuote(s string) string {
-	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=:,+@%"
-	if s != "" && strings.Trim(s, safe) == "" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func shellQuote(s string) string { return reports.ShellWord(s) }
 
 // crash is a panic of a run: one of our own assertions.
 type crash struct {
@@ -121,6 +117,7 @@ func (a *App) execute(j *job, w watcher) (out *Outcome, err error) {
 	}
 	r := out.Result
 	r.File, r.Replay, r.Build = j.File, j.Replay, build.ID()
+	r.SetSweeps(cmp.Or(j.Args, shellQuote(j.File)))
 	r.Partial = r.Partial || interrupted
 	r.CPUSeconds, r.PeakRSSBytes = cpuSeconds(), peakRSSBytes()
 	return out, nil

@@ -114,5 +114,6 @@ func compareReplay(want, got *reports.Result) (note string) {
 func ofTheRun(r *reports.Result) []byte {
 	same := *r
 	same.File, same.Replay, same.Build = "", "", ""
+	same.SetSweeps("")
 	return measured(&same)
 }

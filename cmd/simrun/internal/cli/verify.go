@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -118,12 +119,12 @@ type divergence struct {
 func (a *App) bisect(j *job, procs [2]int, first, second *childDone) divergence {
 	same, differ, ok := sim.FirstDifference(first.Checkpoints, second.Checkpoints)
 	again := *j
-	again.TraceOnly, again.TraceFrom = true, int64(same.Time)
-	where := fmt.Sprintf("after event %d (%v)", same.Events, time.Duration(same.Time))
+	again.TraceOnly, again.TraceFrom = true, int64(time.Duration(same.Time)-scenarios.WarmUp) // the trace has the report's clock
+	where := fmt.Sprintf("after event %d (%v)", same.Events, time.Duration(again.TraceFrom))
 	if ok {
 		again.StopAtEvent = differ.Events
 		where = fmt.Sprintf("between event %d (%v) and event %d (%v)",
-			same.Events, time.Duration(same.Time), differ.Events, time.Duration(differ.Time))
+			same.Events, time.Duration(again.TraceFrom), differ.Events, time.Duration(differ.Time)-scenarios.WarmUp)
 	}
 	found, err := a.compareTraces(&again, procs)
 	switch {

@@ -1,0 +1,331 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+)
+
+// description is a wait in words.
+type description struct {
+	kind     reports.CauseKind
+	label    string   // for a list of parts
+	sentence string   // about the root
+	detours  []string // the sentences that lead from the symptom to the root
+	setting  *reports.Setting
+	with     []reports.Setting
+}
+
+// say returns a description whose sentence ends with the setting.
+func say(kind reports.CauseKind, label string, s *reports.Setting, format string, args ...any) description {
+	return description{kind: kind, label: label, setting: s, sentence: fmt.Sprintf(format, args...) + cite(s) + "."}
+}
+
+// describe puts a part into words: its root, and the detours by which that delayed the client.
+func (x *explainer) describe(p *recorder.Part) description {
+	root := describers[p.Reason](x, p)
+	if p.Follower != recorder.NoHost {
+		root = root.after(x.slowFollowerText(p))
+	}
+	d := root
+	switch {
+	case p.Via&recorder.ViaOffline != 0:
+		d = x.describeOffline(p, root)
+	case p.Via&recorder.ViaMinISR != 0:
+		d.kind, d.label, d.setting, d.with = reports.CauseMinISR, "too few in-sync replicas: "+root.label, x.minISR(p.Topic), nil
+		d = d.after(fmt.Sprintf("Partitions of %s had too few in-sync replicas%s.", p.Topic, cite(d.setting)))
+	}
+	if root.kind == reports.CauseDiskFull {
+		d.kind, d.setting, d.with = root.kind, root.setting, root.with
+	}
+	if p.Via&(recorder.ViaCoordinator|recorder.ViaTxnCoordinator) != 0 {
+		d = x.describeCoordinator(p, d)
+	}
+	if p.Via&recorder.ViaTransaction != 0 {
+		d.label = "a delayed transaction: " + d.label
+		d = d.after("Readers of committed records waited for a transaction that was delayed.")
+	}
+	if producer := x.producer(p.Client); p.Via&recorder.ViaBuffer != 0 && producer != nil && root.kind != reports.CauseDiskFull {
+		memory := producer.Settings.BufferMemoryBytes
+		d.kind, d.label, d.setting, d.with = reports.CauseProducerBuffer, "full producer buffer: "+d.label, x.clientSetting(p.Client, "buffer.memory", memory, 16*memory), nil
+		d = d.after(x.batchesBehind(p) + " filled its buffer" + cite(d.setting) + ".")
+	}
+	return d
+}
+
+// after puts a sentence in front of a description.
+func (d description) after(sentence string) description {
+	d.detours = append([]string{sentence}, d.detours...)
+	return d
+}
+
+func (d description) sentences() []string { return append(slices.Clip(d.detours), d.sentence) }
+
+// slowFollowerText says for how long a leader waits for a follower that works, but slowly.
+func (x *explainer) slowFollowerText(p *recorder.Part) string {
+	follower := *p
+	follower.Node = p.Follower
+	name, setting := x.name(p.Follower), cite(x.lagTime(recorder.NoHost, p.Length()))
+	if e, shrunk := x.ending(&follower, recorder.Shrunk); shrunk {
+		return fmt.Sprintf("The leader waited for its follower %s, and removed it from the ISR only at %s%s.", name, clockText(e.At), setting)
+	}
+	return fmt.Sprintf("The leader waited for its follower %s, which counts as in sync until it has lagged for too long%s.", name, setting)
+}
+
+// batchesBehind names the batches that filled a producer's buffer, and the broker that they were for.
+func (x *explainer) batchesBehind(p *recorder.Part) string {
+	var oldest *recorder.Row
+	for i := range x.Recording.Profile.Rows {
+		r := &x.Recording.Profile.Rows[i]
+		direct := r.Wait
+		direct.Via |= recorder.ViaBuffer
+		if !r.Fetch && r.Partition.Topic >= 0 && direct == p.Wait && int(r.Entry) == x.Hosts[p.Client].Entry && (oldest == nil || r.Oldest.Age > oldest.Oldest.Age) {
+			oldest = r
+		}
+	}
+	if oldest == nil {
+		return "Delayed batches of " + x.name(p.Client)
+	}
+	text := "The batches of " + x.name(p.Client) + " for " + x.History.Name(oldest.Oldest.Partition)
+	if state, known := x.stateAt(oldest.Oldest.Partition, oldest.Oldest.At); known && state.Leader >= 0 {
+		text += ", which " + x.brokerName(state.Leader) + " led,"
+	}
+	return text
+}
+
+func (x *explainer) describeOffline(p *recorder.Part, root description) description {
+	d := root
+	d.label = "no leader: " + root.label
+	factor, replicas := x.replicationFactor(p.Topic)
+	topic := x.Scenario.Topic(p.Topic)
+	var why string
+	switch {
+	case root.kind == reports.CauseLogRecovery || root.kind == reports.CauseQuorum || root.kind == reports.CauseFencing:
+		why = "no replica was ready to lead"
+	case replicas == 1:
+		d.kind, d.setting, d.with, why = reports.CauseElection, factor, nil, "each has a single replica"+cite(factor)
+	case p.Via&recorder.ViaLiveReplica != 0 && topic != nil && !topic.Settings.UncleanLeaderElection:
+		const name = "unclean.leader.election.enable"
+		d.kind, d.with, d.setting = reports.CauseElection, nil, &reports.Setting{Name: name, Value: "false", Path: topicPath(topic) + "config." + name, Try: []string{"true"}}
+		why = "the replicas that ran were not in sync, and electing one would lose records" + cite(d.setting)
+		d.with = []reports.Setting{*x.uncleanInterval()}
+	case p.Via&recorder.ViaLiveReplica != 0 && topic != nil:
+		d.kind, d.setting, d.with = reports.CauseElection, x.uncleanInterval(), nil
+		why = "the controller tries an unclean election only periodically" + cite(d.setting)
+	default:
+		d.kind, why = reports.CauseElection, "no in-sync replica was available"
+	}
+	d.with = slices.DeleteFunc(d.with, func(s reports.Setting) bool { return len(s.Try) == 0 })
+	return d.after(fmt.Sprintf("Partitions of %s had no leader: %s.", p.Topic, why))
+}
+
+func (x *explainer) uncleanInterval() *reports.Setting {
+	interval := x.settingsOf(recorder.NoHost).UncleanElectionIntervalMillis
+	return x.brokerSetting(recorder.NoHost, "unclean.leader.election.interval.ms", interval, min(interval, 1000))
+}
+
+func (x *explainer) describeCoordinator(p *recorder.Part, d description) description {
+	which := "group coordinator"
+	if p.Via&recorder.ViaCoordinator == 0 {
+		which = "transaction coordinator"
+	}
+	d.label = which + ": " + d.label
+	switch d.kind {
+	case reports.CauseFencing, reports.CauseElection, reports.CauseISRShrink, reports.CauseMinISR, reports.CauseLogRecovery, reports.CauseCoordinator:
+		d.kind = reports.CauseCoordinator
+		return d.after("The " + which + " was not available.")
+	}
+	return d.after("The application waited for its " + which + ".")
+}
+
+// describers has the words for each reason.
+var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) description{
+	recorder.Unknown: func(_ *explainer, p *recorder.Part) description {
+		return say(reports.CauseUnknown, "no cause found", nil, "No cause was found for %s of it", lengthText(p.Time))
+	},
+	recorder.DiskFull:             func(x *explainer, p *recorder.Part) description { return x.describeFullDisk(p.Node) },
+	recorder.NodeDown:             (*explainer).describeDown,
+	recorder.NodeStarting:         (*explainer).describeStarting,
+	recorder.NodeRegistering:      (*explainer).describeRegistering,
+	recorder.NodeRecovering:       (*explainer).describeRecovering,
+	recorder.NodeUnfencing:        (*explainer).describeUnfencing,
+	recorder.ReplicationThrottle:  (*explainer).describeReplicationThrottle,
+	recorder.CatchingUp:           (*explainer).describeCatchingUp,
+	recorder.LeaderUnfenced:       (*explainer).describeLeaderUnfenced,
+	recorder.FollowerUnfenced:     (*explainer).describeFollower,
+	recorder.FollowerCut:          (*explainer).describeFollower,
+	recorder.NoQuorum:             (*explainer).describeNoQuorum,
+	recorder.ControllerElection:   (*explainer).describeControllerElection,
+	recorder.LeaderChanging:       (*explainer).describeLeaderChanging,
+	recorder.ReplicaBackoff:       (*explainer).describeReplicaBackoff,
+	recorder.ReplicaFetchWait:     (*explainer).describeReplicaFetchWait,
+	recorder.DiskSlow:             (*explainer).describeSlowDisk,
+	recorder.DiskWrite:            (*explainer).describeDiskLatency,
+	recorder.DiskSync:             (*explainer).describeDiskLatency,
+	recorder.DiskBandwidth:        (*explainer).describeBusyDisk,
+	recorder.DiskOperations:       (*explainer).describeBusyDisk,
+	recorder.DiskDirty:            (*explainer).describeBusyDisk,
+	recorder.DiskCold:             (*explainer).describeBusyDisk,
+	recorder.ProcessorBusy:        (*explainer).describeProcessor,
+	recorder.InterfaceIn:          (*explainer).describeInterface,
+	recorder.InterfaceOut:         (*explainer).describeInterface,
+	recorder.LinkFull:             (*explainer).describeLink,
+	recorder.SocketBuffer:         (*explainer).describeSocketBuffer,
+	recorder.PacketLoss:           (*explainer).describePacketLoss,
+	recorder.Retransmission:       (*explainer).describeStuckConnection,
+	recorder.DeadConnection:       (*explainer).describeStuckConnection,
+	recorder.Cut:                  (*explainer).describeCut,
+	recorder.Held:                 (*explainer).describeCut,
+	recorder.Latency:              (*explainer).describeLatency,
+	recorder.DNS:                  (*explainer).describeDNS,
+	recorder.RequestTimeout:       (*explainer).describeRequestTimeout,
+	recorder.ConnectTimeout:       (*explainer).describeConnectTimeout,
+	recorder.Unreachable:          (*explainer).describeUnreachable,
+	recorder.RetryBackoff:         (*explainer).describeBackoff,
+	recorder.ReconnectBackoff:     (*explainer).describeBackoff,
+	recorder.Linger:               (*explainer).describeLinger,
+	recorder.FetchWait:            (*explainer).describeFetchWait,
+	recorder.Throttled:            (*explainer).describeThrottled,
+	recorder.ClientDown:           (*explainer).describeDown,
+	recorder.GroupStopped:         (*explainer).describeGroupStopped,
+	recorder.Processing:           (*explainer).describeProcessing,
+	recorder.Hung:                 (*explainer).describeHung,
+	recorder.PollLate:             (*explainer).describePollLate,
+	recorder.MemberLost:           (*explainer).describeMemberLost,
+	recorder.MemberBusy:           (*explainer).describeMemberBusy,
+	recorder.Rebalancing:          (*explainer).describeRebalancing,
+	recorder.GroupForming:         (*explainer).describeGroupForming,
+	recorder.CoordinatorLoading:   (*explainer).describeCoordinatorLoading,
+	recorder.NoOffsetsTopic:       (*explainer).describeNoOffsetsTopic,
+	recorder.TransactionOpen:      (*explainer).describeOpenTransaction,
+	recorder.TransactionAbandoned: (*explainer).describeAbandonedTransaction,
+}
+
+// name is a host's name in the scenario; "" for none.
+func (x *explainer) name(id netsim.HostID) string {
+	if id == recorder.NoHost {
+		return ""
+	}
+	return x.Hosts[id].Name
+}
+
+func (x *explainer) nameOr(id netsim.HostID, otherwise string) string {
+	return cmp.Or(x.name(id), otherwise)
+}
+
+func (x *explainer) brokerName(id int32) string {
+	if host, known := x.Broker(id); known {
+		return x.name(host)
+	}
+	return fmt.Sprintf("broker %d", id)
+}
+
+func clockText(t clock.Instant) string  { return reports.ClockText(max(0, history.Seconds(t))) }
+func lengthText(d time.Duration) string { return reports.SecondsText(d.Seconds()) }
+
+func plural(n int64, noun string) string { return pluralOf(n, noun, noun+"s") }
+
+func pluralOf(n int64, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return reports.CountText(n) + " " + many
+}
+
+// failures are the events after which a process does not work.
+var failures = []recorder.EventKind{recorder.Killed, recorder.PowerLoss, recorder.Halted, recorder.Stopped, recorder.ShuttingDown, recorder.Paused}
+
+// sampleLag is how much later than the first and the last sample of a part the events behind it may lie.
+const sampleLag = 1500 * time.Millisecond
+
+// eventText completes a sentence whose subject is the host: "was killed at 0m20s".
+func (x *explainer) eventText(id netsim.HostID, e recorder.Event) string {
+	at := " at " + clockText(e.At)
+	switch full := x.Recording.Hosts[id].FullDisk; {
+	case e.Kind == recorder.Killed:
+		return "was killed" + at
+	case e.Kind == recorder.PowerLoss:
+		return "lost power" + at
+	case e.Kind == recorder.Paused:
+		return "was paused" + at
+	case e.Kind != recorder.Halted:
+		return "was shut down" + at
+	case full != nil && full.At <= e.At:
+		return "halted with a full disk" + at
+	case x.Hosts[id].Role == simcluster.RoleConsumer:
+		return "crashed" + at + " (" + e.Text + ")"
+	}
+	return "halted" + at + " (" + e.Text + ")"
+}
+
+// failureOf returns the event that stopped a host before a part.
+func (x *explainer) failureOf(id netsim.HostID, p *recorder.Part) (recorder.Event, bool) {
+	return x.Recording.Hosts[id].Last(min(p.To, p.From.Add(sampleLag)), failures...)
+}
+
+// failureText says what had happened to the node of a part, which may be a fault of the network.
+func (x *explainer) failureText(p *recorder.Part, cutFrom string) string {
+	if f := x.fault(p.Fault); f != nil && f.Event.API != "" {
+		return fmt.Sprintf("had its %s requests held from %s on", f.Event.API, clockText(f.From))
+	} else if f != nil {
+		return fmt.Sprintf("was cut off from %s at %s", cutFrom, clockText(f.From))
+	}
+	if e, found := x.failureOf(p.Node, p); found {
+		return x.eventText(p.Node, e)
+	}
+	return "had failed"
+}
+
+// usersText names who used most of the resource of a wait, as a sentence with a space before it; "" if that is unknown.
+func (x *explainer) usersText(w recorder.Wait) string {
+	resource, _ := recorder.ResourceOf(w)
+	shares := x.Recording.Users[resource]
+	if shares == nil || len(shares.Amounts) == 0 {
+		return ""
+	}
+	amounts, total := map[string]int64{}, int64(0)
+	for user, amount := range shares.Amounts {
+		amounts[x.userName(user, w)] += amount
+		total += amount
+	}
+	names := slices.SortedFunc(maps.Keys(amounts), func(a, b string) int { return cmp.Or(cmp.Compare(amounts[b], amounts[a]), cmp.Compare(a, b)) })
+	var list []string
+	for _, name := range names[:min(len(names), 2)] {
+		if share := float64(amounts[name]) / float64(total); share >= 0.1 || len(list) == 0 {
+			list = append(list, fmt.Sprintf("%s (%.0f%%)", name, 100*share))
+		}
+	}
+	return " The load came from " + strings.Join(list, " and ") + "."
+}
+
+func (x *explainer) userName(u recorder.User, w recorder.Wait) string {
+	if u.Topic != "" {
+		return "writes to " + u.Topic
+	}
+	for _, id := range []netsim.HostID{u.From, u.To} {
+		if p := x.producer(id); p != nil {
+			return "producer " + p.Name
+		} else if c := x.consumer(id); c != nil {
+			return "consumer " + c.Name
+		}
+	}
+	switch {
+	case x.Hosts[u.From].Role.IsTool() || x.Hosts[u.To].Role.IsTool():
+		return "the simulator's own clients"
+	case x.Hosts[u.From].Role == simcluster.RoleController || x.Hosts[u.To].Role == simcluster.RoleController:
+		return "metadata"
+	case w.Reason == recorder.ProcessorBusy:
+		return "replication"
+	}
+	return "replication to " + x.name(u.To)
+}

@@ -1,0 +1,208 @@
+package cause
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+func (x *explainer) requestTimeout(client netsim.HostID, p *recorder.Part) *reports.Setting {
+	return x.commonSetting(client, "request.timeout.ms", func(c *clientconfig.Common) (int64, int64) {
+		return c.RequestTimeoutMillis, shorter(c.RequestTimeoutMillis, p.Length()/2, 1000)
+	})
+}
+
+// silentBroker names a broker that did not respond, with what had happened to it.
+func (x *explainer) silentBroker(p *recorder.Part) string {
+	if p.Node == recorder.NoHost {
+		return "a broker that did not respond"
+	}
+	e, found := x.Recording.Hosts[p.Node].Last(min(p.To, p.From.Add(sampleLag)), append([]recorder.EventKind{recorder.Ready, recorder.Resumed}, failures...)...)
+	if found && e.Kind != recorder.Ready && e.Kind != recorder.Resumed {
+		return x.name(p.Node) + ", which " + x.eventText(p.Node, e)
+	}
+	return x.name(p.Node) + ", which was cut off"
+}
+
+func (x *explainer) describeRequestTimeout(p *recorder.Part) description {
+	client := x.name(p.Client)
+	return say(reports.CauseClientTimeout, client+" waiting for a response from "+x.nameOr(p.Node, "a broker"), x.requestTimeout(p.Client, p),
+		"The cluster could serve again, but until %s %s still waited for a response from %s", clockText(p.To), client, x.silentBroker(p))
+}
+
+func (x *explainer) connectTimeout(p *recorder.Part) *reports.Setting {
+	return x.commonSetting(p.Client, "socket.connection.setup.timeout.ms", func(c *clientconfig.Common) (int64, int64) {
+		return c.ConnectionSetupTimeoutMillis, shorter(c.ConnectionSetupTimeoutMillis, p.Length()/2, 500)
+	})
+}
+
+func (x *explainer) describeConnectTimeout(p *recorder.Part) description {
+	client := x.name(p.Client)
+	return say(reports.CauseClientTimeout, client+" connecting to "+x.name(p.Node), x.connectTimeout(p),
+		"The cluster could serve again, but until %s %s still tried to connect to %s", clockText(p.To), client, x.silentBroker(p))
+}
+
+func (x *explainer) describeUnreachable(p *recorder.Part) description {
+	client, broker := x.name(p.Client), x.nameOr(p.Node, "a broker")
+	moved := x.faultOn(p.Node, 0, p.To, func(e *scenarios.Event) bool { return e.ChangeIP })
+	if moved == nil {
+		return say(reports.CauseClientTimeout, client+" connecting to "+broker, x.connectTimeout(p), "%s waited for an attempt to connect to %s whose first packets had been lost", client, broker)
+	}
+	cache := x.Scenario.Cluster.Network.DNSCache
+	s := newSetting("dns_cache", "cluster.network.dns_cache", int64(cache), 0, duration)
+	if strategy := x.commonSetting(p.Client, "metadata.recovery.strategy", func(c *clientconfig.Common) (int64, int64) { return int64(c.MetadataRecovery), 0 }); strategy != nil && len(strategy.Try) > 0 {
+		s, strategy.Value, strategy.Try = strategy, "none", []string{"rebootstrap"}
+	}
+	return say(reports.CauseClientTimeout, client+" connecting to the old address of "+broker, s, "%s got a new address at %s, and %s kept dialing the old one", broker, clockText(moved.From), client)
+}
+
+func (x *explainer) describeBackoff(p *recorder.Part) description {
+	name, what := "retry.backoff", "before it tried again"
+	values := func(c *clientconfig.Common) (first, most int64) { return c.RetryBackoffMillis, c.RetryBackoffMaxMillis }
+	if p.Reason == recorder.ReconnectBackoff {
+		name, what = "reconnect.backoff", "before it connected to "+x.nameOr(p.Node, "a broker")+" again"
+		values = func(c *clientconfig.Common) (first, most int64) {
+			return c.ReconnectBackoffMillis, c.ReconnectBackoffMaxMillis
+		}
+	}
+	// The maximum caps the first back-off too, so it governs both.
+	s := x.commonSetting(p.Client, name+".max.ms", func(c *clientconfig.Common) (int64, int64) {
+		first, most := values(c)
+		return most, min(most, max(min(first, most/10), 10), 100)
+	})
+	return say(reports.CauseClientBackoff, "back-off of "+x.name(p.Client), s, "After errors %s backed off %s", x.name(p.Client), what)
+}
+
+func (x *explainer) describeLinger(p *recorder.Part) description {
+	var s *reports.Setting
+	if producer := x.producer(p.Client); producer != nil && producer.BatchRecords > 0 {
+		s = newSetting("batch_records", x.clientPath(p.Client)+"batch_records", producer.BatchRecords, 1, integer)
+	} else if producer != nil {
+		s = x.clientSetting(p.Client, "linger.ms", producer.Settings.LingerMillis, producer.Settings.LingerMillis/10)
+	}
+	return say(reports.CauseBatching, "batching in "+x.name(p.Client), s, "%s waited for more records before it sent a batch", x.name(p.Client))
+}
+
+func (x *explainer) describeFetchWait(p *recorder.Part) description {
+	settings := &x.consumer(p.Client).Settings
+	s := x.clientSetting(p.Client, "fetch.max.wait.ms", settings.FetchMaxWaitMillis, settings.FetchMaxWaitMillis/10)
+	if settings.FetchMinBytes > 1 {
+		return say(reports.CauseBatching, "fetch waiting for fetch.min.bytes", s, "The broker held each fetch of %s until it had fetch.min.bytes (%d) or its wait was over", x.name(p.Client), settings.FetchMinBytes)
+	}
+	return say(reports.CauseBatching, "fetch waiting at the broker", s, "%s could not ask for the partition while its previous fetch, for other partitions, waited at the broker", x.name(p.Client))
+}
+
+func (x *explainer) describeThrottled(p *recorder.Part) description {
+	return say(reports.CauseThrottle, "throttling of "+x.name(p.Client), x.quota(p.Client), "%s was over its quota, so brokers throttled it", x.name(p.Client))
+}
+
+func (x *explainer) describeCrash(p *recorder.Part, crash recorder.Event) description {
+	var s *reports.Setting
+	if c := x.consumer(p.Node); x.Scenario.Poisons(c) && c.OnPoisonPill != "skip" {
+		s = &reports.Setting{Name: "on_poison_pill", Value: c.OnPoisonPill, Path: x.clientPath(p.Node) + "on_poison_pill", Try: []string{"skip"}}
+	}
+	count, _ := x.World.Halts(p.Node)
+	return say(reports.CauseApplication, x.name(p.Node)+" crashed", s, "%s %s, %s in all", x.name(p.Node), x.eventText(p.Node, crash), plural(int64(count), "time"))
+}
+
+func (x *explainer) describeGroupStopped(p *recorder.Part) description {
+	if e, crashed := x.failureOf(p.Node, p); crashed && e.Kind == recorder.Halted && p.From.Sub(e.At) < time.Minute {
+		return x.describeCrash(p, e)
+	}
+	return say(reports.CauseDowntime, "consumers not running", nil, "No consumer of group %s ran from %s to %s", x.consumer(p.Node).Group, clockText(p.From), clockText(p.To))
+}
+
+func (x *explainer) processingTime(id netsim.HostID) *reports.Setting {
+	each := int64(x.consumer(id).ProcessingTime)
+	return newSetting("processing_time", x.clientPath(id)+"processing_time", each, each/10, duration)
+}
+
+func (x *explainer) describeProcessing(p *recorder.Part) description {
+	return say(reports.CauseApplication, "processing in "+x.name(p.Node), x.processingTime(p.Node), "The application in %s was still processing earlier records", x.name(p.Node))
+}
+
+func (x *explainer) pollInterval(id netsim.HostID, try int64) *reports.Setting {
+	return x.clientSetting(id, "max.poll.interval.ms", x.consumer(id).Settings.MaxPollIntervalMillis, try)
+}
+
+func (x *explainer) describeHung(p *recorder.Part) description {
+	s := x.pollInterval(p.Node, shorter(x.consumer(p.Node).Settings.MaxPollIntervalMillis, p.Length()/2, 1000))
+	return say(reports.CauseApplication, x.name(p.Node)+" not polling", s,
+		"The application in %s did not poll from %s to %s, and a member keeps its partitions until its poll interval is over", x.name(p.Node), clockText(p.From), clockText(p.To))
+}
+
+func (x *explainer) describePollLate(p *recorder.Part) description {
+	c := x.consumer(p.Node)
+	work := c.ProcessingTime * time.Duration(c.Settings.MaxPollRecords)
+	return say(reports.CauseRebalance, x.name(p.Node)+" overrunning its poll interval", x.pollInterval(p.Node, max(2*work.Milliseconds(), 2*c.Settings.MaxPollIntervalMillis)),
+		"%s needed up to %s for the records of one poll (max.poll.records = %d), so it was removed from its group and could not commit them",
+		x.name(p.Node), lengthText(work), c.Settings.MaxPollRecords)
+}
+
+func (x *explainer) describeMemberLost(p *recorder.Part) description {
+	c, brokers := x.consumer(p.Node), x.settingsOf(recorder.NoHost)
+	session := c.Settings.SessionTimeoutMillis
+	s := x.clientSetting(p.Node, "session.timeout.ms", session, shorter(session, p.Length(), max(brokers.GroupMinSessionTimeoutMillis, 2*c.Settings.HeartbeatIntervalMillis)))
+	var with []reports.Setting
+	if prefix, m := "group.consumer.", &brokers.Groups.ConsumerGroups.Membership; c.Settings.GroupProtocol != clientconfig.ProtocolClassic {
+		if c.Share {
+			prefix, m = "group.share.", &brokers.Groups.ShareGroups.Membership
+		}
+		try := shorter(m.SessionTimeoutMillis, p.Length(), 2*m.HeartbeatIntervalMillis)
+		if s = x.brokerSetting(recorder.NoHost, prefix+"session.timeout.ms", m.SessionTimeoutMillis, try); try < m.MinSessionTimeoutMillis {
+			with = []reports.Setting{*x.brokerSetting(recorder.NoHost, prefix+"min.session.timeout.ms", m.MinSessionTimeoutMillis, try)}
+		}
+	}
+	d := say(reports.CauseRebalance, "waiting for the session of "+x.name(p.Node)+" to expire", s,
+		"%s %s, and the coordinator keeps a member and its partitions until its session has expired", x.name(p.Node), x.failureText(p, "the coordinator"))
+	d.with = with
+	return d
+}
+
+func (x *explainer) describeMemberBusy(p *recorder.Part) description {
+	records := x.consumer(p.Node).Settings.MaxPollRecords
+	return say(reports.CauseRebalance, "rebalance waiting for "+x.name(p.Node)+" to poll", x.clientSetting(p.Node, "max.poll.records", records, max(records/10, 1)),
+		"The rebalance waited until %s had processed the records of its last poll", x.name(p.Node))
+}
+
+func (x *explainer) describeRebalancing(p *recorder.Part) description {
+	var s *reports.Setting
+	if c := x.consumer(p.Node); c.Settings.GroupProtocol == clientconfig.ProtocolClassic {
+		s = x.clientSetting(p.Node, "heartbeat.interval.ms", c.Settings.HeartbeatIntervalMillis, max(c.Settings.HeartbeatIntervalMillis/6, 1))
+	}
+	return say(reports.CauseRebalance, "rebalance waiting for heartbeats", s, "The group rebalanced, and members such as %s learn of that only with their next heartbeat", x.name(p.Node))
+}
+
+func (x *explainer) describeGroupForming(p *recorder.Part) description {
+	var s *reports.Setting
+	if delay := x.settingsOf(recorder.NoHost).GroupInitialRebalanceDelayMillis; x.consumer(p.Node).Settings.GroupProtocol == clientconfig.ProtocolClassic {
+		s = x.brokerSetting(recorder.NoHost, "group.initial.rebalance.delay.ms", delay, 0)
+	}
+	return say(reports.CauseRebalance, "members joining", s, "The members had to join the group, and the coordinator of an empty group waits for more of them")
+}
+
+func (x *explainer) describeOpenTransaction(p *recorder.Part) description {
+	var s *reports.Setting
+	if producer := x.producer(p.Node); producer != nil {
+		every := int64(producer.Transaction.Every)
+		s = newSetting("transaction.every", x.clientPath(p.Node)+"transaction.every", every, max(every/10, int64(time.Millisecond)), duration)
+	}
+	return say(reports.CauseOpenTransaction, "open transaction of "+x.name(p.Node), s,
+		"Readers of committed records cannot pass an open transaction, and %s had not ended its own yet", x.name(p.Node))
+}
+
+func (x *explainer) describeAbandonedTransaction(p *recorder.Part) description {
+	var s *reports.Setting
+	if producer := x.producer(p.Node); producer != nil {
+		timeout := producer.Settings.TransactionTimeoutMillis
+		s = x.clientSetting(p.Node, "transaction.timeout.ms", timeout, shorter(min(timeout, 60_000), p.Length()/2, 2*producer.Transaction.Every.Milliseconds()))
+	}
+	return description{kind: reports.CauseOpenTransaction, label: "abandoned transaction of " + x.name(p.Node), setting: s, sentence: fmt.Sprintf(
+		"%s %s inside a transaction. Readers of committed records cannot pass it until the producer returns or the coordinator aborts it%s.",
+		x.name(p.Node), x.failureText(p, "the brokers"), cite(s))}
+}

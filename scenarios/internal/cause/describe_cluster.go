@@ -1,0 +1,187 @@
+package cause
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+)
+
+// downtimeOf returns the event of the timeline that kept the node of a part down.
+func (x *explainer) downtimeOf(p *recorder.Part) *simfault.Fault {
+	return x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.TakesDown() || e.Fault == "pause" || e.DownFor > 0 })
+}
+
+func (x *explainer) describeDown(p *recorder.Part) description {
+	name, events := x.name(p.Node), &x.Recording.Hosts[p.Node]
+	failure, found := x.failureOf(p.Node, p)
+	if !found {
+		return say(reports.CauseDowntime, name+" was down", nil, "%s did not run", name)
+	}
+	if c := x.consumer(p.Node); c != nil && failure.Kind == recorder.Halted {
+		return x.describeCrash(p, failure)
+	}
+	until := "until the run ended"
+	if back, found := events.Next(failure.At, x.History.Now(), recorder.Started, recorder.Resumed); found {
+		until = "until " + clockText(back.At)
+	}
+	return say(reports.CauseDowntime, name+" was down", x.faultLength(x.downtimeOf(p)), "%s %s and did not run %s", name, x.eventText(p.Node, failure), until)
+}
+
+func (x *explainer) describeStarting(p *recorder.Part) description {
+	start := x.Hosts[p.Node].Machine().StartTime
+	path := x.machinePath(p.Node, "start_time", "cluster.brokers.start_time", func(o *scenarios.Override) bool { return o.StartTime != nil })
+	s := &reports.Setting{Name: "start_time", Value: start.String(), Path: path, Try: []string{duration(int64(start.Min / 4))}}
+	return say(reports.CauseDowntime, "process start of "+x.name(p.Node), s, "The process of %s needed time to start", x.name(p.Node))
+}
+
+func (x *explainer) describeRegistering(p *recorder.Part) description {
+	name := x.name(p.Node)
+	if p.Length() < time.Second {
+		return say(reports.CauseDowntime, "registration of "+name, nil, "%s registered with the controller", name)
+	}
+	s, with := x.sessionTimeout(millis(x.settingsOf(recorder.NoHost).SessionTimeoutMillis))
+	d := say(reports.CauseFencing, "waiting for the old session of "+name+" to expire", s, "The new process of %s could not register until the session of the old one had expired", name)
+	d.with = with
+	return d
+}
+
+func (x *explainer) describeRecovering(p *recorder.Part) description {
+	name, threads := x.name(p.Node), x.settingsOf(p.Node).RecoveryThreads
+	s := x.brokerSetting(p.Node, "num.recovery.threads.per.data.dir", threads, 8*threads)
+	d := say(reports.CauseLogRecovery, "log recovery on "+name, s, "%s had to load and recover its logs before it could serve", name)
+	if f := x.faultOn(p.Node, p.From, p.To, slowsDisk); f != nil {
+		d.sentence += fmt.Sprintf(" A fault had slowed its disk since %s.", clockText(f.From))
+	}
+	starts := int64(0)
+	for _, e := range x.Recording.Hosts[p.Node].Events {
+		if e.Kind == recorder.Started && e.At > p.From.Add(sampleLag) && e.At < p.To {
+			starts++
+		}
+	}
+	if starts > 0 {
+		d.sentence += fmt.Sprintf(" It was restarted %s before it had finished.", plural(starts, "time"))
+	}
+	return d
+}
+
+func slowsDisk(e *scenarios.Event) bool {
+	return e.Fault == "disk" && (e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0)
+}
+
+func (x *explainer) describeUnfencing(p *recorder.Part) description {
+	name, interval := x.name(p.Node), x.settingsOf(p.Node).HeartbeatIntervalMillis
+	return say(reports.CauseDowntime, "waiting for the controller to unfence "+name, x.brokerSetting(p.Node, "broker.heartbeat.interval.ms", interval, max(interval/4, 1)),
+		"%s ran again, and the controller unfences a broker only after its heartbeats show that it has the metadata", name)
+}
+
+func (x *explainer) describeReplicationThrottle(p *recorder.Part) description {
+	var s *reports.Setting
+	for _, f := range x.Faults {
+		if rate := int64(f.Event.Throttle); rate > 0 && f.From <= p.To && f.To >= p.From {
+			s = x.faultSetting(f, "throttle", rate, 10*rate, size)
+		}
+	}
+	return say(reports.CauseThrottle, "replication throttle of "+x.name(p.Node), s, "A replication throttle limited how fast %s copied from %s", x.name(p.Node), x.name(p.Peer))
+}
+
+func (x *explainer) describeCatchingUp(p *recorder.Part) description {
+	name, bytes := x.name(p.Node), x.settingsOf(p.Node).ReplicaFetchMaxBytes
+	return say(reports.CauseCatchUp, name+" catching up", x.brokerSetting(p.Node, "replica.fetch.max.bytes", bytes, 8*bytes),
+		"%s had to copy the records that it lacked, one fetch after the other", name)
+}
+
+// ending returns the event of some kinds that ended a part.
+func (x *explainer) ending(p *recorder.Part, kinds ...recorder.EventKind) (recorder.Event, bool) {
+	e, found := x.Recording.Hosts[p.Node].Last(p.To.Add(sampleLag), kinds...)
+	return e, found && e.At >= max(p.From, p.To.Add(-sampleLag))
+}
+
+func (x *explainer) describeLeaderUnfenced(p *recorder.Part) description {
+	name := x.name(p.Node)
+	s, with := x.sessionTimeout(p.Length())
+	outcome := "and stayed the leader, because its session had not expired"
+	if e, fenced := x.ending(p, recorder.Fenced); fenced {
+		outcome = "and stayed the leader until the controller fenced it at " + clockText(e.At)
+	}
+	d := say(reports.CauseFencing, "waiting for the controller to fence the leader "+name, s, "The leader %s %s %s", name, x.failureText(p, "the controller"), outcome)
+	d.with = with
+	return d
+}
+
+// describeFollower describes a follower that does not fetch. Whichever of two time-outs comes first takes it out of the ISR.
+func (x *explainer) describeFollower(p *recorder.Part) description {
+	name, failure := x.name(p.Node), x.failureText(p, x.name(p.Peer))
+	e, removed := x.ending(p, recorder.Fenced, recorder.Shrunk)
+	if removed && e.Kind == recorder.Shrunk || !removed && p.Reason == recorder.FollowerCut {
+		outcome := "because it had not lagged for long enough to be removed"
+		if removed {
+			outcome = "until " + x.name(p.Peer) + " removed it at " + clockText(e.At)
+		}
+		return say(reports.CauseISRShrink, "waiting for "+name+" to leave the ISR", x.lagTime(p.Peer, p.Length()), "The follower %s %s and stayed in the ISR %s", name, failure, outcome)
+	}
+	outcome := "because its session had not expired"
+	if removed {
+		outcome = "until the controller fenced it at " + clockText(e.At)
+	}
+	s, with := x.sessionTimeout(p.Length())
+	d := say(reports.CauseFencing, "waiting for the controller to fence the follower "+name, s, "The follower %s %s and stayed in the ISR %s", name, failure, outcome)
+	d.with = with
+	return d
+}
+
+func (x *explainer) describeNoQuorum(p *recorder.Part) description {
+	f := x.fault(p.Fault)
+	if f == nil {
+		f = x.downtimeOf(p)
+	}
+	return say(reports.CauseQuorum, "no controller quorum", x.faultLength(f),
+		"No majority of the %s could talk to each other, so no broker could be fenced, no ISR changed and no leader elected. %s %s",
+		plural(int64(len(x.Controllers)), "controller"), x.name(p.Node), x.failureText(p, x.name(p.Peer)))
+}
+
+func (x *explainer) describeControllerElection(p *recorder.Part) description {
+	timeout := x.settingsOf(recorder.NoHost).ControllerQuorumFetchTimeoutMillis
+	s := x.brokerSetting(recorder.NoHost, "controller.quorum.fetch.timeout.ms", timeout, min(timeout, max(timeout/4, 500)))
+	return say(reports.CauseElection, "controller election", s, "The controllers had to elect a successor to %s, which starts every broker's session again", x.nameOr(p.Node, "their leader"))
+}
+
+func (x *explainer) describeLeaderChanging(p *recorder.Part) description {
+	name := x.name(p.Node)
+	return say(reports.CauseElection, "leader change reaching "+name, nil, "The leader had changed, and %s had not acted on the new metadata yet", name)
+}
+
+func (x *explainer) describeReplicaBackoff(p *recorder.Part) description {
+	backoff := x.settingsOf(p.Node).ReplicaFetchBackoffMillis
+	return say(reports.CauseElection, "fetch back-off of the follower "+x.name(p.Node), x.brokerSetting(p.Node, "replica.fetch.backoff.ms", backoff, backoff/10),
+		"The follower %s backed off after its fetch had failed", x.name(p.Node))
+}
+
+func (x *explainer) describeReplicaFetchWait(p *recorder.Part) description {
+	wait := x.settingsOf(p.Node).ReplicaFetchWaitMaxMillis
+	return say(reports.CauseBatching, "fetch of the follower "+x.name(p.Node)+" waiting at the leader", x.brokerSetting(p.Node, "replica.fetch.wait.max.ms", wait, wait/10),
+		"The leader held the fetch of the follower %s until it had enough data or its wait was over", x.nameOr(p.Node, "of the partition"))
+}
+
+func (x *explainer) describeCoordinatorLoading(p *recorder.Part) description {
+	bytes := x.settingsOf(p.Node).OffsetsTopicSegmentBytes
+	var s *reports.Setting
+	if p.Via&recorder.ViaCoordinator != 0 {
+		s = x.brokerSetting(p.Node, "offsets.topic.segment.bytes", bytes, min(bytes, max(bytes/16, 1<<20)))
+	}
+	return say(reports.CauseCoordinator, x.name(p.Node)+" loading its state", s, "%s had to load its state from the log", x.name(p.Node))
+}
+
+func (x *explainer) describeNoOffsetsTopic(*recorder.Part) description {
+	factor, brokers := x.settingsOf(recorder.NoHost).OffsetsTopicReplicationFactor, int64(0)
+	for _, id := range x.Brokers {
+		if x.Alive(id) {
+			brokers++
+		}
+	}
+	return say(reports.CauseCoordinator, "no __consumer_offsets topic", x.brokerSetting(recorder.NoHost, "offsets.topic.replication.factor", factor, max(1, min(factor-1, brokers))),
+		"__consumer_offsets did not exist, and can be created only while enough brokers are up")
+}

@@ -1,0 +1,125 @@
+// Package cause explains a finished simulation from what package recorder has recorded: why each threshold was
+// missed, each guarantee violated, each record lost and each long stall lasted. It also builds the report's timeline.
+//
+// The recording decides what the cause is. The scenario supplies only names, and the values and paths of settings.
+// Where the recording shows no cause, the explanation says so. The package never changes a verdict.
+package cause
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+)
+
+// Run is a simulation whose verdict has been decided.
+type Run struct {
+	*simcluster.Cluster
+	Recording *recorder.Recorder
+	Sampler   *metric.Sampler
+	Faults    []*simfault.Fault // those that have begun
+	Damage    string            // the stored bytes that faults have changed; "" if none
+}
+
+const (
+	causesMax   = 20
+	symptomsMax = 50 // of one cause
+)
+
+// explainer is the state of Explain.
+type explainer struct {
+	Run
+	result *reports.Result
+	causes []reports.Cause
+	losses []explainedLoss
+}
+
+// Explain adds the causes and the timeline to a result.
+func Explain(run Run, result *reports.Result) {
+	if run.History.Now() <= history.Origin {
+		return // the scenario has not begun
+	}
+	x := &explainer{Run: run, result: result}
+	x.explainLosses()
+	x.explainFullDisks()
+	x.explainGuarantees()
+	x.explainThresholds()
+	x.explainSkippedRecords()
+	x.explainStalls()
+	slices.SortStableFunc(x.causes, func(a, b reports.Cause) int { return cmp.Compare(x.rank(&a), x.rank(&b)) })
+	for i := range x.causes {
+		x.causes[i].Count = max(x.causes[i].Count, 1)
+	}
+	failing := 0
+	for failing < len(x.causes) && x.causes[failing].Fails() {
+		failing++
+	}
+	result.Causes, result.Timeline = x.causes[:min(len(x.causes), max(causesMax, failing))], x.timeline()
+	result.SetSweeps(reports.ShellWord(result.File))
+}
+
+// rank orders causes: those that fail the run, then losses and halts, then stalls. Unknown ones come last of each.
+func (x *explainer) rank(c *reports.Cause) int {
+	rank := 4
+	switch {
+	case c.Fails(), explains(c, reports.SymptomLoss) && slices.ContainsFunc(x.result.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.RecordsLost }):
+		rank = 0
+	case explains(c, reports.SymptomLoss), explains(c, reports.SymptomHalt):
+		rank = 2
+	}
+	if c.Kind == reports.CauseUnknown {
+		rank++
+	}
+	return rank
+}
+
+// add records the cause of some symptoms. It is folded into an earlier cause of the same kind and setting, unless
+// each explains a failure of its own at another time.
+func (x *explainer) add(c reports.Cause, symptoms ...reports.Symptom) {
+	c.Explains = symptoms
+	for i := range x.causes {
+		old := &x.causes[i]
+		apart := c.FromSeconds > old.ToSeconds || old.FromSeconds > c.ToSeconds
+		if old.Kind != c.Kind || pathOf(old) != pathOf(&c) || c.Fails() && apart || c.Kind == reports.CauseUnknown && c.Text != old.Text && (c.Fails() || old.Fails()) {
+			continue
+		}
+		if symptoms[0].Kind != reports.SymptomStall || !explains(old, reports.SymptomHalt) { // a halt is not counted again for its stalls
+			old.Count += c.Count
+		}
+		for _, s := range symptoms {
+			if !slices.Contains(old.Explains, s) && (len(old.Explains) < symptomsMax || c.Fails()) {
+				old.Explains = append(old.Explains, s)
+			}
+		}
+		slices.SortStableFunc(old.Explains, func(a, b reports.Symptom) int { return cmp.Compare(symptomRank(a), symptomRank(b)) })
+		return
+	}
+	x.causes = append(x.causes, c)
+}
+
+func explains(c *reports.Cause, kind reports.SymptomKind) bool {
+	return slices.ContainsFunc(c.Explains, func(s reports.Symptom) bool { return s.Kind == kind })
+}
+
+func pathOf(c *reports.Cause) string {
+	if c.Setting == nil {
+		return ""
+	}
+	return c.Setting.Path
+}
+
+func symptomRank(s reports.Symptom) int {
+	return slices.Index([]reports.SymptomKind{
+		reports.SymptomGuarantee, reports.SymptomFinding, reports.SymptomThreshold, reports.SymptomLoss, reports.SymptomHalt, reports.SymptomStall,
+	}, s.Kind)
+}
+
+// unknown is the cause of a symptom that the recording does not explain.
+func (x *explainer) unknown() reports.Cause {
+	return reports.Cause{Kind: reports.CauseUnknown, Text: "No cause was found in the recorded state.", ToSeconds: history.Seconds(x.History.Now())}
+}

@@ -1,0 +1,143 @@
+package cause
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/phase"
+)
+
+// allRead is the guarantee that every group receives every acknowledged record.
+const allRead = "all_read"
+
+var allPhases = []phase.Phase{phase.Before, phase.During, phase.After}
+
+// explainGuarantees explains each violated guarantee, and each kind of finding that belongs to none.
+func (x *explainer) explainGuarantees() {
+	add := func(s reports.Symptom, causes []reports.Cause) {
+		if len(causes) == 0 {
+			causes = []reports.Cause{x.unknown()}
+		}
+		for _, c := range causes {
+			c.Count = 0
+			x.add(c, s)
+		}
+	}
+	for _, g := range x.result.Claims {
+		if !g.Made || g.Held || x.result.Verdict != reports.Fail {
+			continue
+		}
+		var causes []reports.Cause
+		switch g.Name {
+		case lin.ClaimNoLostAcks:
+			causes = slices.DeleteFunc(x.lossCauses(), func(c reports.Cause) bool { return c.Kind == reports.CauseUnknown && x.Damage != "" })
+		case allRead:
+			causes = x.unreadCauses()
+		}
+		if len(causes) == 0 {
+			causes = x.findingCauses(func(a *reports.Anomaly) bool {
+				return a.Claim == g.Name || g.Name == lin.ClaimNoPhantomReads && a.Claim == ""
+			})
+		}
+		add(reports.Symptom{Kind: reports.SymptomGuarantee, Name: g.Name}, causes)
+	}
+	var kinds []string
+	for i := range x.result.Anomalies {
+		if first := &x.result.Anomalies[i]; first.Claim == "" && !slices.Contains(kinds, first.Kind) {
+			kinds = append(kinds, first.Kind)
+			add(reports.Symptom{Kind: reports.SymptomFinding, Name: first.Kind}, x.findingCauses(func(a *reports.Anomaly) bool { return a.Kind == first.Kind }))
+		}
+	}
+}
+
+// unreadCauses explains why groups had not received everything when the run ended.
+func (x *explainer) unreadCauses() (list []reports.Cause) {
+	for _, g := range x.History.Groups {
+		if c, found := x.skippedCause(g); found {
+			list = append(list, c)
+		} else if x.History.Unread(g) > 0 {
+			list = append(list, x.ofLag(g.Name, allPhases)...)
+		}
+	}
+	return list
+}
+
+// findingCauses explains the first of some findings that has an explanation.
+func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Cause {
+	for i := range x.result.Anomalies {
+		a := &x.result.Anomalies[i]
+		if !is(a) {
+			continue
+		}
+		if a.KafkaRule != "" {
+			return []reports.Cause{{
+				Kind: reports.CauseRetry, Partition: a.Partition, FromSeconds: 0, ToSeconds: history.Seconds(x.History.Now()),
+				Text: fmt.Sprintf("An idempotent producer had to send batches for %s again in a new epoch, where the broker cannot recognise them. "+
+					"Apache Kafka forces that by its rule %s (docs/fidelity.md).", a.Partition, a.KafkaRule),
+			}}
+		}
+		if c, found := x.damageCause(a); found {
+			return []reports.Cause{c}
+		}
+		for k := range x.losses {
+			l := &x.losses[k]
+			if l.cause.Kind != reports.CauseUnknown && l.Records > 0 && l.cause.Partition == a.Partition && a.Offset >= l.FirstOffset && a.AtSeconds >= l.cause.FromSeconds {
+				return []reports.Cause{l.cause}
+			}
+		}
+	}
+	if i := slices.IndexFunc(x.result.Anomalies, func(a reports.Anomaly) bool { return is(&a) }); i >= 0 && len(x.Scenario.KnownBugs) > 0 {
+		return []reports.Cause{x.bugCause(&x.result.Anomalies[i])}
+	}
+	return nil
+}
+
+func (x *explainer) knownBugs() *reports.Setting {
+	return &reports.Setting{Name: "known_bugs", Value: "[" + strings.Join(x.Scenario.KnownBugs, ",") + "]", Path: "known_bugs", Try: []string{"[]"}}
+}
+
+// bugCause explains a finding that a correct broker never causes, in a run whose brokers have a bug switched on.
+func (x *explainer) bugCause(a *reports.Anomaly) reports.Cause {
+	c := reports.Cause{Kind: reports.CauseBrokerBug, Partition: a.Partition, Setting: x.knownBugs(), ToSeconds: history.Seconds(x.History.Now())}
+	c.Text = "No fault explains the finding, and the brokers ran with a bug switched on" + cite(c.Setting) + "."
+	for _, at := range x.worstPartitions() {
+		if x.History.Name(at) == a.Partition {
+			c.Text = x.disagreement(at, history.Origin.Add(time.Duration(a.AtSeconds*float64(time.Second)))) + c.Text
+		}
+	}
+	return c
+}
+
+// disagreement is a sentence about a leader whose own ISR lacked a replica that the controller's had; "" if none did.
+func (x *explainer) disagreement(at lin.Partition, from clock.Instant) string {
+	state, known := x.stateAt(at, from)
+	crash := x.milestone(at, history.Span{From: from, To: x.History.Now()}, func(m *recorder.Milestone) bool { return m.Crash && m.Broker == state.Leader })
+	if !known || crash == nil {
+		return ""
+	}
+	if state, known = x.stateAt(at, crash.At); !known || state.Leader != crash.Broker || len(crash.ISR) >= len(state.ISR) {
+		return ""
+	}
+	return fmt.Sprintf("Until it stopped at %s, %s led %s with an ISR of its own (%s), while the controller's was still %s. ", clockText(crash.At),
+		x.brokerName(state.Leader), x.History.Name(at), strings.Join(x.brokerNames(crash.ISR), ", "), strings.Join(x.brokerNames(state.ISR), ", "))
+}
+
+// damageCause explains a finding by stored bytes that a fault had changed before it.
+func (x *explainer) damageCause(a *reports.Anomaly) (reports.Cause, bool) {
+	for _, f := range x.Faults {
+		if x.Damage != "" && f.Event.Damages() && history.Seconds(f.From) <= a.AtSeconds && len(f.Hosts) > 0 {
+			return reports.Cause{
+				Kind: reports.CauseDiskDamage, Node: x.name(f.Hosts[0]), FromSeconds: history.Seconds(f.From), ToSeconds: history.Seconds(x.History.Now()),
+				Text: "A fault damaged stored data (" + x.Damage + "). Kafka serves a damaged segment as it is, and does not repair it from another replica.",
+			}, true
+		}
+	}
+	return reports.Cause{}, false
+}

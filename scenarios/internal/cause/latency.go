@@ -1,0 +1,293 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/phase"
+)
+
+// profileQuery selects samples of the profile: by who waited, and by the age of the records.
+type profileQuery struct {
+	is          func(*recorder.Row) bool
+	least, most time.Duration // most is 0 for any age
+	// length is the time to divide among the waits; 0 stands for the age of the oldest record.
+	length time.Duration
+}
+
+// routineSamplesMin is how many samples it takes to blame a wait that every record goes through.
+const routineSamplesMin = 5
+
+// profileIncident divides a time in the proportions of the selected samples. It returns nil if they are too few.
+func (x *explainer) profileIncident(q profileQuery) *incident {
+	type class struct {
+		reason recorder.Reason
+		via    recorder.Via
+	}
+	type sum struct {
+		row         *recorder.Row // the one with the most time
+		most, total time.Duration
+		samples     int
+	}
+	var sums []*sum
+	byClass, total, oldest := map[class]*sum{}, time.Duration(0), time.Duration(0)
+	for i := range x.Recording.Profile.Rows {
+		row := &x.Recording.Profile.Rows[i]
+		waited, samples := row.Between(q.least, cmp.Or(q.most, metric.Never))
+		if waited == 0 || !q.is(row) {
+			continue
+		}
+		s := byClass[class{row.Reason, row.Via}]
+		if s == nil {
+			s = &sum{}
+			byClass[class{row.Reason, row.Via}], sums = s, append(sums, s)
+		}
+		if s.total, s.samples = s.total+waited, s.samples+samples; waited > s.most {
+			s.row, s.most = row, waited
+		}
+		total, oldest = total+waited, max(oldest, row.Oldest.Age)
+	}
+	if total == 0 {
+		return nil
+	}
+	top := slices.MaxFunc(sums, func(a, b *sum) int { return cmp.Compare(a.total, b.total) })
+	if top.row.Reason.Routine() && top.samples < routineSamplesMin {
+		return nil
+	}
+	in := &incident{Span: top.row.Span, length: max(cmp.Or(q.length, oldest), 1), partition: x.History.Name(top.row.Oldest.Partition)}
+	if top.row.Fetch {
+		in.group = x.History.Groups[top.row.Entry].Name
+	}
+	for _, s := range sums {
+		share := float64(s.total) / float64(total)
+		in.parts = append(in.parts, recorder.Part{Wait: s.row.Wait, Client: s.row.Oldest.Client, Time: time.Duration(share * float64(in.length)), Span: s.row.Span})
+	}
+	return in
+}
+
+func (x *explainer) ofProfile(headline string, q profileQuery) []reports.Cause {
+	in := x.profileIncident(q)
+	if in == nil {
+		return nil
+	}
+	in.headline = headline
+	return []reports.Cause{x.causeOf(in)}
+}
+
+// latencyQuery selects the samples of the records that set a statistic of latency: those of about that age. If the
+// median is about as high, the statistic is that of every record, and its whole way counts.
+func latencyQuery(m *miss, all *reports.Phases) profileQuery {
+	if !m.value.Known { // nothing got through
+		return profileQuery{least: time.Duration(m.Limit)}
+	}
+	measured, median := time.Duration(m.value.Amount), all.Outside.P50
+	if m.period == history.During {
+		median = all.During.P50
+	}
+	q := profileQuery{least: max(time.Duration(m.Limit)/2, measured/8), most: 2 * measured, length: measured}
+	if 3*median*float64(time.Millisecond) >= float64(measured) {
+		q.least = 0
+	}
+	if m.Stat == "mean" {
+		q.most = 0
+	}
+	return q
+}
+
+// headline states a missed threshold.
+func (m *miss) headline(subject string) string {
+	if m.value.Where != "" {
+		subject += " of " + m.value.Where
+	} else if m.Series != "" && m.Series != "per_partition" {
+		subject += " of " + m.Series
+	}
+	when := map[history.Period]string{history.During: " during faults"}[m.period]
+	if !m.value.Known {
+		return fmt.Sprintf("The %s could not be measured%s: no record got through.", subject, when)
+	}
+	return fmt.Sprintf("The %s %s was %s%s.", m.Stat, subject, m.Measured, when)
+}
+
+// concerns reports whether a row is about the period and the partition of a threshold.
+func (x *explainer) concerns(m *miss, r *recorder.Row) bool {
+	where := r.Partition
+	return inPeriod(m.period, r.Due) &&
+		(m.value.Where == "" || where.Index < 0 || m.value.Where == history.PartitionName(x.History.Topics[where.Topic].Name, where.Index))
+}
+
+// producedBy reports whether a row is about the producers of a name; any name that no producers have stands for all.
+func (x *explainer) producedBy(name string, r *recorder.Row) bool {
+	producers := x.Scenario.Workload.Producers
+	named := len(x.History.ProducersNamed(name)) > 0 && name != ""
+	return !r.Fetch && (!named || r.Entry >= 0 && producers[r.Entry].Name == name)
+}
+
+func (x *explainer) ofProduceLatency(m *miss) []reports.Cause {
+	q := latencyQuery(m, &x.result.Latency.Produce)
+	q.is = func(r *recorder.Row) bool { return x.concerns(m, r) && x.producedBy(m.Series, r) }
+	return x.ofProfile(m.headline("produce latency"), q)
+}
+
+// readBy is the group of the consumers of a name; all groups if no consumers have it.
+func (x *explainer) readBy(consumers string) []*history.Group {
+	for i := range x.History.Readers {
+		if r := &x.History.Readers[i]; r.Clients.Name == consumers {
+			return []*history.Group{r.Group}
+		}
+	}
+	return x.History.Groups
+}
+
+func (x *explainer) ofEndToEndLatency(m *miss) []reports.Cause {
+	q, groups := latencyQuery(m, &x.result.Latency.E2E), x.readBy(m.Series)
+	q.is = func(r *recorder.Row) bool {
+		return x.concerns(m, r) && slices.ContainsFunc(groups, func(g *history.Group) bool {
+			if r.Fetch {
+				return r.Entry == g.Number
+			}
+			if r.Partition.Topic >= 0 {
+				return g.Subscribed[r.Partition.Topic]
+			}
+			for t := range x.History.Topics {
+				if g.Subscribed[t] && x.Recording.Writes(r.Oldest.Client, x.History.Topics[t].Name) {
+					return true
+				}
+			}
+			return false
+		})
+	}
+	return x.ofProfile(m.headline("end-to-end latency"), q)
+}
+
+// ofLag explains why a group, or any group, fell behind: by what its oldest unread records waited for.
+func (x *explainer) ofLag(group string, phases []phase.Phase) []reports.Cause {
+	in := x.lagIncident(x.groups(group), phases)
+	if in == nil {
+		return nil
+	}
+	in.headline = fmt.Sprintf("Group %s fell %s behind.", in.group, lengthText(in.length))
+	return []reports.Cause{x.causeOf(in)}
+}
+
+func (x *explainer) lagIncident(groups []*history.Group, phases []phase.Phase) *incident {
+	q := profileQuery{is: func(r *recorder.Row) bool {
+		return r.Fetch && slices.Contains(phases, r.Now) && slices.Contains(groups, x.History.Groups[r.Entry])
+	}}
+	all := x.profileIncident(q)
+	if all == nil {
+		return nil
+	}
+	q.least, q.length = all.length/8, all.length
+	return x.profileIncident(q)
+}
+
+// ofProduceErrors explains sends that ran out of time by what they waited for, and others by their error.
+func (x *explainer) ofProduceErrors(m *miss) []reports.Cause {
+	const prefix = "produce: "
+	counts := x.result.ClientErrors
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(name string) bool { return !strings.HasPrefix(name, prefix) })
+	if len(names) == 0 {
+		return nil
+	}
+	name := slices.MaxFunc(names, func(a, b string) int { return cmp.Compare(counts[a], counts[b]) })
+	headline := fmt.Sprintf("%s failed (%s).", plural(counts[name], "send"), strings.TrimPrefix(name, prefix))
+	causes := x.ofProfile(headline, profileQuery{is: func(r *recorder.Row) bool {
+		if r.Fetch || r.Entry < 0 || !inPeriod(m.period, r.Due) {
+			return false
+		}
+		s := &x.Scenario.Workload.Producers[r.Entry].Settings
+		patience := min(s.DeliveryTimeoutMillis, s.MaxBlockMillis)
+		if s.Retries < fewRetries {
+			patience = 0
+		}
+		return !r.Reason.Routine() && r.Oldest.Age >= millis(patience)/2
+	}})
+	if len(causes) > 0 && causes[0].Kind != reports.CauseUnknown {
+		return causes
+	}
+	if counts[prefix+"MESSAGE_TOO_LARGE"] == 0 && counts[prefix+"INVALID_TIMESTAMP"] == 0 && counts[prefix+"RECORD_LIST_TOO_LARGE"] == 0 {
+		return nil
+	}
+	return x.ofRejections(headline, counts[prefix+"INVALID_TIMESTAMP"] > 0)
+}
+
+// fewRetries is the number of retries below which a brief failure uses them up.
+const fewRetries = 10
+
+// ofRejections explains records that brokers refuse whatever the state of the cluster.
+func (x *explainer) ofRejections(headline string, timestamps bool) []reports.Cause {
+	c := x.unknown()
+	c.Kind, c.Text = reports.CauseRejected, headline+" The leader rejected the records as too large."
+	if timestamps {
+		c.Text = headline + " The leader rejected the records, because their timestamps were too far from its clock."
+	}
+	for t := range x.History.Topics {
+		topic := x.Scenario.Topic(x.History.Topics[t].Name)
+		if topic == nil || !slices.ContainsFunc(x.History.Topics[t].Partitions, func(p history.Partition) bool { return p.Refusals > 0 }) {
+			continue
+		}
+		c.Setting = topicSetting(topic, "max.message.bytes", topic.Settings.MaxMessageBytes, 8*topic.Settings.MaxMessageBytes)
+		if timestamps {
+			c.Setting = &reports.Setting{Name: "message.timestamp.type", Value: "CreateTime", Path: topicPath(topic) + "config.message.timestamp.type", Try: []string{"LogAppendTime"}}
+		}
+		c.Text = strings.TrimSuffix(c.Text, ".") + cite(c.Setting) + "."
+		break
+	}
+	return []reports.Cause{c}
+}
+
+// clientsOf is the traffic of a client's entry in the workload.
+func (x *explainer) clientsOf(id netsim.HostID) *history.Clients {
+	if h := &x.Hosts[id]; h.Role == simcluster.RoleProducer {
+		return x.History.Producers[h.Number]
+	}
+	return x.History.Readers[x.Hosts[id].Number].Clients
+}
+
+// ofThrottle explains a threshold by the client that was throttled longest.
+func (x *explainer) ofThrottle(m *miss, clients []netsim.HostID) []reports.Cause {
+	worst, longest := recorder.NoHost, int64(0)
+	for _, id := range clients {
+		c := x.clientsOf(id)
+		if throttled := c.Throttled.In(m.period); throttled > longest && (m.Series == "" || m.Series == "total" || m.Series == c.Name) {
+			worst, longest = id, throttled
+		}
+	}
+	if worst == recorder.NoHost {
+		return nil
+	}
+	c := x.unknown()
+	d := x.describeThrottled(&recorder.Part{Client: worst})
+	c.Kind, c.Client, c.Setting, c.Text = d.kind, x.name(worst), d.setting, d.sentence
+	return []reports.Cause{c}
+}
+
+// backlogAge is the age from which waiting records show that a client does not keep up with its load.
+const backlogAge = 500 * time.Millisecond
+
+func (x *explainer) ofProduceThroughput(m *miss) []reports.Cause {
+	causes := x.ofProfile(fmt.Sprintf("The produce throughput was %s a second.", m.Measured), profileQuery{least: backlogAge, is: func(r *recorder.Row) bool {
+		return inPeriod(m.period, r.Now) && x.producedBy(m.Series, r)
+	}})
+	if len(causes) == 0 {
+		return x.ofThrottle(m, x.Producers)
+	}
+	return causes
+}
+
+func (x *explainer) ofFetchThroughput(m *miss) []reports.Cause {
+	groups := x.readBy(m.Series)
+	return x.ofProfile(fmt.Sprintf("The fetch throughput was %s a second.", m.Measured), profileQuery{least: backlogAge, is: func(r *recorder.Row) bool {
+		return r.Fetch && inPeriod(m.period, r.Now) && slices.Contains(groups, x.History.Groups[r.Entry])
+	}})
+}

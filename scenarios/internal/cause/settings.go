@@ -1,0 +1,280 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+	"github.com/windtunnel/windtunnel/units"
+)
+
+const brokersConfig = "cluster.brokers.config."
+
+func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
+
+// cite is a setting as it stands behind a sentence; "" for none.
+func cite(s *reports.Setting) string {
+	if s == nil {
+		return ""
+	}
+	return " (" + s.Name + " = " + s.Value + ")"
+}
+
+// newSetting returns a setting whose values spell formats. It has nothing to try if try is its value.
+func newSetting(name, path string, value, try int64, spell func(int64) string) *reports.Setting {
+	s := &reports.Setting{Name: name, Path: path, Value: spell(value)}
+	if try != value {
+		s.Try = []string{spell(try)}
+	}
+	return s
+}
+
+func integer(n int64) string  { return strconv.FormatInt(n, 10) }
+func duration(n int64) string { return units.Format(n, units.Durations) }
+func size(n int64) string     { return units.Format(n, units.Sizes) }
+func percent(ppm int64) string {
+	return strconv.FormatFloat(float64(ppm)/10_000, 'f', -1, 64) + "%"
+}
+
+func bandwidth(bits int64) string {
+	return units.Format(bits, []units.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}})
+}
+
+// shorter is a time-out, in milliseconds, that would have ended a wait much sooner. It is neither below least nor above value.
+func shorter(value int64, waited time.Duration, least int64) int64 {
+	try := min(value, waited.Milliseconds()*5/4) / 2
+	if try > 1000 {
+		try -= try % 500
+	}
+	return min(value, max(try, least))
+}
+
+// settingsOf is the configuration of a node; that of all brokers for any other host.
+func (x *explainer) settingsOf(id netsim.HostID) *config.Broker {
+	if id != recorder.NoHost && x.Hosts[id].Role.IsNode() {
+		return &x.Hosts[id].Machine().Settings
+	}
+	return &x.Scenario.Cluster.Brokers.Settings
+}
+
+// machinePath is the path of the last override of a broker that sets something, or else the given one.
+func (x *explainer) machinePath(id netsim.HostID, key, otherwise string, sets func(*scenarios.Override) bool) string {
+	if id == recorder.NoHost || x.Hosts[id].Role != simcluster.RoleBroker {
+		return otherwise
+	}
+	overrides := x.Scenario.Cluster.Brokers.Overrides
+	for i := len(overrides) - 1; i >= 0; i-- {
+		if o := &overrides[i]; (o.Zone == x.Hosts[id].Zone || slices.Contains(o.Nodes, x.Hosts[id].Name)) && sets(o) {
+			return fmt.Sprintf("cluster.brokers.overrides.%d.%s", i, key)
+		}
+	}
+	return otherwise
+}
+
+func (x *explainer) brokerSetting(id netsim.HostID, name string, value, try int64) *reports.Setting {
+	path := x.machinePath(id, "config."+name, brokersConfig+name, func(o *scenarios.Override) bool {
+		return slices.ContainsFunc(o.Config, func(kv scenarios.KV) bool { return kv.Name == name })
+	})
+	return newSetting(name, path, value, try, integer)
+}
+
+// sessionTimeout is broker.session.timeout.ms, and the heartbeat interval if a shorter session needs a shorter one.
+func (x *explainer) sessionTimeout(waited time.Duration) (*reports.Setting, []reports.Setting) {
+	settings := x.settingsOf(recorder.NoHost)
+	try := shorter(settings.SessionTimeoutMillis, waited, 1000)
+	s := x.brokerSetting(recorder.NoHost, "broker.session.timeout.ms", settings.SessionTimeoutMillis, try)
+	if len(s.Try) == 0 || 2*settings.HeartbeatIntervalMillis <= try {
+		return s, nil
+	}
+	return s, []reports.Setting{*x.brokerSetting(recorder.NoHost, "broker.heartbeat.interval.ms", settings.HeartbeatIntervalMillis, try/4)}
+}
+
+func (x *explainer) lagTime(leader netsim.HostID, waited time.Duration) *reports.Setting {
+	s := x.settingsOf(leader)
+	return x.brokerSetting(leader, "replica.lag.time.max.ms", s.ReplicaLagTimeMaxMillis, shorter(s.ReplicaLagTimeMaxMillis, waited*2/3, 2*s.ReplicaFetchWaitMaxMillis))
+}
+
+func (x *explainer) diskSetting(id netsim.HostID, key string, value, try int64, spell func(int64) string, sets func(*scenarios.DiskOverride) bool) *reports.Setting {
+	path := x.machinePath(id, "disks."+key, "cluster.disks."+key, func(o *scenarios.Override) bool { return sets(&o.Disks) })
+	return newSetting("disks."+key, path, value, try, spell)
+}
+
+func topicPath(t *scenarios.Topic) string { return "topics." + t.Name + "." }
+
+func topicSetting(t *scenarios.Topic, name string, value, try int64) *reports.Setting {
+	return newSetting(name, topicPath(t)+"config."+name, value, try, integer)
+}
+
+// replicationFactor is that of a topic, or of an internal one.
+func (x *explainer) replicationFactor(topic string) (s *reports.Setting, value int64) {
+	settings := x.settingsOf(recorder.NoHost)
+	more := func(n int64) int64 {
+		return max(n, min(max(3, n+1), int64(len(x.Scenario.Cluster.Nodes())-len(x.Controllers))))
+	}
+	if t := x.Scenario.Topic(topic); t != nil {
+		return newSetting("replication.factor", topicPath(t)+"replication.factor", t.ReplicationFactor, more(t.ReplicationFactor), integer), t.ReplicationFactor
+	}
+	name, value := "offsets.topic.replication.factor", settings.OffsetsTopicReplicationFactor
+	if topic == recorder.TransactionsTopic {
+		name, value = "transaction.state.log.replication.factor", settings.TransactionStateReplicationFactor
+	}
+	return x.brokerSetting(recorder.NoHost, name, value, more(value)), value
+}
+
+func (x *explainer) minISR(topic string) *reports.Setting {
+	settings := x.settingsOf(recorder.NoHost)
+	if t := x.Scenario.Topic(topic); t != nil {
+		return topicSetting(t, "min.insync.replicas", t.Settings.MinInsyncReplicas, max(1, t.Settings.MinInsyncReplicas-1))
+	}
+	name, value := "min.insync.replicas", settings.TopicDefaults.MinInsyncReplicas
+	if topic == recorder.TransactionsTopic {
+		name, value = "transaction.state.log.min.isr", settings.TransactionStateMinISR
+	}
+	return x.brokerSetting(recorder.NoHost, name, value, max(1, value-1))
+}
+
+func (x *explainer) producer(id netsim.HostID) *scenarios.Producer {
+	if id == recorder.NoHost || x.Hosts[id].Role != simcluster.RoleProducer {
+		return nil
+	}
+	return &x.Scenario.Workload.Producers[x.Hosts[id].Entry]
+}
+
+func (x *explainer) consumer(id netsim.HostID) *scenarios.Consumer {
+	if id == recorder.NoHost || x.Hosts[id].Role != simcluster.RoleConsumer {
+		return nil
+	}
+	return &x.Scenario.Workload.Consumers[x.Hosts[id].Entry]
+}
+
+// clientPath is the path of a client's entry in the workload, with a dot behind it.
+func (x *explainer) clientPath(id netsim.HostID) string {
+	if p := x.producer(id); p != nil {
+		return "workload.producers." + p.Name + "."
+	}
+	return "workload.consumers." + x.consumer(id).Name + "."
+}
+
+func (x *explainer) clientSetting(id netsim.HostID, name string, value, try int64) *reports.Setting {
+	return newSetting(name, x.clientPath(id)+"config."+name, value, try, integer)
+}
+
+// commonSetting is a property that producers and consumers have; nil if the host is neither.
+func (x *explainer) commonSetting(id netsim.HostID, name string, values func(*clientconfig.Common) (value, try int64)) *reports.Setting {
+	var common *clientconfig.Common
+	if p := x.producer(id); p != nil {
+		common = &p.Settings.Common
+	} else if c := x.consumer(id); c != nil {
+		common = &c.Settings.Common
+	} else {
+		return nil
+	}
+	value, try := values(common)
+	return x.clientSetting(id, name, value, try)
+}
+
+// acksSetting is that of a producer which does not wait for the replicas; nil for others.
+func (x *explainer) acksSetting(id netsim.HostID) *reports.Setting {
+	if p := x.producer(id); p != nil && p.Settings.Acks != clientconfig.AcksAll {
+		return &reports.Setting{Name: "acks", Value: p.Settings.Acks.String(), Path: x.clientPath(id) + "config.acks", Try: []string{"all"}}
+	}
+	return nil
+}
+
+// quota is the byte rate that limits a client; nil if the scenario did not begin with one.
+func (x *explainer) quota(id netsim.HostID) *reports.Setting {
+	key, clientID, rate := "producer_byte_rate", "", func(q *scenarios.Quota) int64 { return int64(q.ProducerByteRate) }
+	if p := x.producer(id); p != nil {
+		clientID = p.ClientID()
+	} else if c := x.consumer(id); c != nil {
+		key, clientID, rate = "consumer_byte_rate", cmp.Or(c.Settings.ClientID, c.Name), func(q *scenarios.Quota) int64 { return int64(q.ConsumerByteRate) }
+	}
+	for _, client := range []string{clientID, scenarios.QuotaDefault} {
+		for _, f := range slices.Backward(x.Faults) {
+			if q := &f.Event.Quota; q.Client == client && rate(q) > 0 {
+				return newSetting(key, x.faultPath(f)+"quota."+key, rate(q), 10*rate(q), size)
+			}
+		}
+		for i := range x.Scenario.Quotas {
+			if q := &x.Scenario.Quotas[i]; q.Client == client && rate(q) > 0 {
+				return newSetting(key, fmt.Sprintf("quotas.%d.%s", i, key), rate(q), 10*rate(q), size)
+			}
+		}
+	}
+	return nil
+}
+
+// link is the configuration of the network between two hosts, and its path with a dot behind it.
+func (x *explainer) link(a, b netsim.HostID) (*scenarios.Link, string) {
+	network, zones := &x.Scenario.Cluster.Network, []string{x.Hosts[a].Zone, x.Hosts[b].Zone}
+	for i := len(network.Links) - 1; i >= 0; i-- {
+		if between := network.Links[i].Between; slices.Equal(between, zones) || between[0] == zones[1] && between[1] == zones[0] {
+			return &network.Links[i].Link, fmt.Sprintf("cluster.network.links.%d.link.", i)
+		}
+	}
+	if zones[0] == zones[1] {
+		return &network.SameZone, "cluster.network.same_zone."
+	}
+	return &network.CrossZone, "cluster.network.cross_zone."
+}
+
+// fault returns the event of the timeline with an index, if it has begun.
+func (x *explainer) fault(index int32) *simfault.Fault {
+	for _, f := range x.Faults {
+		if index >= 0 && int(index) < len(x.Scenario.Timeline) && f.Event == &x.Scenario.Timeline[index] {
+			return f
+		}
+	}
+	return nil
+}
+
+// faultOn returns the newest event of some kind that had hit a host, and was active within a time.
+func (x *explainer) faultOn(id netsim.HostID, from, to clock.Instant, is func(*scenarios.Event) bool) *simfault.Fault {
+	for _, f := range slices.Backward(x.Faults) {
+		if f.From <= to && f.To >= from && slices.Contains(f.Hosts, id) && is(f.Event) {
+			return f
+		}
+	}
+	return nil
+}
+
+func (x *explainer) faultPath(f *simfault.Fault) string {
+	for i := range x.Scenario.Timeline {
+		if f.Event == &x.Scenario.Timeline[i] {
+			return fmt.Sprintf("timeline.%d.", i)
+		}
+	}
+	return "timeline."
+}
+
+// faultSetting is a key of an event. Its path is also its name.
+func (x *explainer) faultSetting(f *simfault.Fault, key string, value, try int64, spell func(int64) string) *reports.Setting {
+	return newSetting(x.faultPath(f)+key, x.faultPath(f)+key, value, try, spell)
+}
+
+// faultLength is the key that says how long an event lasts; nil if it has none, or if there is no event.
+func (x *explainer) faultLength(f *simfault.Fault) *reports.Setting {
+	if f == nil {
+		return nil
+	}
+	for _, k := range []struct {
+		key   string
+		value time.Duration
+	}{{"down_for", f.Event.DownFor}, {"for", f.Event.For}, {"restart_after", f.Event.RestartAfter}} {
+		if k.value > 0 {
+			return x.faultSetting(f, k.key, int64(k.value), int64(max(k.value/4, time.Millisecond)), duration)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,335 @@
+package recorder
+
+import (
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// The internal topics of the coordinators.
+const (
+	OffsetsTopic      = "__consumer_offsets"
+	TransactionsTopic = "__transaction_state"
+)
+
+// producerDiagnosis is the state of the diagnosis of one producer.
+type producerDiagnosis struct {
+	*client.Producer
+	host    netsim.HostID
+	acksAll bool
+	seen    map[lin.Partition]struct{}
+	// atBroker caches what its oldest request at each broker waits for.
+	atBroker []brokerWait
+	request  []client.TopicPartition
+	batches  []client.BatchWait
+}
+
+type brokerWait struct {
+	host netsim.HostID
+	Wait
+}
+
+func (d *diagnosis) beginProducer(id netsim.HostID, p *client.Producer) {
+	x, host := &d.producer, &d.cluster.Hosts[id]
+	x.Producer, x.host, x.atBroker = p, id, x.atBroker[:0]
+	x.acksAll = host.Role != simcluster.RoleProducer || d.cluster.Scenario.Workload.Producers[host.Entry].Settings.Acks == clientconfig.AcksAll
+	if x.seen == nil {
+		x.seen = map[lin.Partition]struct{}{}
+	}
+	if len(x.seen) > 0 {
+		clear(x.seen)
+	}
+}
+
+// firstOfProducer reports whether the producer's wait for a partition has not been diagnosed in this sample.
+func (d *diagnosis) firstOfProducer(at lin.Partition) bool {
+	_, seen := d.producer.seen[at]
+	d.producer.seen[at] = struct{}{}
+	return !seen
+}
+
+func (d *diagnosis) keyOf(topic, index int32) log.Partition {
+	return log.Partition{Topic: d.cluster.History.Topics[topic].Name, Index: index}
+}
+
+// stopped returns the wait for a client whose process does not run, or is blocked in a DNS lookup.
+func (d *diagnosis) stopped(id netsim.HostID) Wait {
+	switch {
+	case !d.runs(id):
+		return waitOn(ClientDown, id)
+	case !d.net.ResolvesNames(id) && d.net.BlockedUntil(id) > d.now:
+		return waitOn(DNS, id)
+	}
+	return Unexplained
+}
+
+// unreachable returns the wait of a client that is cut off from a working leader.
+func (d *diagnosis) unreachable(id netsim.HostID, l leader) Wait {
+	if w := d.cut(id, l.host); w.found() {
+		return first(d.isolated(l.host), w)
+	}
+	return Unexplained
+}
+
+// ofBatch returns what a batch of the current producer waits for.
+func (d *diagnosis) ofBatch(b *client.BatchWait) Wait {
+	x := &d.producer
+	if w := d.stopped(x.host); w.found() {
+		return w
+	}
+	if b.State == client.WaitLinger {
+		return waitOn(Linger, NoHost)
+	}
+	l, w := d.failure(d.keyOf(b.Topic, b.Partition), x.acksAll)
+	if w = first(w, d.unreachable(x.host, l)); w.found() {
+		return w
+	}
+	switch b.State {
+	case client.WaitTransaction:
+		return d.ofTransactionCall()
+	case client.WaitProducerID:
+		return first(d.quorum, d.ofMetadata(x.host, x.MetadataWait(d.now)))
+	}
+	if w = d.ofStaleMetadata(x.host, b.Wait, l, x.MetadataWait); w.found() {
+		return w
+	}
+	if w = d.ofClient(x.host, b.Wait); w.found() || b.State != client.WaitResponse {
+		return w
+	}
+	return d.ofProduceRequest(d.hostOf(b.Broker))
+}
+
+// ofStaleMetadata returns the wait of a client that does not know the leader, and whose request for metadata is stuck.
+func (d *diagnosis) ofStaleMetadata(id netsim.HostID, w client.Wait, l leader, metadata func(clock.Instant) client.Wait) Wait {
+	switch {
+	case w.State == client.WaitMetadata:
+		return first(d.ofMetadata(id, metadata(d.now)), waitOn(RetryBackoff, NoHost))
+	case w.State != client.WaitResponse && d.hostOf(w.Broker) != l.host:
+		return d.ofMetadata(id, metadata(d.now))
+	}
+	return Unexplained
+}
+
+func (d *diagnosis) ofMetadata(id netsim.HostID, w client.Wait) Wait {
+	if w.State == client.WaitNothing {
+		return Unexplained
+	}
+	if found := d.ofClient(id, w); !found.Reason.Routine() {
+		return found
+	}
+	return Unexplained
+}
+
+// connectMin is how long a dial must have been unanswered to count as one that will time out.
+const connectMin = 500 * time.Millisecond
+
+// ofClient returns what a client waits for on its way to a broker; Unexplained if a working broker has the request.
+func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
+	broker := d.hostOf(w.Broker)
+	switch w.State {
+	case client.WaitBackoff:
+		return waitOn(RetryBackoff, broker)
+	case client.WaitReconnect:
+		return first(d.lookup(id), waitOn(ReconnectBackoff, broker))
+	case client.WaitThrottle:
+		return waitOn(Throttled, broker)
+	case client.WaitConnection:
+		switch {
+		case broker != NoHost && (d.Hosts[broker].state == sim.Off || d.cut(id, broker).found()):
+			return waitOn(ConnectTimeout, broker)
+		case d.now.Sub(w.Since) < connectMin && broker != NoHost:
+			return waitBetween(Latency, id, broker)
+		case broker != NoHost && d.net.Loses(id, broker):
+			return waitBetween(PacketLoss, id, broker)
+		case d.now.Sub(w.Since) >= connectMin:
+			return first(d.lookup(id), waitOn(Unreachable, broker))
+		}
+	case client.WaitResponse:
+		if broker == NoHost {
+			broker, _ = d.net.Peer(id, w.Conn) // one of bootstrap.servers
+		}
+		if !d.runs(broker) || d.cut(id, broker).found() {
+			return waitOn(RequestTimeout, broker)
+		}
+		found, _ := d.ofConnection(id, broker, w.Conn)
+		return first(found, d.ofProcessor(broker))
+	}
+	return Unexplained
+}
+
+// ofProduceRequest returns what the current producer's oldest request waits for at a broker.
+func (d *diagnosis) ofProduceRequest(broker netsim.HostID) Wait {
+	x := &d.producer
+	if broker == NoHost {
+		return Unexplained
+	}
+	if i := slices.IndexFunc(x.atBroker, func(b brokerWait) bool { return b.host == broker }); i >= 0 {
+		return x.atBroker[i].Wait
+	}
+	x.request = x.AppendOldestRequest(x.request[:0], d.cluster.Hosts[broker].NodeID)
+	failure, delay, deposed := Unexplained, Unexplained, false
+	for _, p := range x.request {
+		d.work++
+		l, w := d.failure(d.keyOf(p.Topic, p.Partition), x.acksAll)
+		if l.host != broker {
+			deposed = true
+			continue
+		}
+		if failure = w; w.found() {
+			break
+		}
+		if !delay.found() || delay.Reason.Routine() {
+			delay = first(d.delay(l, x.acksAll), delay)
+		}
+	}
+	w := first(failure, delay)
+	switch id, _ := x.Identity(); {
+	case w.found():
+	case deposed && d.heartbeats(broker).found(): // it does not know, and holds the request
+		w = waitOn(RequestTimeout, broker)
+	case deposed:
+		w = first(d.overloaded(broker), waitOn(LeaderChanging, broker))
+	case id != "": // the leader has the coordinator verify the transaction
+		w = d.ofTransactionCoordinator(broker, id)
+	default:
+		w = d.overloaded(broker)
+	}
+	x.atBroker = append(x.atBroker, brokerWait{broker, w})
+	return w
+}
+
+// coordinatorKey is the partition of an internal topic that holds a group or a transactional id.
+func (d *diagnosis) coordinatorKey(topic, id string) (log.Partition, bool) {
+	t := d.image.Topic(topic)
+	if t == nil {
+		return log.Partition{}, false
+	}
+	return log.Partition{Topic: topic, Index: meta.CoordinatorPartition(id, len(t.Partitions))}, true
+}
+
+// ofTransactionCoordinator returns what a request from a host to the coordinator of a transactional id waits for.
+func (d *diagnosis) ofTransactionCoordinator(from netsim.HostID, id string) Wait {
+	key, exists := d.coordinatorKey(TransactionsTopic, id)
+	if !exists {
+		return d.quorum.via(ViaTxnCoordinator)
+	}
+	l, w := d.failure(key, true)
+	if !w.found() && l.Partition != nil && d.Hosts[l.host].process.Transactions().IsLoading() {
+		w = waitOn(CoordinatorLoading, l.host)
+	}
+	return first(w, d.unreachable(from, l), d.delay(l, true)).via(ViaTxnCoordinator)
+}
+
+// ofTransactionCall returns what the current producer's call to its transaction coordinator waits for.
+func (d *diagnosis) ofTransactionCall() Wait {
+	x := &d.producer
+	id, _ := x.Identity()
+	coordinator := d.ofTransactionCoordinator(x.host, id)
+	if coordinator.found() && !coordinator.Reason.Routine() {
+		return coordinator
+	}
+	own := x.CoordinatorWait(d.now)
+	if own.State == client.WaitMetadata {
+		own = x.MetadataWait(d.now)
+	}
+	if w := d.ofClient(x.host, own); w.found() && !w.Reason.Routine() {
+		return w.via(ViaTxnCoordinator)
+	}
+	return first(d.ofMarkers(), coordinator, d.ofClient(x.host, own))
+}
+
+// ofMarkers returns the failure that may keep the markers of the current producer's last transaction from being written.
+func (d *diagnosis) ofMarkers() Wait {
+	for t := range d.cluster.History.Topics {
+		topic := &d.cluster.History.Topics[t]
+		if !d.Writes(d.producer.host, topic.Name) {
+			continue
+		}
+		for i := range topic.Existing {
+			d.work++
+			if l, w := d.failure(d.keyOf(int32(t), int32(i)), true); w.found() && (l.Partition == nil || l.Log().LastStableOffset() < l.EndOffset()) {
+				return w
+			}
+		}
+	}
+	return Unexplained
+}
+
+// Writes reports whether a host is a producer, or a consumer that copies, which writes to a topic.
+func (r *Recorder) Writes(id netsim.HostID, topic string) bool {
+	host, load := &r.cluster.Hosts[id], &r.cluster.Scenario.Workload
+	return host.Role == simcluster.RoleProducer && load.Producers[host.Entry].Topic == topic ||
+		host.Role == simcluster.RoleConsumer && load.Consumers[host.Entry].CopyTo == topic
+}
+
+// ofApplication returns what blocks the current producer's application. batches are its waits, the oldest first.
+func (d *diagnosis) ofApplication(batches []client.BatchWait) (s sample, blocked bool) {
+	x := &d.producer
+	state, due := x.Blocked(d.now)
+	s = sample{Wait: d.stopped(x.host), client: x.host, due: due}
+	switch {
+	case s.found():
+		s.due = d.sampler.step.From
+		if e, found := d.Hosts[x.host].Last(d.now, Paused); found && !d.runs(x.host) {
+			s.due = e.At
+		}
+	case state == client.WaitNothing:
+		return s, false
+	case state == client.WaitMetadata:
+		s.Wait = first(d.ofBootstrap(x.host), d.ofMetadata(x.host, x.MetadataWait(d.now)))
+	case len(batches) > 0:
+		if s.Wait = d.ofBatch(&batches[0]); state == client.WaitBuffer {
+			s.Wait = s.via(ViaBuffer)
+		}
+	case state == client.WaitTransaction:
+		s.Wait = d.ofTransactionCall()
+	}
+	return s, true
+}
+
+// ofBootstrap returns why a client can reach no broker at all.
+func (d *diagnosis) ofBootstrap(id netsim.HostID) Wait {
+	best := Unexplained
+	for _, broker := range d.cluster.Brokers {
+		if !d.cluster.IsMember(broker) {
+			continue
+		}
+		w := first(d.cut(id, broker), d.ofNode(broker))
+		if !w.found() {
+			return d.lookup(id)
+		}
+		if w.Reason > best.Reason {
+			best = w
+		}
+	}
+	return best
+}
+
+// ofUntried returns why a partition is still stalled although no producer has a batch for it.
+func (d *diagnosis) ofUntried(at lin.Partition) sample {
+	d.work++
+	key := d.keyOf(at.Topic, at.Index)
+	for _, id := range d.cluster.Producers {
+		if !d.Writes(id, key.Topic) {
+			continue
+		}
+		acks := d.cluster.Scenario.Workload.Producers[d.cluster.Hosts[id].Entry].Settings.Acks
+		l, w := d.failure(key, acks == clientconfig.AcksAll)
+		w = first(w, d.unreachable(id, l), d.stopped(id))
+		if blocked := &d.Hosts[id].Blocked; !w.found() && blocked.episodes != nil && blocked.open.To == d.now {
+			w = blocked.open.Parts[slices.IndexFunc(blocked.open.Parts, func(p Part) bool { return p.To == d.now })].Wait
+		}
+		return sample{Wait: w, client: id}
+	}
+	_, w := d.failure(key, true)
+	return sample{Wait: w, client: NoHost}
+}

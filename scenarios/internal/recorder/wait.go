@@ -1,0 +1,154 @@
+package recorder
+
+import "github.com/windtunnel/windtunnel/netsim"
+
+// Wait is why something made no progress at one instant. It is comparable, so that equal waits add up.
+type Wait struct {
+	Reason Reason
+	Via    Via
+	// Node is where the time goes, and Peer the other end if a connection is involved. Either may be NoHost.
+	Node, Peer netsim.HostID
+	// Follower is the replica that a leader waits for, if it is slow and not down; otherwise NoHost.
+	Follower netsim.HostID
+	// Fault is the index in the timeline of the network fault that is responsible, or NoFault.
+	Fault int32
+	Pipe  netsim.PipeID // of a saturated interface or link
+	Topic string        // that is offline, or has too few in-sync replicas
+}
+
+// NoHost and NoFault stand for none.
+const (
+	NoHost  = netsim.HostID(-1)
+	NoFault = -1
+)
+
+func waitOn(reason Reason, node netsim.HostID) Wait { return waitBetween(reason, node, NoHost) }
+
+func waitBetween(reason Reason, node, peer netsim.HostID) Wait {
+	return Wait{Reason: reason, Node: node, Peer: peer, Follower: NoHost, Fault: NoFault}
+}
+
+// Unexplained is the wait for which no reason was found.
+var Unexplained = waitOn(Unknown, NoHost)
+
+func (w Wait) found() bool { return w.Reason != Unknown }
+
+func (w Wait) via(v Via) Wait {
+	if w.found() {
+		w.Via |= v
+	}
+	return w
+}
+
+func (w Wait) in(topic string) Wait {
+	if w.found() {
+		w.Topic = topic
+	}
+	return w
+}
+
+func (w Wait) because(fault int32) Wait {
+	w.Fault = fault
+	return w
+}
+
+// Via is the set of detours by which a Reason delays a client.
+type Via uint8
+
+// The detours.
+const (
+	ViaOffline        Via = 1 << iota // the partition has no leader
+	ViaLiveReplica                    // and a replica outside its ISR serves
+	ViaMinISR                         // the partition has too few in-sync replicas
+	ViaBuffer                         // the delayed batches fill buffer.memory, which blocks send
+	ViaCoordinator                    // the group's coordinator is affected
+	ViaTxnCoordinator                 // the transaction's coordinator is affected
+	ViaTransaction                    // a delayed transaction holds back readers of committed records
+)
+
+// Reason is the root of a Wait.
+type Reason uint8
+
+// The reasons. Their comments say what Wait.Node and Wait.Peer are.
+const (
+	Unknown Reason = iota
+
+	// The states of a broker (Node) that does not serve, in the order of its return.
+	DiskFull
+	NodeDown
+	NodeStarting
+	NodeRegistering
+	NodeRecovering
+	NodeUnfencing
+	ReplicationThrottle
+	CatchingUp
+
+	LeaderUnfenced     // Node has failed, and the metadata still names it as the leader
+	FollowerUnfenced   // Node has failed, and is still in the ISR of the leader Peer
+	FollowerCut        // the fetches of Node do not get to its leader Peer, and it is still in the ISR
+	NoQuorum           // Node is one of the controllers that are missing
+	ControllerElection // Node is the controller that was active last
+	LeaderChanging     // Node has not acted on the newest metadata yet
+	ReplicaBackoff     // Node waits for replica.fetch.backoff.ms
+	ReplicaFetchWait   // the fetch of Node waits at Peer without the partition
+
+	// The resources of Node.
+	DiskSlow       // a fault adds latency to every operation
+	DiskWrite      // a write to the page cache
+	DiskSync       // the device's latency
+	DiskBandwidth  // syncs wait for the device's bandwidth
+	DiskOperations // or for its limit of IOPS
+	DiskDirty      // writers wait for the write-back
+	DiskCold       // reads miss the page cache
+	ProcessorBusy
+
+	// The network between Node and Peer.
+	InterfaceIn  // of Node is saturated
+	InterfaceOut // of Node is saturated
+	LinkFull     // the link from Node's zone to Peer's, or the rate of a fault
+	SocketBuffer // Node has dialed
+	PacketLoss
+	Retransmission // after a cut or a reboot, TCP still backs off
+	Cut
+	Held
+	Latency
+	DNS // Node cannot resolve names
+
+	// A client's own waits. Node is the broker, if there is one.
+	RequestTimeout
+	DeadConnection
+	ConnectTimeout
+	Unreachable // it has no address at which a broker answers
+	RetryBackoff
+	ReconnectBackoff
+	Linger
+	FetchWait
+	Throttled
+
+	// Applications and groups. Node is the client.
+	ClientDown
+	GroupStopped
+	Processing
+	Hung
+	PollLate
+	MemberLost  // the coordinator waits for the session of Node to end
+	MemberBusy  // the coordinator waits for Node to poll
+	Rebalancing // Node learns of the rebalance with its next heartbeat
+	GroupForming
+
+	CoordinatorLoading // Node
+	NoOffsetsTopic
+	TransactionOpen      // of the producer Node
+	TransactionAbandoned // by the producer Node
+
+	ReasonCount
+)
+
+// Routine reports whether a healthy cluster has waits of this reason all the time.
+func (r Reason) Routine() bool {
+	switch r {
+	case Latency, Linger, FetchWait, DiskWrite, DiskSync, ReplicaFetchWait:
+		return true
+	}
+	return false
+}
