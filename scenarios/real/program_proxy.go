@@ -209,10 +209,9 @@ func (k *programLink) passResponses() {
 		if before.Kind == program.AfterFetch {
 			before, after = after, before
 		}
-		if !k.survives(before) || !k.network.open(k.link, d) {
+		if !k.survives(before) || !k.network.open(k.link, d) || !reply.Deliver(time.Now()) {
 			continue
 		}
-		reply.Deliver(time.Now())
 		if _, err := k.client.Write(f.data); err == nil {
 			k.survives(after)
 		}

@@ -78,12 +78,16 @@ func (g *group) readsTopic(t *topic) bool {
 	return false
 }
 
-// runningPosition is how far the running ones among some clients have fetched a partition; -1 if none has.
+// runningPosition is how far a partition's reader has fetched it; -1 if it has none that runs. Of some clients, its reader
+// is the one that began last: the others have lost the partition, with whatever they had prefetched.
 func runningPosition(clients []*client, p *partition) (position, dataEnd int64) {
 	position = -1
+	var since uint64
 	for _, cl := range clients {
-		if u := cl.cursors[p]; u != nil && cl.process.ending == 0 {
-			position, dataEnd = max(position, u.position()), max(dataEnd, u.dataEnd)
+		if u := cl.cursors[p]; u != nil && u.since > since {
+			if since, position, dataEnd = u.since, u.position(), u.dataEnd; cl.process.ending != 0 {
+				position, dataEnd = -1, 0
+			}
 		}
 	}
 	return position, dataEnd

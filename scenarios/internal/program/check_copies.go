@@ -13,7 +13,7 @@ import (
 //
 //   - It is a certain retry if it has the timestamp of an earlier send that was not acknowledged.
 //   - It is a likely retry if an earlier send was not acknowledged, or not in time.
-//   - It is a likely resend if the process that sent the earlier one has ended.
+//   - It is a likely resend if the process that sent the earlier one has ended, or has fetched its input again.
 //
 // The likely ones count unless the topic shows that the program repeats records on purpose: some process has sent one
 // again after a prompt acknowledgement.
@@ -33,7 +33,7 @@ type contentEntry struct {
 type send struct {
 	conn, concluded                            uint64 // in the checker's sequence
 	createdMillis, sentMillis, concludedMillis int64
-	process, transaction                       uint32
+	process, rewinds, transaction              uint32
 	outcome                                    outcome
 	idempotent                                 bool
 }
@@ -134,6 +134,8 @@ func (r *report) classifySend(g *copies, e *contentEntry, topic *topicCopies) {
 		g.likely, g.unanswered = g.likely+1, g.unanswered-1
 	case r.timedOut(previous, e):
 		g.likely++
+	case previous.rewinds != e.rewinds:
+		g.resent++
 	default:
 		topic.onPurpose = true
 	}
@@ -267,7 +269,7 @@ func (r *report) reportCopies(topics []topicCopies) {
 		"the program stored %s twice by a retry without idempotence: the broker had stored the first attempt, but the client got no acknowledgement in time. "+
 			"Set enable.idempotence=true, and leave retries to the client. %s", plural(retried.count, "record"), advice)
 	r.find(reports.FindingDuplicatedByResend, failsIf(expect.NoDuplicates), &resent,
-		"the program stored %s twice by sending again after a restart or a time-out of its own. Idempotence covers only the client's retries: "+
+		"the program stored %s twice by sending again after a restart, a rebalance or a time-out of its own. Idempotence covers only the client's retries: "+
 			"use a transaction, or let consumers drop duplicates by an id. %s", plural(resent.count, "record"), advice)
 	r.find(reports.FindingReordered, failsIf(expect.NoReordering), &reordered,
 		"the program stored %s out of order: a retry landed behind records that were sent later. Set enable.idempotence=true, and leave retries to the client.",

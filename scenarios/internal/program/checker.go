@@ -14,6 +14,7 @@
 package program
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -139,7 +140,7 @@ func (c *Checker) next() uint64 {
 const risksMax = 20
 
 func (c *Checker) risk(client *client, setting, text string) {
-	r := reports.Risk{Setting: setting, Client: client.id, Text: text}
+	r := reports.Risk{Setting: setting, Client: cmp.Or(client.id, `""`), Text: text}
 	if len(c.risks) < risksMax && !slices.Contains(c.risks, r) {
 		c.risks = append(c.risks, r)
 	}
@@ -151,6 +152,7 @@ type Process struct {
 	index   uint32
 	name    string
 	clients map[string]*client
+	rewinds uint32 // how often it has gone back in a partition
 
 	ending        Ending // 0 while it runs
 	endedAt       time.Time

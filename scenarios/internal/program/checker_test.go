@@ -104,6 +104,13 @@ func TestProducers(t *testing.T) {
 			process.End(Killed, p.now)
 			p.connect(p.Process("program-1")).produce("a", "b", "c")
 		}, "duplicated_by_resend 2 warning", "2 duplicated"},
+		{"a rewind sends the same results again", Config{}, func(p *play, _ *Process, c *peer) {
+			p.fill("a")
+			for range 2 {
+				c.fetch(0, 1)
+				c.produce("A")
+			}
+		}, "duplicated_by_resend 1 warning", "1 duplicated"},
 		{"heartbeats and a retry", Config{}, func(p *play, process *Process, c *peer) {
 			c.produce("ping", "ping")
 			b := c.batch("ping")
@@ -338,6 +345,29 @@ func TestEveryVersionAndCodec(t *testing.T) {
 			!slices.Equal(moments, []MomentKind{AfterFetch, AfterProduce, AfterCommit, ""}) {
 			t.Errorf("version %d: %s; moments %q", version, got, moments)
 		}
+	}
+}
+
+// Goal: what a former owner has prefetched does not count as fetched while the group waits for a killed member.
+func TestBacklogAfterKill(t *testing.T) {
+	p := newPlay(t, Config{})
+	p.fill("a", "b", "c")
+	backlog := func() (b Backlog) {
+		p.addBacklog(&b, "in", map[int32]int64{0: 3})
+		return b
+	}
+	first, owner := p.connect(p.Process("program-1")), p.Process("program-2")
+	first.join("g", 1)
+	first.fetch(0, 3)
+	first.commit("g", 1)
+	second := p.connect(owner)
+	second.fetch(second.join("g", 2), 3)
+	if b := backlog(); b != (Backlog{Uncommitted: 2}) {
+		t.Errorf("while the owner runs: %+v", b)
+	}
+	owner.End(Killed, p.now)
+	if b := backlog(); b != (Backlog{Unfetched: 2}) {
+		t.Errorf("after its kill: %+v", b)
 	}
 }
 

@@ -127,7 +127,7 @@ func (n *Conn) Hold(frame []byte, at time.Time) Reply {
 	id, err := wire.ResponseCorrelationID(frame)
 	k := n.calls[id]
 	if err != nil || k == nil {
-		return Reply{}
+		return Reply{conn: n}
 	}
 	r := Reply{conn: n, correlation: id, response: decodeResponse(k.request, frame)}
 	switch resp := r.response.(type) {
@@ -169,17 +169,15 @@ func decodeResponse(req kmsg.Request, frame []byte) kmsg.Response {
 	return resp
 }
 
-// Deliver records that the program has received the response. It does nothing once the connection is closed.
-func (r Reply) Deliver(at time.Time) {
-	if r.conn == nil {
-		return
-	}
+// Deliver records that the program has received the response. Once the connection is closed it records nothing and
+// returns false: the program must then not get the response either.
+func (r Reply) Deliver(at time.Time) bool {
 	n, c := r.conn, r.conn.checker
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := n.calls[r.correlation]
-	if k == nil {
-		return
+	if k == nil || r.response == nil {
+		return !n.closed
 	}
 	delete(n.calls, r.correlation)
 	switch resp := r.response.(type) {
@@ -193,6 +191,7 @@ func (r Reply) Deliver(at time.Time) {
 	case *kmsg.OffsetCommitResponse, *kmsg.EndTxnResponse:
 		c.latency.commit.add(at.Sub(k.sentAt), 1)
 	}
+	return true
 }
 
 // Close records that either side has closed the connection: no further response reaches the program.

@@ -10,8 +10,9 @@ import (
 
 // cursor is what one client has fetched of one partition.
 type cursor struct {
-	first, requested int64 // its first and latest fetch offset; -1 if there is none, or it was out of range
-	dataEnd          int64 // the offset after the last record that it received, markers aside
+	first, requested int64  // its first and latest fetch offset; -1 if there is none, or it was out of range
+	dataEnd          int64  // the offset after the last record that it received, markers aside
+	since            uint64 // the checker's sequence when it last began to read at a new place
 	spans            []span
 	overflow         bool // there were more than spansMax
 
@@ -75,6 +76,11 @@ func (n *Conn) fetch(k *call, req *kmsg.FetchRequest) {
 			}
 			part.topic.fetched, n.offsets[part] = true, p.FetchOffset
 			u := k.client.cursor(part)
+			if position := u.position(); p.FetchOffset != position {
+				if u.since = c.next(); p.FetchOffset < position {
+					n.process.rewinds++
+				}
+			}
 			if u.requested = p.FetchOffset; u.first < 0 {
 				u.first = p.FetchOffset
 			}
