@@ -39,7 +39,7 @@ cross: ## compile and vet for macOS and Windows; the tests of brokerd's process 
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
 	GOOS=windows GOARCH=amd64 $(GO) vet $$($(GO) list ./... | grep -v /cmd/brokerd$$)
 
-test: ## every test but those of the nested modules: bench/k6, bench/peers, compat, conformance
+test: ## every test but those of the nested modules: bench/k6, bench/peers, compat, conformance, examples
 	$(GO) test ./...
 
 race: ## the packages that use goroutines, with the race detector
@@ -55,7 +55,7 @@ lint-golangci:
 	$(GOLANGCI_LINT) run ./...
 
 lint-nested: ## golangci-lint on the lines of the nested modules that are newer than the release
-	GOLANGCI_LINT='$(GOLANGCI_LINT)' .ci/lint-nested bench/k6 bench/peers compat conformance
+	GOLANGCI_LINT='$(GOLANGCI_LINT)' .ci/lint-nested bench/k6 bench/peers compat conformance examples
 
 apidiff: ## the Go API and the keys of result.json are compatible with the release
 	cd compat && $(GO) test -count=1 -run '^(TestAPI|TestAPIOfK6|TestResultKeys)$$' .
@@ -148,6 +148,14 @@ conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, i
 	$(MAKE) bench-kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
 .PHONY: against-kafka calibrate
+EXAMPLE_RUNS ?= 20
+.PHONY: examples
+examples: ## run each example EXAMPLE_RUNS times with its bug and without; needs Python 3, a JDK 17 and Maven
+	python3 -m venv bin/examples-python && bin/examples-python/bin/pip -q install 'confluent-kafka>=2.6,<3'
+	mvn -q -B -f examples/no-transaction/pom.xml dependency:build-classpath -Dmdep.outputFile=$(CURDIR)/bin/examples.classpath
+	cd examples && $(GO) test -count=1 -timeout 2h -parallel 4 -v . -runs $(EXAMPLE_RUNS) \
+		-python $(CURDIR)/bin/examples-python/bin/python -classpath "$$(cat $(CURDIR)/bin/examples.classpath)"
+
 against-kafka: ## the tests of simrun --real --against kafka; needs a JDK 17 and Maven
 	$(GO) test -tags jvm -count=1 -timeout 30m -run 'OnKafka' ./scenarios/real
 

@@ -1,0 +1,146 @@
+// Package examples runs each example under simrun exec, with its bug and without.
+package examples
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	runs      = flag.Int("runs", 1, "how many seeds each version runs with")
+	python    = flag.String("python", "", "a Python that has confluent-kafka; without it the Python examples are skipped")
+	classpath = flag.String("classpath", "", "the jars of Kafka's Java client; without them the Java example is skipped")
+)
+
+var examples = []struct {
+	name    string
+	command func(t *testing.T, dir string) []string
+	finding string // the kind in result.json
+	names   string // what its text must say
+}{
+	{"commit-before-processing", goProgram, "committed_not_processed", "commits before processing"},
+	{"retry-without-idempotence", goProgram, "duplicated_by_retry", "retry without idempotence"},
+	{"ignored-revocation", goProgram, "repeated_after_revocation", "ignores a revocation"},
+	{"auto-commit", pythonProgram, "committed_not_processed", "Auto-commit with asynchronous work"},
+	{"offset-reset-latest", pythonProgram, "skipped_by_reset", "auto.offset.reset=latest"},
+	{"no-transaction", javaProgram, "repeated_after_crash", "read-process-write without a transaction"},
+}
+
+// Goal: each bug is found and named in at least 19 of 20 runs, and each fixed version passes every run.
+func TestExamples(t *testing.T) {
+	simrun := filepath.Join(t.TempDir(), "simrun")
+	build(t, "..", "go", "build", "-o", simrun, "./cmd/simrun")
+	t.Run("docs", func(t *testing.T) { t.Parallel(); followPage(t, simrun) })
+	for _, x := range examples {
+		t.Run(x.name, func(t *testing.T) {
+			t.Parallel()
+			command := x.command(t, x.name)
+			t.Run("bug", func(t *testing.T) {
+				t.Parallel()
+				count(t, simrun, x.name, command, *runs, *runs-*runs/20, func(r result) bool {
+					return r.Verdict == "fail" && slices.ContainsFunc(r.Program.Findings, func(f finding) bool {
+						return f.Kind == x.finding && f.Severity == "fail" && strings.Contains(f.Text, x.names)
+					})
+				})
+			})
+			t.Run("fixed", func(t *testing.T) {
+				t.Parallel()
+				count(t, simrun, x.name, append(slices.Clip(command), "--fixed"), *runs, *runs, func(r result) bool { return r.Verdict == "pass" })
+			})
+		})
+	}
+}
+
+// followPage does what "Find a bug" in docs/test-your-own-service.md says.
+func followPage(t *testing.T, simrun string) {
+	dir := t.TempDir()
+	command := pythonProgram(t, dir)
+	page, err := os.ReadFile("../docs/test-your-own-service.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	block := func(language string) string {
+		_, rest, _ := strings.Cut(string(page), "```"+language+"\n")
+		text, _, _ := strings.Cut(rest, "\n```")
+		return text
+	}
+	run := func(program []string, scenario, verdict, kind string) {
+		for name, text := range map[string]string{"main.py": strings.Join(program, "\n"), "scenario.yaml": scenario} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		count(t, simrun, dir, command, 1, 1, func(r result) bool {
+			return r.Verdict == verdict && (kind == "" || slices.ContainsFunc(r.Program.Findings, func(f finding) bool { return f.Kind == kind }))
+		})
+	}
+	program, scenario := strings.Split(block("python"), "\n"), block("yaml")
+	run(program, scenario, "fail", "committed_not_processed")
+	slices.Reverse(program[len(program)-2:])
+	run(program, scenario, "pass", "")
+	run(program, strings.Replace(scenario, "after_commit", "before_commit", 1), "pass", "repeated_after_crash")
+}
+
+type result struct {
+	Verdict string
+	Program struct{ Findings []finding }
+}
+
+type finding struct{ Kind, Severity, Text string }
+
+// count runs a command with each seed, and fails unless enough results are as expected.
+func count(t *testing.T, simrun, dir string, command []string, runs, want int, expected func(result) bool) {
+	got := 0
+	for seed := 1; seed <= runs; seed++ {
+		out := t.TempDir()
+		args := []string{"exec", "--seed", fmt.Sprint(seed), "--out", out, filepath.Join(dir, "scenario.yaml"), "--"}
+		output, _ := exec.CommandContext(t.Context(), simrun, append(args, command...)...).CombinedOutput() // result.json has the verdict
+		var r result
+		text, err := os.ReadFile(filepath.Join(out, "result.json"))
+		if err == nil && json.Unmarshal(text, &r) == nil && expected(r) {
+			got++
+		} else {
+			t.Logf("seed %d:\n%s", seed, output)
+		}
+	}
+	if t.Logf("%d of %d runs as expected", got, runs); got < want {
+		t.Errorf("want at least %d", want)
+	}
+}
+
+func build(t *testing.T, dir string, command ...string) {
+	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
+	cmd.Dir = dir
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, output)
+	}
+}
+
+func goProgram(t *testing.T, dir string) []string {
+	program := filepath.Join(t.TempDir(), dir)
+	build(t, dir, "go", "build", "-o", program)
+	return []string{program}
+}
+
+func pythonProgram(t *testing.T, dir string) []string {
+	if *python == "" {
+		t.Skip("needs -python: run make examples")
+	}
+	return []string{*python, filepath.Join(dir, "main.py")}
+}
+
+func javaProgram(t *testing.T, dir string) []string {
+	if *classpath == "" {
+		t.Skip("needs -classpath: run make examples")
+	}
+	classes := t.TempDir()
+	build(t, dir, "javac", "-cp", *classpath, "-d", classes, "Invoicer.java")
+	return []string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classes + string(os.PathListSeparator) + *classpath, "Invoicer"}
+}
