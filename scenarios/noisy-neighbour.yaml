@@ -6,7 +6,6 @@ duration: 2m
 settle: 30s
 
 cluster:
-  behavior: windtunnel # under apache-kafka these three tenants cost the shop little even without quotas
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers: { per_zone: 1 }
@@ -33,10 +32,10 @@ workload:
       message_size: 512B
       config: { acks: all, enable.idempotence: true, request.timeout.ms: 5000 }
     - name: tenant
-      count: 3
+      count: 6
       topic: clicks
       executor: constant-vus
-      vus: 300
+      vus: 600
       config: { acks: all, enable.idempotence: true, request.timeout.ms: 5000 }
   consumers:
     - name: billing
@@ -58,11 +57,12 @@ expect:
   recovery: 15s
   during_fault:
     under_min_isr_time: "max<=0s"
-  thresholds: # without the quotas the shop's p99 is 140ms, and 275ms end to end
-    produce_latency: { shop: "p99<90ms" }
-    e2e_latency: { billing: "p99<150ms" }
-    produce_throughput: { tenant: [">=500kB", "<=1MB"] }
-    fetch_throughput: { reports: [">=500kB", "<=1MB"] }
+  # Without the quotas the shop's p95 is about 300ms. Its p99 is high even with them: a quota lets the first burst through.
+  thresholds:
+    produce_latency: { shop: "p95<60ms" }
+    e2e_latency: { billing: "p95<100ms" }
+    produce_throughput: { tenant: [">=500kB", "<=1100kB"] }
+    fetch_throughput: { reports: [">=500kB", "<=1100kB"] }
     produce_throttle_time: { tenant: "max>0s", shop: "max<=0s" }
     fetch_throttle_time: { reports: "max>0s", billing: "max<=0s" }
     isr_shrinks: "==0"

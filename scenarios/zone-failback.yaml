@@ -7,7 +7,6 @@ duration: 4m
 settle: 30s
 
 cluster:
-  behavior: windtunnel # the thresholds below are those of this behavior
   zones: [a, b, c]
   controllers: { per_zone: 1 }
   brokers:

@@ -29,7 +29,7 @@ func TestAllReadKnowsNoExcuse(t *testing.T) {
 		"overtaken by an operator": {func(s *scenarios.Scenario) {
 			s.Workload.Consumers[0].Pauses = away
 			s.Timeline = append(s.Timeline, scenarios.Event{At: 20 * time.Second, Operator: "delete_records", Partition: "orders/0", Offset: -1})
-		}, "delete_records had taken them away"},
+		}, "delete_records had deleted them"},
 		"overtaken by retention": {func(s *scenarios.Scenario) { s.Workload.Consumers[0].Pauses = away }, "retention had deleted them"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -47,15 +47,15 @@ func TestShareGroupsAreJudged(t *testing.T) {
 		said  string
 	}{
 		"none":                {func(*run) {}, ""},
-		"delivered when done": {func(r *run) { acquired(r, 0, 0) }, "the claim accepted_once was violated"},
+		"delivered when done": {func(r *run) { acquired(r, 0, 0) }, "the guarantee accepted_once was violated"},
 		"given to two": {func(r *run) {
 			acquired(r, 0, 1<<40)
 			acquired(r, 1, 1<<40)
 			r.Observer.Continued(0, r.Leader(history.At(0, 0)).LeaderID(), 0, r.World.Now()+1)
-		}, "the claim single_holder was violated"},
+		}, "the guarantee single_holder was violated"},
 		"delivered without end": {func(r *run) {
 			r.Observer.Acquired(&client.Acquired{First: 1 << 40, Last: 1 << 40, DeliveryCount: 6})
-		}, "the claim delivery_counts was violated"},
+		}, "the guarantee delivery_counts was violated"},
 		"never given to anybody": {func(r *run) {
 			part := r.History.Partition(history.At(0, 0))
 			part.AckedEnd = part.SeenEnd + 3
@@ -63,7 +63,7 @@ func TestShareGroupsAreJudged(t *testing.T) {
 		}, "skipped-by-group"},
 		"not done with": {func(r *run) {
 			r.History.Partition(history.At(0, 0)).AckedEnd = r.History.Partition(history.At(0, 0)).SeenEnd + 1
-		}, "the claim all_read was violated"},
+		}, "the guarantee all_read was violated"},
 	} {
 		for _, committed := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/%v", name, committed), func(t *testing.T) {

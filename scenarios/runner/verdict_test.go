@@ -149,23 +149,23 @@ var flaws = []struct {
 	{"a group goes on where it stands", "", func(r *run) { passOver(r, 0) }, reports.Pass, ""},
 	{"an acknowledged record is nowhere", "", sendUnseen, reports.Fail, "lost-ack"},
 	{"two records at one place", "", readOther, reports.Fail, "inconsistent-offset"},
-	{"phantoms", "{ safety: [no_phantom_reads] }", cutDelivered, reports.Fail, "the claim no_phantom_reads was violated"},
+	{"phantoms", "{ safety: [no_phantom_reads] }", cutDelivered, reports.Fail, "the guarantee no_phantom_reads was violated"},
 	{"a phantom handed out late", "{ safety: [no_phantom_reads] }", func(r *run) { r.History.Counts.Phantoms = 1 }, reports.Fail,
-		"the claim no_phantom_reads was violated"},
+		"the guarantee no_phantom_reads was violated"},
 	{"not all read", "{ safety: [all_read] }", func(r *run) { r.History.Groups[0].Partitions[0][0].Frontier-- }, reports.Fail,
-		"the claim all_read was violated"},
-	{"loss that no election explains", "{ loss: predicted }", sendUnseen, reports.Fail, "0 acknowledged records must have been lost by the elections, and 1 were"},
+		"the guarantee all_read was violated"},
+	{"loss that no election explains", "{ loss: predicted }", sendUnseen, reports.Fail, "explain the loss of 0 acknowledged records, but 1 were lost"},
 	{"predicted loss that is not there", "{ loss: predicted }", func(r *run) {
 		r.evidence.Inside = predictedLoss{r.Cluster, 3}
-	}, reports.Fail, "3 acknowledged records must have been lost by the elections, and 0 were"},
+	}, reports.Fail, "explain the loss of 3 acknowledged records, but 0 were lost"},
 	{"permitted and predicted loss where none is expected", "", func(r *run) {
 		sendUnseen(r)
 		r.evidence.Inside = predictedLoss{r.Cluster, 1}
 		r.History.Guarantees[0].Made = false // no_lost_acks
 	}, reports.Fail, "1 acknowledged records were lost, the scenario expects none"},
 	{"no loss where some is meant", "{ loss: some }", func(*run) {}, reports.Inconclusive, "no acknowledged record was lost"},
-	{"a claim that is not to be had", "{ safety: [no_lost_acks] }", func(r *run) { r.History.Guarantees[0].Made = false }, reports.Inconclusive, "does not allow to claim"},
-	{"too few delivered", "{ minimums: { delivered: 1000000 } }", func(*run) {}, reports.Inconclusive, "records were delivered, the scenario asks for 1000000"},
+	{"a claim that is not to be had", "{ safety: [no_lost_acks] }", func(r *run) { r.History.Guarantees[0].Made = false }, reports.Inconclusive, "does not apply to this configuration"},
+	{"too few delivered", "{ minimums: { delivered: 1000000 } }", func(*run) {}, reports.Inconclusive, "records were delivered, and expect.minimums requires 1000000"},
 	{"too few elections", "{ minimums: { elections: 9 } }", func(*run) {}, reports.Inconclusive, "leaders were elected"},
 	{"too few rebalances", "{ minimums: { rebalances: 1000 } }", func(*run) {}, reports.Inconclusive, "rebalances were completed"},
 	{"nothing compacted", "", func(r *run) { r.Scenario.Expect.Minimums.Compacted = 1 }, reports.Inconclusive, "records were compacted away"},
@@ -193,10 +193,10 @@ var flaws = []struct {
 	{"a partition was not read to its end", "", func(r *run) {
 		r.History.Checkers.Log.Invoke(lin.Partition{Topic: 0, Index: 99}, lin.NewBatchID(99, 1), 1, true, r.History.Event())
 	}, reports.Inconclusive, "orders-99 could not be verified: the final read did not finish"},
-	{"nobody was looked at from inside", "", func(r *run) {
+	{"no invariant was checked", "", func(r *run) {
 		r.Invariants = r.NewInvariants()
 	},
-		reports.Inconclusive, "no replica was ever looked at"},
+		reports.Inconclusive, "the invariants of no replica were checked"},
 	{"a run that was cut short", "", func(r *run) { r.evidence.Partial = true }, reports.Inconclusive, "the run was interrupted"},
 }
 

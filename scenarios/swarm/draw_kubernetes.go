@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -19,6 +20,10 @@ func (d *drawer) kubernetes() {
 	if !d.often("advertised addresses", 8) {
 		set(&c.Brokers.Config, "advertised.listeners", "PLAINTEXT://POD_IP:9092")
 	}
+}
+
+func (d *drawer) advertisesAddresses() bool {
+	return slices.ContainsFunc(d.s.Cluster.Brokers.Config, func(kv scenarios.KV) bool { return kv.Name == "advertised.listeners" })
 }
 
 // restartOptions draws how nodes return from a restart, which is no later than an event of this length would end.

@@ -173,7 +173,8 @@ func (d *drawer) verb(e *scenarios.Event, verb string) {
 		}
 	case "dns":
 		e.Target = d.target()
-		if e.Fail = d.flip("lookups fail"); !e.Fail {
+		// A broker that advertises its address keeps the old one until it restarts, so nothing could reach it again.
+		if e.Fail = d.flip("lookups fail") || d.advertisesAddresses(); !e.Fail {
 			e.ChangeIP, e.For = true, 0
 		}
 	case "stress":

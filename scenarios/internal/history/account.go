@@ -77,7 +77,7 @@ type sentRecords struct {
 func (h *History) Account(g *Group, log *lin.Report) (sum reports.Account, mismatches []string) {
 	for _, checked := range log.Partitions {
 		at, t := checked.Name, &h.Topics[checked.Name.Topic]
-		if !g.Subscribed[at.Topic] || h.Scenario.HoldsLetters(t.Name) {
+		if !g.Subscribed[at.Topic] || int(at.Index) >= len(t.Partitions) || h.Scenario.HoldsLetters(t.Name) {
 			continue
 		}
 		p := h.Partition(at)

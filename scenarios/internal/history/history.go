@@ -310,7 +310,7 @@ func (h *History) Found(kind string, p lin.Partition, offset int64, text string)
 
 // Corrupt records that a reader received a record that differs from what was sent.
 func (h *History) Corrupt(reader int32, p lin.Partition, offset int64, what string) {
-	h.Found(CorruptRecord, p, offset, fmt.Sprintf("%s got %s", h.ReaderName(reader), what))
+	h.Found(CorruptRecord, p, offset, fmt.Sprintf("%s received %s", h.ReaderName(reader), what))
 }
 
 // Close ends the measurement of all stalls. A group that is meant to be stopped waits for nothing, and neither

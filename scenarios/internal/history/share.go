@@ -105,7 +105,7 @@ func (h *History) CheckShareGroups() {
 			}
 			check := func(from, to int64) {
 				if first, count := h.Checkers.Shares.Missing(g.Key(at), from, to); count > 0 {
-					h.Found(SkippedByGroup, at, first, fmt.Sprintf("group %s was given records up to %d, and nobody in it %d of those from %d on", g.Name, end, count, first))
+					h.Found(SkippedByGroup, at, first, fmt.Sprintf("group %s received records up to offset %d, but no member received %d of those from offset %d on", g.Name, end, count, first))
 				}
 			}
 			if g.ReadCommitted {

@@ -97,13 +97,13 @@ func (h *History) Skipped(g *Group) (p reports.PassedOver) {
 				markers := h.Checkers.Transactions.Markers(At(t, i), x.From, x.To)
 				switch p.Records += x.To - x.From - markers; {
 				case s.isCarried(x.To):
-					p.Why = "its consumers went on where they had been in the deleted topic of that name"
+					p.Why = "its consumers continued at their offsets from the deleted topic of that name"
 				case x.To == s.byOperator:
 					p.Why = "reset_offsets took it to a later offset"
 				case x.To > s.to && x.To <= g.Partitions[t][i].Frontier && h.Topics[t].Partitions[i].Truncation.At > 0:
 					p.Why = "the partition lost records, and new ones took offsets that the group had already passed"
 				case g.Earliest && x.To <= h.Topics[t].Partitions[i].Deleted:
-					p.Why = "delete_records had taken them away"
+					p.Why = "delete_records had deleted them"
 				case !g.Earliest && x.From < h.Topics[t].Partitions[i].LogStart && x.From > 0:
 					p.Why = "its next record had been deleted, and auto.offset.reset took it to a later offset"
 				}

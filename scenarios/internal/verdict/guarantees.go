@@ -21,7 +21,7 @@ var needInside = []string{
 func (d *decision) withdrawGuarantees() {
 	for i := range d.History.Guarantees {
 		if c := &d.History.Guarantees[i]; d.History.AnyReissued() && c.Name == lin.ClaimNoDivergentReplicas {
-			c.Made, c.Why = false, "A coordinator had lost what it had acknowledged and gave a producer an epoch again, in which records may be taken for older ones."
+			c.Made, c.Why = false, "A coordinator lost its state and granted a producer the same epoch twice, so a broker may treat new batches as duplicates."
 		}
 	}
 }
@@ -33,7 +33,7 @@ func (d *decision) checkGuarantees() {
 	for _, c := range h.Guarantees {
 		why := c.Why
 		if n := h.Counts.FencedMembers; n > 0 && c.Name == lin.ClaimSingleOwner {
-			why += fmt.Sprintf(" %d static members were fenced by a coordinator that knew them by other ids, and stopped.", n)
+			why += fmt.Sprintf(" The coordinator fenced %d static members because it knew them by other member ids, and they stopped.", n)
 		}
 		// A record that compaction should have kept is lost too, though its finding names another guarantee.
 		lost := c.Name == lin.ClaimNoLostAcks && c.Made && d.log.Lost > d.log.PermittedLost && h.Guarantees.MadeOfAll(c.Name)
@@ -47,7 +47,7 @@ func (d *decision) checkGuarantees() {
 			res.Claims = append(res.Claims, d.allRead())
 		}
 		if !slices.ContainsFunc(res.Claims, func(c reports.Claim) bool { return c.Name == name && c.Made }) {
-			d.doubt(reports.GuaranteeUnavailable, "the scenario expects "+name+", which its configuration does not allow to claim")
+			d.doubt(reports.GuaranteeUnavailable, "expect.safety names "+name+", but that guarantee does not apply to this configuration")
 		}
 	}
 	if d.Inside == nil {
@@ -95,9 +95,9 @@ func (d *decision) allRead() reports.Claim {
 	for _, g := range d.History.Groups {
 		left += d.History.Unread(g)
 	}
-	why := []string{fmt.Sprintf("Every acknowledged record is delivered to every group by the end; %d were still to be read", left)}
+	why := []string{fmt.Sprintf("Every acknowledged record is delivered to every group by the end; %d were unread", left)}
 	for _, p := range d.result.PassedOver {
-		why = append(why, fmt.Sprintf("group %s was never given %d, because %s", p.Group, p.Records, p.Why))
+		why = append(why, fmt.Sprintf("group %s skipped %d, because %s", p.Group, p.Records, p.Why))
 	}
 	held := left == 0 || d.Partial // an interrupted run might still have read them
 	return reports.Claim{Name: allRead, Made: true, Held: held && len(d.result.PassedOver) == 0, Why: strings.Join(why, "; ") + "."}

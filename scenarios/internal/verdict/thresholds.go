@@ -35,7 +35,7 @@ func (d *decision) checkThresholds() {
 			d.result.Thresholds = append(d.result.Thresholds, d.recovery(r))
 		}
 	}
-	for source, why := range []string{metric.Timing: "here one machine stands for a cluster", metric.Inside: "only the simulator measures these"} {
+	for source, why := range []string{metric.Timing: "their timing would be that of one machine, not of a cluster", metric.Inside: "only the simulator measures these"} {
 		if names := slices.Compact(skipped[metric.Source(source)]); len(names) > 0 {
 			d.notChecked("the thresholds " + strings.Join(names, ", ") + ": " + why + ".")
 		}
@@ -49,7 +49,7 @@ func (d *decision) threshold(a *scenarios.Assertion, period history.Period) repo
 	t := reports.Threshold{Name: a.String(), Phase: string(period)}
 	v := d.Sampler.Measure(a, period, d.result)
 	if !v.Known {
-		t.Measured, t.Why, t.Undecided = "nothing", "nothing of it happened in that time, so nothing is proved", d.Partial
+		t.Measured, t.Why, t.Undecided = "nothing", "there was nothing to measure in that period, so the threshold proves nothing", d.Partial
 		return t
 	}
 	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where

@@ -145,7 +145,7 @@ func (d *decision) conclude() {
 	}
 	for _, c := range res.Claims {
 		if c.Made && !c.Held {
-			d.fail(reports.GuaranteeViolated, "the claim "+c.Name+" was violated")
+			d.fail(reports.GuaranteeViolated, "the guarantee "+c.Name+" was violated")
 		}
 	}
 	if text := fidelity.Summary(res.Anomalies); text != "" {
@@ -157,7 +157,7 @@ func (d *decision) conclude() {
 		}
 	}
 	if len(d.failures) == 0 && len(res.Anomalies) > 0 { // nothing that a client could see, yet
-		d.fail(reports.InvariantViolated, "what must hold under every configuration did not: "+strings.TrimPrefix(res.Anomalies[0].Kind, "invariant: "))
+		d.fail(reports.InvariantViolated, "an invariant was violated: "+strings.TrimPrefix(res.Anomalies[0].Kind, "invariant: "))
 	}
 	d.doubts = append(slices.Compact(d.doubts), d.Timeline...) // porcupine repeats itself for each partition
 	for _, text := range d.log.Inconclusive {
@@ -195,7 +195,7 @@ func (d *decision) checkMinimums() {
 	h, m := d.History, &d.History.Scenario.Expect.Minimums
 	least := func(kind reports.ReasonKind, what string, have, want int64) {
 		if have < want {
-			d.doubt(kind, fmt.Sprintf("only %d %s, the scenario asks for %d: the run proves nothing", have, what, want))
+			d.doubt(kind, fmt.Sprintf("only %d %s, and expect.minimums requires %d, so the run proves nothing", have, what, want))
 		}
 	}
 	least(reports.MinimumNotReached, "records were acknowledged", h.Counts.Acked, m.Acked)
