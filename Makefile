@@ -102,6 +102,13 @@ bench: ## speed, memory and allocations of whole runs, a minute or two
 bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
 	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
 
+.PHONY: bench-kafkatest test-kafkatest
+bench-kafkatest: ## the start of a cluster inside a test, beside kfake's, and ten virtual minutes with a zone outage
+	$(GO) test -run '^$$' -bench . -benchtime 5x ./scenarios/kafkatest
+
+test-kafkatest: ## the package kafkatest with the race detector, and its tests that need franz-go's build tag
+	$(GO) test -race -tags synctests ./scenarios/kafkatest -rapid.checks=3 $(ARGS)
+
 bench-packages: ## what single packages cost
 	$(GO) test -run '^$$' -bench . -benchmem $$($(GO) list ./... | grep -v /bench$$)
 

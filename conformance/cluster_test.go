@@ -121,9 +121,13 @@ type library struct {
 func testLibrary(t *testing.T, l library) {
 	t.Helper()
 	c := startCluster(t)
+	l.run(t, c.bootstrap, records, func(index int) { c.kill(t, index) })
+}
+
+func (l library) run(t *testing.T, bootstrap []string, records int, kill func(index int)) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	if err := l.create(ctx, c.bootstrap); err != nil {
+	if err := l.create(ctx, bootstrap); err != nil {
 		t.Fatalf("create the topic: %v", err)
 	}
 	values := make(chan string)
@@ -131,7 +135,7 @@ func testLibrary(t *testing.T, l library) {
 		defer close(values)
 		for i := range records {
 			if i == records/2 {
-				c.kill(t, 0)
+				kill(0)
 			}
 			select {
 			case values <- fmt.Sprintf("record %d", i):
@@ -141,7 +145,7 @@ func testLibrary(t *testing.T, l library) {
 		}
 	}()
 	acked := make(map[string]bool)
-	if err := l.produce(ctx, c.bootstrap, values, func(v string) { acked[v] = true }); err != nil {
+	if err := l.produce(ctx, bootstrap, values, func(v string) { acked[v] = true }); err != nil {
 		t.Fatalf("produce: %v", err)
 	}
 	if len(acked) != records {
@@ -149,12 +153,12 @@ func testLibrary(t *testing.T, l library) {
 	}
 	seen := make(map[string]bool)
 	killed := false
-	err := l.consume(ctx, c.bootstrap, func(v string) bool {
+	err := l.consume(ctx, bootstrap, func(v string) bool {
 		seen[v] = true
 		delete(acked, v)
 		if len(seen) > records/2 && !killed {
 			killed = true
-			c.kill(t, 1)
+			kill(1)
 		}
 		return len(acked) == 0
 	})

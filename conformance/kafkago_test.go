@@ -11,8 +11,10 @@ import (
 // failedCommitsMax is more commits than one killed broker can make fail.
 const failedCommitsMax = 10
 
-func TestKafkaGo(t *testing.T) {
-	testLibrary(t, library{
+func TestKafkaGo(t *testing.T) { testLibrary(t, kafkaGoLibrary()) }
+
+func kafkaGoLibrary() library {
+	return library{
 		create: func(ctx context.Context, bootstrap []string) error {
 			c := &kafka.Client{Addr: kafka.TCP(bootstrap...)}
 			resp, err := c.CreateTopics(ctx, &kafka.CreateTopicsRequest{
@@ -68,5 +70,5 @@ func TestKafkaGo(t *testing.T) {
 				}
 			}
 		},
-	})
+	}
 }

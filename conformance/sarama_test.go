@@ -9,14 +9,16 @@ import (
 	"github.com/IBM/sarama"
 )
 
-func TestSarama(t *testing.T) {
+func TestSarama(t *testing.T) { testLibrary(t, saramaLibrary()) }
+
+func saramaLibrary() library {
 	cfg := sarama.NewConfig()
 	cfg.Version = sarama.V3_6_0_0
 	cfg.Producer.RequiredAcks, cfg.Producer.Idempotent, cfg.Net.MaxOpenRequests = sarama.WaitForAll, true, 1
 	cfg.Producer.Return.Successes, cfg.Producer.Return.Errors = true, true
 	cfg.Producer.Retry.Max, cfg.Producer.Retry.Backoff = 100, 100*time.Millisecond
 	cfg.Consumer.Offsets.Initial = sarama.OffsetOldest
-	testLibrary(t, library{
+	return library{
 		create: func(_ context.Context, bootstrap []string) error {
 			admin, err := sarama.NewClusterAdmin(bootstrap, cfg)
 			if err != nil {
@@ -30,10 +32,13 @@ func TestSarama(t *testing.T) {
 			if err != nil {
 				return err
 			}
+			var undecided sync.WaitGroup
 			go func() {
 				for v := range values {
+					undecided.Add(1)
 					p.Input() <- &sarama.ProducerMessage{Topic: topic, Value: sarama.StringEncoder(v)}
 				}
+				undecided.Wait() // a producer that is closing fails some of its retries
 				p.AsyncClose()
 			}()
 			var failed error
@@ -41,11 +46,13 @@ func TestSarama(t *testing.T) {
 			errs.Go(func() {
 				for e := range p.Errors() {
 					failed = e
+					undecided.Done()
 				}
 			})
 			for m := range p.Successes() {
 				v, _ := m.Value.Encode() // of a string
 				acked(string(v))
+				undecided.Done()
 			}
 			errs.Wait()
 			return failed
@@ -69,7 +76,7 @@ func TestSarama(t *testing.T) {
 			}
 			return nil
 		},
-	})
+	}
 }
 
 type saramaHandler struct {

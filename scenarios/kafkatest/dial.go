@@ -1,0 +1,106 @@
+package kafkatest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// dialTimeout is that of franz-go's own dialer and of Java's clients. Dial replaces the dialer, and with it the time-out.
+const dialTimeout = 10 * time.Second
+
+// Dial connects to the broker at one of [Cluster.Addrs] in memory, without a socket. Clients in a synctest bubble must
+// use it, for example through franz-go's kgo.Dialer(c.Dial). It works outside a bubble too, and gives up after 10 s.
+func (c *Cluster) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	return c.dial(ctx, c.clients, network, addr)
+}
+
+func (c *Cluster) dial(ctx context.Context, r *relay, network, addr string) (net.Conn, error) {
+	fail := func(err error) (net.Conn, error) {
+		return nil, &net.OpError{Op: "dial", Net: network, Addr: address(addr), Err: err}
+	}
+	broker := slices.Index(c.addrs, addr)
+	if broker < 0 {
+		return fail(fmt.Errorf("not a broker of this cluster, which has %s", strings.Join(c.addrs, ", ")))
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	ours, theirs := net.Pipe()
+	c.lock()
+	defer c.unlock()
+	conn := c.connect(r, broker, ours)
+	if conn == nil {
+		return fail(errRefused)
+	}
+	defer context.AfterFunc(ctx, func() {
+		c.lock()
+		defer c.unlock()
+		conn.changed.Broadcast()
+	})()
+	conn.wait(func() bool { return conn.link.state != linkDialing || ctx.Err() != nil })
+	switch conn.link.state {
+	case linkOpen:
+		return &pipe{Conn: theirs, remote: address(addr)}, nil
+	case linkDialing:
+		r.close(conn.link)
+		return fail(ctx.Err())
+	}
+	return fail(errRefused)
+}
+
+var errRefused = os.NewSyscallError("connect", syscall.ECONNREFUSED)
+
+// address is a host and a port.
+type address string
+
+func (address) Network() string  { return "tcp" }
+func (a address) String() string { return string(a) }
+
+// pipe is a net.Pipe with the addresses and errors of a TCP connection. Clients decide by the error whether to retry.
+type pipe struct {
+	net.Conn
+	remote address
+	closed atomic.Bool
+}
+
+func (p *pipe) LocalAddr() net.Addr  { return address("127.0.0.1:0") }
+func (p *pipe) RemoteAddr() net.Addr { return p.remote }
+
+func (p *pipe) Close() error {
+	p.closed.Store(true)
+	return p.Conn.Close()
+}
+
+func (p *pipe) Read(b []byte) (int, error) {
+	n, err := p.Conn.Read(b)
+	return n, p.translate("read", err)
+}
+
+func (p *pipe) Write(b []byte) (int, error) {
+	n, err := p.Conn.Write(b)
+	return n, p.translate("write", err)
+}
+
+func (p *pipe) translate(op string, err error) error {
+	if !errors.Is(err, io.ErrClosedPipe) {
+		return err
+	}
+	if err = net.ErrClosed; !p.closed.Load() {
+		err = os.NewSyscallError(op, syscall.EPIPE)
+	}
+	return &net.OpError{Op: op, Net: "tcp", Addr: p.remote, Err: err}
+}
+
+// A socket takes deadlines after its peer has closed, and net.Pipe does not. The next read or write reports the close.
+
+func (p *pipe) SetDeadline(t time.Time) error      { _ = p.Conn.SetDeadline(t); return nil }
+func (p *pipe) SetReadDeadline(t time.Time) error  { _ = p.Conn.SetReadDeadline(t); return nil }
+func (p *pipe) SetWriteDeadline(t time.Time) error { _ = p.Conn.SetWriteDeadline(t); return nil }
