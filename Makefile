@@ -99,6 +99,10 @@ fuzz: ## each fuzz target for FUZZTIME
 bench: ## speed, memory and allocations of whole runs, a minute or two
 	$(GO) test -run '^$$' -bench '^Benchmark(Smoke|Idle|Batches|Singles|Memory|Allocations)$$' -benchtime 1x ./bench
 
+.PHONY: bench-scale
+bench-scale: ## 1/20 scale models beside the full runs of three capacity-bound scenarios
+	$(GO) test -run '^$$' -bench ScaleModels -benchtime 1x ./scenarios/runner
+
 bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
 	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
 

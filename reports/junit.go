@@ -92,6 +92,9 @@ func (s *junitSuite) add(r *Result) {
 	}
 	s.seconds += seconds
 	class := fmt.Sprintf("%s.seed-%d", r.Scenario, r.Seed)
+	if r.Scale > 1 {
+		class += fmt.Sprintf(".scale-1-%d", r.Scale)
+	}
 	blank := junitCase{Class: class, File: r.File, Time: junitTime(0)}
 
 	run := blank

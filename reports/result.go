@@ -46,6 +46,9 @@ type Result struct {
 	// Timeline is nil for a real run.
 	Timeline *Timeline `json:"timeline,omitempty"`
 
+	// Scale is the N of a 1/N scale model, whose counts of records and bytes are the model's; 0 at full size.
+	Scale int64 `json:"scale,omitempty"`
+
 	// Fidelity is nil for a real run.
 	Fidelity *Fidelity `json:"fidelity,omitempty"`
 

@@ -64,6 +64,9 @@ func Line(r *Result, color bool) string {
 	if r.Partial {
 		fact = join("partial", fact)
 	}
+	if r.Scale > 1 {
+		fact = join(ScaleText(r.Scale), fact)
+	}
 	what = pad(what, 28)
 	fact = ellipsis(fact, columnsMax-len("INCONCLUSIVE")-2-textWidth(what)-2)
 	return t.paint(r.Verdict.mark().style, ellipsis(clean(word), len("INCONCLUSIVE"))) +
@@ -74,10 +77,16 @@ func (t *terminal) verdict(r *Result) {
 	s := r.Verdict.mark().style
 	word := ellipsis(clean(strings.ToUpper(string(r.Verdict))), 20)
 	seed := "seed " + SeedText(r.Seed)
+	if r.Scale > 1 {
+		seed = ScaleText(r.Scale) + "  " + seed
+	}
 	name := ellipsis(clean(r.Scenario), columnsMax-textWidth(word)-textWidth(seed)-4)
 	t.line(t.paint(s, t.paint(bold, word)), "  ", t.paint(bold, name), "  ", seed)
 	if r.Description != "" {
 		t.hang("", 0, dim, clean(r.Description))
+	}
+	if r.Scale > 1 {
+		t.hang("", 0, yellow, r.ScaleNote())
 	}
 	if len(r.KnownBugs) > 0 {
 		t.hang("", 0, yellow, "The broker runs with these bugs switched on: "+clean(strings.Join(r.KnownBugs, ", ")))

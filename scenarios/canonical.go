@@ -38,6 +38,7 @@ func (n *node) put(key, value *node) { n.keys, n.values = append(n.keys, key), a
 // keySynonyms are other names that people use for a key.
 var keySynonyms = map[reflect.Type]map[string]string{
 	reflect.TypeFor[Consumer](): {"topics": "topic", "groupid": "group"},
+	reflect.TypeFor[Producer](): {"topics": "topic"},
 }
 
 // defaultsTypes are the entries that the top-level key defaults can complete.

@@ -54,6 +54,7 @@ func (l *loader) check(s *Scenario) {
 		}
 		s.Settle = 2 * time.Duration(longest) * time.Millisecond
 	}
+	l.step("scale", func() *Error { return l.checkScale(s) }, "workload")
 	l.step("", func() *Error { return l.checkClaims(s) })
 }
 

@@ -132,7 +132,16 @@ func (s *Scenario) lacks(need readerNeed) string {
 
 // written tells whether a producer or a copier writes a topic.
 func (s *Scenario) written(topic string) bool {
-	return slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return p.Topic == topic }) || s.copied(topic)
+	return s.produced(topic) || s.copied(topic)
+}
+
+func (s *Scenario) produced(topic string) bool {
+	for i := range s.Workload.Producers {
+		if s.Workload.Producers[i].Writes(topic) {
+			return true
+		}
+	}
+	return false
 }
 
 // ReadsWhatIsWritten tells whether records reach a consumer.
@@ -189,7 +198,7 @@ func (s *Scenario) OffersMost() (records float64) {
 			fastest = max(fastest, rate(stage.Target))
 		}
 		switch p.Executor {
-		case "constant-vus":
+		case "constant-vus", ExecutorReplay:
 			return math.Inf(1)
 		case "shared-iterations":
 			records += float64(p.Records)

@@ -26,6 +26,7 @@ var executors = []choice{
 	{"ramping-arrival-rate", []string{"rate", "stages"}, []string{"for"}},
 	{"constant-vus", []string{"vus"}, []string{"think_time", "for"}},
 	{"shared-iterations", []string{"records"}, []string{"vus"}},
+	{ExecutorReplay, []string{"trace"}, []string{"speed", "loop", "for"}},
 }
 
 var distributions = []choice{
@@ -64,19 +65,18 @@ func (l *loader) checkProducers(s *Scenario) {
 		if !l.checkClients(s, clientEntry{p.Name, p.Zone, p.Count}, path, &clients) {
 			continue
 		}
-		var topic *Topic
 		var err *Error
-		l.step(path+"/topic", func() *Error { topic, err = l.topic(s, p.Topic, path+"/topic"); return err })
+		l.step(path+"/topic", func() *Error { return l.checkProducerTopics(s, p, path) }, path+"/?")
 		l.step(path+"/executor", func() *Error { return l.checkLoad(s, p, path) }, below(path, loadKeys)...)
 		l.step(path+"/keys", func() *Error { return l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys") })
 		p.Settings, err = parseProperties(l, path+"/config", p.Config, clientconfig.ParseProducer)
 		l.report(path+"/config", err)
-		l.step(path, func() *Error { return l.checkRecords(s, p, topic, path) }, "cluster")
+		l.step(path, func() *Error { return l.checkEachTopic(s, p, path) }, "cluster")
 	}
 }
 
 // loadKeys are the keys of a producer that checkLoad reads.
-var loadKeys = []string{"?", "rate", "stages", "vus", "records", "message_size", "start_at", "for"}
+var loadKeys = []string{"?", "rate", "stages", "vus", "records", "trace", "message_size", "start_at", "for"}
 
 func below(path string, keys []string) (paths []string) {
 	for _, key := range keys {
@@ -114,10 +114,13 @@ func (l *loader) checkClients(s *Scenario, entry clientEntry, path string, total
 
 // checkRecords checks that the topic takes what the producer sends.
 func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path string) *Error {
-	if err := l.checkRecordKeys(p, topic, path); err != nil {
+	if err := l.checkTransaction(s, p, path); err != nil {
 		return err
 	}
-	if err := l.checkTransaction(s, p, path); err != nil {
+	if p.Executor == ExecutorReplay {
+		return cmp.Or(l.checkTracedRecords(s, p, topic, path), l.checkProducerLimits(p, path))
+	}
+	if err := l.checkRecordKeys(p, topic, path); err != nil {
 		return err
 	}
 	if largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
@@ -214,17 +217,27 @@ func (l *loader) checkTransaction(s *Scenario, p *Producer, path string) *Error 
 
 // copied tells whether a group copies to a topic.
 func (s *Scenario) copied(topic string) bool {
-	return slices.ContainsFunc(s.Workload.Consumers, func(c Consumer) bool { return c.CopyTo == topic })
+	for i := range s.Workload.Consumers {
+		if s.Workload.Consumers[i].CopyTo == topic {
+			return true
+		}
+	}
+	return false
 }
 
 // Transactional tells whether a producer writes a topic in transactions.
 func (s *Scenario) Transactional(topic string) bool {
-	return slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return p.Topic == topic && p.Transaction.Every > 0 }) || s.copied(topic)
+	for i := range s.Workload.Producers {
+		if p := &s.Workload.Producers[i]; p.Transaction.Every > 0 && p.Writes(topic) {
+			return true
+		}
+	}
+	return s.copied(topic)
 }
 
 // impliedExecutors give the executor of a producer that names none: that of the first key it has.
 var impliedExecutors = [][2]string{
-	{"stages", "ramping-arrival-rate"}, {"rate", "constant-arrival-rate"}, {"records", "shared-iterations"}, {"vus", "constant-vus"},
+	{"trace", ExecutorReplay}, {"stages", "ramping-arrival-rate"}, {"rate", "constant-arrival-rate"}, {"records", "shared-iterations"}, {"vus", "constant-vus"},
 }
 
 // convertByteRate turns a rate that was written in bytes into records of the producer's size.
@@ -252,6 +265,9 @@ func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
 	}
 	if err := l.checkChoice(executors, "executor", p.Executor, path); err != nil {
 		return err
+	}
+	if given := l.given(path, "message_size", "keys", "tombstones", "batch_records"); p.Executor == ExecutorReplay && len(given) > 0 {
+		return l.refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
 	}
 	l.report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
 	for i := range p.Stages {

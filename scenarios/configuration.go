@@ -42,7 +42,7 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Co
 		c.Flush = lin.FlushBeforeAck
 	}
 	for i := range s.Workload.Producers {
-		if !slices.Contains(topics, s.Workload.Producers[i].Topic) {
+		if !slices.ContainsFunc(topics, s.Workload.Producers[i].Writes) {
 			continue
 		}
 		p := &s.Workload.Producers[i].Settings

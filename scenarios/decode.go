@@ -160,6 +160,15 @@ var mayBeEmpty = []string{"config", "consumers", "groups", "overrides", "quotas"
 
 // decodeField sets one field of a struct. Which Kafka properties are known depends on the struct.
 func (l *loader) decodeField(n *node, path string, f field, owner reflect.Value) *Error {
+	if p, ok := owner.Addr().Interface().(*Producer); ok && f.key == "topic" {
+		var names []string
+		l.places[path] = n
+		err := l.decodeWords(n, path, f, &names)
+		if len(names) > 0 {
+			p.setTopics(names)
+		}
+		return err
+	}
 	if out, ok := owner.Field(f.index).Addr().Interface().(*[]KV); ok {
 		l.places[path] = n
 		return l.decodeConfig(n, path, configKinds()[owner.Type()], out)

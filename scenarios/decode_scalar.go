@@ -24,9 +24,12 @@ func (l *loader) decodeScalar(n *node, path string, f field, v reflect.Value) *E
 		}
 	case *Hundredths:
 		number, ok := quantity.Decimal(strings.TrimSuffix(n.text, "x"), 100)
-		if *out = Hundredths(number); !ok || number < 1 || number > 500 {
-			problem = &quantity.Problem{Message: f.key + " must be a number from 0.01 to 5.00, with at most two decimals"}
+		most, _ := quantity.Decimal(cmp.Or(f.maximum, "5"), 100)
+		if *out = Hundredths(number); !ok || number < 1 || number > most {
+			problem = &quantity.Problem{Message: fmt.Sprintf("%s must be a number from 0.01 to %d, with at most two decimals", f.key, most/100)}
 		}
+	case *Scale:
+		*out, problem = parseScale(n.text)
 	case *Rate:
 		problem = l.decodeRate(n.text, path, out)
 	case *Range:

@@ -44,6 +44,10 @@ func encodeStruct(v reflect.Value) *node {
 		if !f.required && len(f.words) > 0 && value.IsZero() {
 			continue // a Scenario built in code has left the choice to the default
 		}
+		if p, ok := v.Addr().Interface().(*Producer); ok && f.key == "topic" && len(p.Topics) > 0 {
+			out.add(f.key, words(p.Topics))
+			continue
+		}
 		if isEvent && f.key == "restart_after" && event.For == event.RestartAfter {
 			continue // Load has made them equal; they may not both be given
 		}
@@ -71,6 +75,8 @@ func encodeValue(v reflect.Value, f field) *node {
 		return scalar(strconv.FormatInt(value.Count, 10) + "/" + perText(value.Per))
 	case *Seed:
 		return scalar(strconv.FormatUint(uint64(*value), 10))
+	case *Scale:
+		return scalar(value.String())
 	case *Flush:
 		return scalar(value.String())
 	case *Range:

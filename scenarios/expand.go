@@ -148,7 +148,7 @@ func (s *source) expandClients(n, defaults *node, topics []string) (*node, *Erro
 		for i := range names {
 			clients[i] = entry.with("name", name.withText(names[i]))
 		}
-		for _, key := range []string{"topic", "topics", "group", "copy_to", "zone"} {
+		for _, key := range []string{"topic", "group", "copy_to", "zone"} {
 			if err := s.divide(clients, key, topics); err != nil {
 				return nil, err
 			}
@@ -167,7 +167,7 @@ func (s *source) divide(clients []*node, key string, topics []string) *Error {
 	if value == nil || value.kind == nodeMapping || !slices.ContainsFunc(itemsOf(value), func(n *node) bool { return strings.ContainsAny(n.text, "{*") }) {
 		return nil
 	}
-	several, parts := strings.HasPrefix(key, "topic"), make([][]*node, len(clients))
+	several, parts := key == "topic", make([][]*node, len(clients))
 	for _, item := range itemsOf(value) {
 		names, err := s.namesOf(item)
 		if err != nil {

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,7 @@ type loader struct {
 	topics    map[string]int // the index of each topic
 	clients   map[string]bool
 	pasted    pastedProperties
+	notes     []string
 }
 
 func newLoader(name string) *loader {
@@ -26,8 +28,8 @@ func newLoader(name string) *loader {
 	}
 }
 
-// Load reads and checks a scenario. name is used in errors and reports. The error is an *Error,
-// whose Next leads to the file's other errors.
+// Load reads and checks a scenario. name is used in errors and reports, and traces are looked for
+// beside it. The error is an *Error, whose Next leads to the file's other errors.
 func Load(data []byte, name string) (*Scenario, error) {
 	l := newLoader(name)
 	root, err := l.parse(data)
@@ -45,14 +47,14 @@ func Load(data []byte, name string) (*Scenario, error) {
 	if err := l.allErrors(); err != nil {
 		return nil, err
 	}
-	s.PropertyWarnings = l.pasted.warnings()
+	s.PropertyWarnings = append(l.pasted.warnings(), l.notes...)
 	return s, nil
 }
 
 // Warnings returns what a user should know before the scenario runs: which Kafka properties were
 // ignored or translated, and which machines cannot sustain the load.
 func (s *Scenario) Warnings() []string {
-	return append(s.PropertyWarnings[:len(s.PropertyWarnings):len(s.PropertyWarnings)], s.Overloads()...)
+	return slices.Concat(s.PropertyWarnings, s.replayWarnings(), s.compressionWarnings(), s.Overloads())
 }
 
 // report records an error of the value at a path, and reports whether there was none. Checks

@@ -11,8 +11,18 @@ type metric struct {
 	stats   []string // one of them must be named; nil for a plain number
 	whole   bool     // always over the whole run
 	needs   readerNeed
+	scales  scaling
 	doc     string
 }
+
+// scaling is what becomes of a metric in a scale model.
+type scaling uint8
+
+const (
+	doesNotScale scaling = iota
+	keepsItsValue
+	followsTheLoad
+)
 
 // readerNeed is what a scenario must have for a measurement about consumers.
 type readerNeed uint8
@@ -41,47 +51,47 @@ var metrics = []metric{
 		doc: "How long brokers had producers wait with an answer (throttle_time_ms), 0s included."},
 	{name: "fetch_throttle_time", unit: UnitDuration, clients: "consumers", stats: throttleStats, needs: needsDeliveries,
 		doc: "The same of consumers' fetches."},
-	{name: "produce_unavailability", unit: UnitDuration, series: []string{"per_partition"}, stats: stats,
+	{name: "produce_unavailability", unit: UnitDuration, scales: keepsItsValue, series: []string{"per_partition"}, stats: stats,
 		doc: "The longest time in which a partition acknowledged nothing of what was offered; statistics are over partitions."},
-	{name: "fetch_unavailability", unit: UnitDuration, series: []string{"per_partition"}, clients: "groups", stats: stats, needs: needsDeliveries,
+	{name: "fetch_unavailability", unit: UnitDuration, scales: keepsItsValue, series: []string{"per_partition"}, clients: "groups", stats: stats, needs: needsDeliveries,
 		doc: "The longest time in which a group was given nothing of a partition although acknowledged records were there; statistics are over partitions and groups. A group that its pauses or stop_at have stopped does not count; one whose application hangs (stalls) does."},
-	{name: "group_unavailability", unit: UnitDuration, series: []string{"per_group"}, clients: "groups", stats: stats, needs: needsGroups,
+	{name: "group_unavailability", unit: UnitDuration, scales: keepsItsValue, series: []string{"per_group"}, clients: "groups", stats: stats, needs: needsGroups,
 		doc: "The longest time in which a group that runs had a partition that no living member owned; statistics are over groups."},
-	{name: "paused_partition_time", unit: UnitDuration, series: []string{"per_group"}, clients: "groups", stats: stats, whole: true, needs: needsGroups,
+	{name: "paused_partition_time", unit: UnitDuration, scales: keepsItsValue, series: []string{"per_group"}, clients: "groups", stats: stats, whole: true, needs: needsGroups,
 		doc: "What rebalances cost a group: the time in which a partition had no living owner although the group was meant to run, added up over its partitions; statistics are over groups."},
-	{name: "admin_unavailability", unit: UnitDuration, stats: longest,
+	{name: "admin_unavailability", unit: UnitDuration, scales: keepsItsValue, stats: longest,
 		doc: "The longest time in which an administrator in the first zone could change nothing. It is probed, if asserted, by setting a topic's property once a second, with request.timeout.ms of 2 s."},
-	{name: "recovery_time", unit: UnitDuration, stats: longest, whole: true,
+	{name: "recovery_time", unit: UnitDuration, scales: keepsItsValue, stats: longest, whole: true,
 		doc: "From the start of a fault until every partition takes writes and every group is given records again, of the fault for which it took longest; where several are active, from the start of the newest. A stall that begins after a heal counts towards the fault that ended last. Stalls of less than a second do not count, on top of linger.ms, of what applications work on what they were given and, to readers of committed records, of a transaction. A partition that nobody writes to any more takes writes when its leader and min.insync.replicas are there."},
-	{name: "under_replicated_time", unit: UnitDuration, stats: longest,
+	{name: "under_replicated_time", unit: UnitDuration, scales: keepsItsValue, stats: longest,
 		doc: "The longest time with any partition short of in-sync replicas; those that a reassignment adds do not count."},
-	{name: "under_min_isr_time", unit: UnitDuration, stats: longest,
+	{name: "under_min_isr_time", unit: UnitDuration, scales: keepsItsValue, stats: longest,
 		doc: "The longest time with any partition below min.insync.replicas."},
-	{name: "broker_start_time", unit: UnitDuration, stats: longest, whole: true,
+	{name: "broker_start_time", unit: UnitDuration, scales: keepsItsValue, stats: longest, whole: true,
 		doc: "The longest time from a broker's launch until it serves, with any kills by its liveness probe in between."},
-	{name: "produce_errors", unit: UnitCount, series: []string{"count"},
+	{name: "produce_errors", unit: UnitCount, scales: followsTheLoad, series: []string{"count"},
 		doc: "Records whose send failed in the end, by the intended send."},
-	{name: "lost_records", unit: UnitCount, series: []string{"count"}, whole: true,
+	{name: "lost_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
 		doc: "Acknowledged records that are gone."},
-	{name: "reordered_records", unit: UnitCount, series: []string{"count"}, whole: true,
+	{name: "reordered_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
 		doc: "Records behind a later record of the same producer and partition."},
-	{name: "broker_duplicates", unit: UnitCount, series: []string{"count"}, whole: true,
+	{name: "broker_duplicates", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
 		doc: "Records that stand in the log twice."},
-	{name: "consumer_lag", unit: UnitCount, series: []string{"per_partition", "total"}, clients: "groups", stats: stats, needs: needsDeliveries,
+	{name: "consumer_lag", unit: UnitCount, scales: followsTheLoad, series: []string{"per_partition", "total"}, clients: "groups", stats: stats, needs: needsDeliveries,
 		doc: "Acknowledged records not yet delivered, looked at every second: of all groups and partitions, of the partition that is worst at the time, or of one group. A group counts from its start_at to its stop_at, or until it is killed for good as a whole."},
-	{name: "leader_moves", unit: UnitCount, series: []string{"count"},
+	{name: "leader_moves", unit: UnitCount, scales: keepsItsValue, series: []string{"count"},
 		doc: "Elections of partition leaders after the first; who leads again after a time without a leader counts, too."},
-	{name: "unclean_elections", unit: UnitCount, series: []string{"count"},
+	{name: "unclean_elections", unit: UnitCount, scales: keepsItsValue, series: []string{"count"},
 		doc: "Leaders elected from outside the in-sync set."},
-	{name: "isr_shrinks", unit: UnitCount, series: []string{"count"},
+	{name: "isr_shrinks", unit: UnitCount, scales: keepsItsValue, series: []string{"count"},
 		doc: "Replicas taken out of the in-sync set."},
-	{name: "isr_expands", unit: UnitCount, series: []string{"count"},
+	{name: "isr_expands", unit: UnitCount, scales: keepsItsValue, series: []string{"count"},
 		doc: "Replicas taken back into the in-sync set."},
-	{name: "rebalances", unit: UnitCount, series: []string{"count"}, clients: "groups", needs: needsGroups,
+	{name: "rebalances", unit: UnitCount, scales: keepsItsValue, series: []string{"count"}, clients: "groups", needs: needsGroups,
 		doc: "Generations that groups have completed after the first in which they were stable; a static member that is back within its session begins none."},
-	{name: "controller_elections", unit: UnitCount, series: []string{"count"},
+	{name: "controller_elections", unit: UnitCount, scales: keepsItsValue, series: []string{"count"},
 		doc: "Controllers that became active after the first."},
-	{name: "duplicate_ratio", unit: UnitShare, whole: true, needs: needsDeliveries,
+	{name: "duplicate_ratio", unit: UnitShare, scales: keepsItsValue, whole: true, needs: needsDeliveries,
 		doc: "Extra deliveries for each acknowledged record."},
 	{name: "cross_zone_bytes", unit: UnitBytes, series: []string{"total"}, whole: true,
 		doc: "Bytes that crossed zones."},

@@ -92,7 +92,7 @@ func (w *worst) networkInterface(name, verb string, load float64, limit Bandwidt
 	}
 }
 
-func (w *worst) clientInterfaces(x *traffic, limit Bandwidth) {
+func (w *worst) clientInterfaces(x *peakFlows, limit Bandwidth) {
 	each := map[endpoint]float64{} // only looked up
 	for i := range x.flows {
 		f := &x.flows[i]
@@ -107,7 +107,7 @@ func (w *worst) clientInterfaces(x *traffic, limit Bandwidth) {
 	}
 }
 
-func worstLink(c *Cluster, x *traffic) (w worst) {
+func worstLink(c *Cluster, x *peakFlows) (w worst) {
 	loads := map[[2]string]float64{} // only looked up
 	for i := range x.flows {
 		f := &x.flows[i]
@@ -126,7 +126,7 @@ func worstLink(c *Cluster, x *traffic) (w worst) {
 }
 
 // worstConnection compares each flow with its connections, which carry one window in each round trip.
-func worstConnection(c *Cluster, x *traffic) (w worst) {
+func worstConnection(c *Cluster, x *peakFlows) (w worst) {
 	for i := range x.flows {
 		f := &x.flows[i]
 		window, connections, cure := x.window(f)
@@ -148,7 +148,7 @@ func (e *endpoint) label() string {
 
 // window returns the smaller socket buffer of a flow's connections (0 if the operating system sizes
 // both), how many connections share the flow, and the properties that decide them.
-func (x *traffic) window(f *flow) (bytes int64, connections float64, properties string) {
+func (x *peakFlows) window(f *flow) (bytes int64, connections float64, properties string) {
 	fixed := func(b int, size int64) int64 { // Windtunnel's broker sets no buffers
 		if x.machines[b].Settings.Behavior.IsKafka() {
 			return size

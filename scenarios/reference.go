@@ -29,6 +29,7 @@ var typeNames = []struct {
 	{reflect.TypeFor[Rate](), "rate", quantityPattern},
 	{reflect.TypeFor[Range](), "duration or range (`4s`, `3s..5s`)", quantityPattern},
 	{reflect.TypeFor[Assignment](), "lists of brokers (`[[1, 2], [2, 3]]`)", ""},
+	{reflect.TypeFor[Scale](), "fraction (`1/20`)", ""},
 	{reflect.TypeFor[Hundredths](), "number", ""},
 	{reflect.TypeFor[Seed](), "whole number", ""},
 	{reflect.TypeFor[int64](), "whole number", ""},
@@ -344,6 +345,9 @@ func schemaOf(t reflect.Type) object {
 		if t.Field(f.index).Type == reflect.TypeFor[[]KV]() {
 			property["properties"] = schemaOfProperties(t)
 		}
+		if t == reflect.TypeFor[Producer]() && f.key == "topic" {
+			property = schemaOfField(reflect.TypeFor[[]string](), f)
+		}
 		if f.short != "" {
 			property["type"] = []string{"object", "string", "integer"}
 		}
@@ -378,8 +382,8 @@ func schemaOfField(t reflect.Type, f field) object {
 		return object{"type": "boolean"}
 	case reflect.TypeFor[int64](), reflect.TypeFor[Seed]():
 		return object{"type": []string{"integer", "string"}}
-	case reflect.TypeFor[Hundredths]():
-		return object{"type": "number"}
+	case reflect.TypeFor[Hundredths](), reflect.TypeFor[Scale]():
+		return object{"type": []string{"number", "string"}}
 	case reflect.TypeFor[[]KV]():
 		return object{"type": []string{"object", "string", "array", "null"}}
 	case reflect.TypeFor[Levels]():

@@ -18,8 +18,9 @@ import (
 // defaults have been filled in and Kafka properties parsed.
 type Scenario struct {
 	File string // the name under which it was loaded
-	// PropertyWarnings name the Kafka properties of the file that were ignored or translated.
+	// PropertyWarnings name the Kafka properties that were ignored or translated, and what was assumed about traces.
 	PropertyWarnings []string
+	Modelled         Modelled
 
 	Name        string        `key:"name" need:"yes" doc:"The scenario's name: lower-case letters, digits and dashes."`
 	Description string        `key:"description" doc:"One sentence that says what happens."`
@@ -27,6 +28,7 @@ type Scenario struct {
 	Runs        int64         `key:"runs" default:"1" min:"1" max:"1000000" doc:"How many seeds to run, counting up from seed."`
 	Duration    time.Duration `key:"duration" need:"yes" min:"1s" max:"720h" doc:"Virtual time during which load is offered and faults happen. Load that is counted in records (shared-iterations) ends when they are sent, and the run settles once the timeline is over too; the duration is then the limit."`
 	Settle      time.Duration `key:"settle" default:"0s" min:"0s" max:"24h" doc:"Virtual time after the duration in which everything must come to rest; 0s takes twice the larger of replica lag and group session."`
+	Scale       Scale         `key:"scale" doc:"Runs a scale model, such as 1/20; see [model-your-cluster.md](model-your-cluster.md#run-a-scale-model). --scale sets it."`
 	KnownBugs   []string      `key:"known_bugs" doc:"Switches of the museum that are turned on; each breaks one rule of the protocol on purpose."`
 	Cluster     Cluster       `key:"cluster" need:"yes" doc:"The simulated machines and what connects them."`
 	Topics      []Topic       `key:"topics" need:"yes" named:"yes" doc:"The topics, by name."`
@@ -195,26 +197,31 @@ type Workload struct {
 
 // Producer is a group of identical producers.
 type Producer struct {
-	Name         string        `key:"name" need:"yes" doc:"Name of the group, and the client.id of all of them unless config has another; clients are called name-1 and so on."`
-	Count        int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
-	Spread       string        `key:"spread" enum:"zones" doc:"zones deals the clients to the zones in turn, which is the default."`
-	Zone         string        `key:"zone" doc:"Puts all of them in one zone instead."`
-	Topic        string        `key:"topic" need:"yes" doc:"The topic that they write."`
-	Executor     string        `key:"executor" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations" doc:"How load is made. The arrival rates are open models: a stall does not lower the offered load."`
-	Rate         Rate          `key:"rate" doc:"Records a second by all of them together (constant-arrival-rate; first rate of ramping-arrival-rate)."`
-	Stages       []Stage       `key:"stages" doc:"Rates to move to in straight lines (ramping-arrival-rate)."`
-	VUs          int64         `key:"vus" min:"1" max:"10000" doc:"Records in flight at a time in each producer (constant-vus)."`
-	ThinkTime    time.Duration `key:"think_time" default:"0s" min:"0s" max:"1h" doc:"Pause after an acknowledgement before the next record (constant-vus)."`
-	Records      int64         `key:"records" min:"1" max:"1000000000000" doc:"Records in all, sent as fast as the cluster takes them (shared-iterations)."`
-	MessageSize  Size          `key:"message_size" bare:"yes" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
-	Keys         Keys          `key:"keys" short:"distribution" doc:"How keys are chosen."`
-	Tombstones   PPM           `key:"tombstones" default:"0%" doc:"Share of records that have a key and no value: a compacted topic forgets the key. What identifies such a record stands in a header. Needs keys."`
-	BatchRecords int64         `key:"batch_records" default:"0" min:"0" max:"100000" doc:"Close every batch at this many records; 0 leaves it to batch.size and linger.ms."`
-	Transaction  Transaction   `key:"transaction" short:"every" doc:"Has each send its records in transactions, under its name as transactional.id."`
-	StartAt      time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
-	For          time.Duration `key:"for" default:"0s" min:"0s" max:"720h" doc:"How long they send; 0s is until the duration ends."`
-	Config       []KV          `key:"config" doc:"Kafka producer properties, by their Kafka names; see config.md."`
-	Settings     clientconfig.Producer
+	Name            string        `key:"name" need:"yes" doc:"Name of the group, and the client.id of all of them unless config has another; clients are called name-1 and so on."`
+	Count           int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
+	Spread          string        `key:"spread" enum:"zones" doc:"zones deals the clients to the zones in turn, which is the default."`
+	Zone            string        `key:"zone" doc:"Puts all of them in one zone instead."`
+	Topic           string        `key:"topic" doc:"The topic that they write, or a list of topics, which each producer writes in turn with one buffer.memory. It is required unless a trace names the topics."`
+	Topics          []string      // all of them, if there are several; Topic is then the first
+	Executor        string        `key:"executor" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations|replay" doc:"How load is made. The arrival rates are open models: a stall does not lower the offered load."`
+	Rate            Rate          `key:"rate" doc:"Records a second by all of them together (constant-arrival-rate; first rate of ramping-arrival-rate)."`
+	Stages          []Stage       `key:"stages" doc:"Rates to move to in straight lines (ramping-arrival-rate)."`
+	VUs             int64         `key:"vus" min:"1" max:"10000" doc:"Records in flight at a time in each producer (constant-vus)."`
+	ThinkTime       time.Duration `key:"think_time" default:"0s" min:"0s" max:"1h" doc:"Pause after an acknowledgement before the next record (constant-vus)."`
+	Records         int64         `key:"records" min:"1" max:"1000000000000" doc:"Records in all, sent as fast as the cluster takes them (shared-iterations)."`
+	Trace           string        `key:"trace" doc:"The file to replay, relative to the scenario file: from simrun import --record, or CSV or JSON Lines (replay)."`
+	Speed           Hundredths    `key:"speed" max:"1000" doc:"How many times as fast as it was recorded the trace is replayed, from 0.01 to 1000; 1 without this key (replay)."`
+	Loop            bool          `key:"loop" default:"false" doc:"Starts the trace again when it ends (replay)."`
+	Compressibility *PPM          `key:"compressibility" doc:"The share of each value that compression can remove: 75% shrinks it to a quarter, and 0% is random data. Without this key all values share their bytes and compress to almost nothing."`
+	MessageSize     Size          `key:"message_size" bare:"yes" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
+	Keys            Keys          `key:"keys" short:"distribution" doc:"How keys are chosen."`
+	Tombstones      PPM           `key:"tombstones" default:"0%" doc:"Share of records that have a key and no value: a compacted topic forgets the key. What identifies such a record stands in a header. Needs keys."`
+	BatchRecords    int64         `key:"batch_records" default:"0" min:"0" max:"100000" doc:"Close every batch at this many records; 0 leaves it to batch.size and linger.ms."`
+	Transaction     Transaction   `key:"transaction" short:"every" doc:"Has each send its records in transactions, under its name as transactional.id."`
+	StartAt         time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
+	For             time.Duration `key:"for" default:"0s" min:"0s" max:"720h" doc:"How long they send; 0s is until the duration ends."`
+	Config          []KV          `key:"config" doc:"Kafka producer properties, by their Kafka names; see config.md."`
+	Settings        clientconfig.Producer
 }
 
 // LoadEnd is when producers stop to send.

@@ -81,6 +81,12 @@ func (s *Scenario) bytesAt(p *Producer, at time.Duration) float64 {
 	if at < p.StartAt || at >= s.LoadEnd(p) || p.Settings.Compression != clientconfig.CompressionNone {
 		return 0
 	}
+	if p.Executor == ExecutorReplay {
+		if mean, pass := s.ReplayedThroughput(p); p.Loop || at-p.StartAt < pass {
+			return mean.Bytes
+		}
+		return 0
+	}
 	rate, since := p.Rate.float(), at-p.StartAt
 	for _, stage := range p.Stages {
 		if since < stage.Duration {
@@ -142,8 +148,8 @@ type flow struct {
 	bytes    float64
 }
 
-// traffic is where the bytes go in a healthy cluster at the peak of the load.
-type traffic struct {
+// peakFlows is where the bytes go in a healthy cluster at the peak of the load.
+type peakFlows struct {
 	brokers  []endpoint
 	machines []Machine // of the brokers
 	flows    []flow
@@ -151,8 +157,8 @@ type traffic struct {
 	hottest float64
 }
 
-func (s *Scenario) peakTraffic() *traffic {
-	x, nodes, at := &traffic{}, s.Cluster.firstBrokers(), s.peakTime()
+func (s *Scenario) peakTraffic() *peakFlows {
+	x, nodes, at := &peakFlows{}, s.Cluster.firstBrokers(), s.peakTime()
 	copied := make([][]float64, len(nodes))
 	for b, n := range nodes {
 		x.brokers = append(x.brokers, endpoint{name: n.Name, zone: n.Zone, machines: 1, broker: b})
@@ -161,7 +167,7 @@ func (s *Scenario) peakTraffic() *traffic {
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		if !slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return p.Topic == t.Name }) {
+		if !s.produced(t.Name) {
 			continue
 		}
 		placed := spreadOf(t, nodes)
@@ -184,14 +190,14 @@ func (s *Scenario) peakTraffic() *traffic {
 }
 
 // addProducers adds what producers send to a topic's leaders, and returns the sum.
-func (x *traffic) addProducers(s *Scenario, t *Topic, at time.Duration, leader []float64) (total float64) {
+func (x *peakFlows) addProducers(s *Scenario, t *Topic, at time.Duration, leader []float64) (total float64) {
 	hot := 0.0
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		if p.Topic != t.Name {
+		if !p.Writes(t.Name) {
 			continue
 		}
-		bytes := s.bytesAt(p, at)
+		bytes := s.bytesAt(p, at) * s.shareOf(p, t.Name)
 		if total += bytes; p.Keys.Distribution == "hot" {
 			hot = max(hot, bytes*p.Keys.Share.float())
 		}
@@ -208,7 +214,7 @@ func (x *traffic) addProducers(s *Scenario, t *Topic, at time.Duration, leader [
 
 // addConsumers adds what a topic's leaders send to its groups. Consumers that read from the nearest
 // replica are left out.
-func (x *traffic) addConsumers(s *Scenario, t *Topic, total float64, leader []float64) {
+func (x *peakFlows) addConsumers(s *Scenario, t *Topic, total float64, leader []float64) {
 	members := map[string]float64{} // only counted and looked up
 	for i := range s.Workload.Consumers {
 		if c := &s.Workload.Consumers[i]; slices.Contains(c.Topics, t.Name) {

@@ -63,6 +63,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, errRecreated)
 	}
+	if err := refuseSimulatedOnly(s); err != nil {
+		return nil, err
+	}
 	if s.HasHistory() {
 		return nil, errHistory
 	}

@@ -5,6 +5,7 @@ package runner
 import (
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
@@ -64,13 +65,16 @@ func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
 	if err := s.NeedsProgram(); err != nil {
 		return nil, err
 	}
-	r, err := newRun(s, o)
+	r, err := newRun(s.Model(), o)
 	if err != nil {
 		return nil, err
 	}
 	r.resources.guard = memory.NewGuard(o.MaxMemory)
 	defer func() { r.resources.release(recover(), &err) }()
 	r.drive()
+	if r.TraceError != nil {
+		return nil, r.TraceError
+	}
 	return r.outcome(), nil
 }
 
@@ -137,6 +141,7 @@ func (r *run) outcome() *Outcome {
 		TraceHash: fmt.Sprintf("%016x", trace.Hash()), Events: trace.Events(), VirtualSeconds: float64(r.World.Now()) / float64(time.Second),
 		Faults: r.faults.Report(), FaultsInjected: faults + actions,
 	}
+	res.Scale, res.NotChecked = int64(s.Modelled.Scale), slices.Clone(s.Modelled.NotChecked)
 	r.Describe(res)
 	e.FaultsInjected, e.Damage = faults, r.faults.Damage()
 	res.Fidelity = fidelity.Describe(s)

@@ -38,6 +38,7 @@ func (p *Producer) generate() {
 		case b != nil:
 			n := p.append(b, due)
 			p.stats.Due += n
+			p.turn++
 			p.load.take(n)
 		case p.paused:
 			return
@@ -47,10 +48,11 @@ func (p *Producer) generate() {
 			p.stats.Dropped++
 			p.dropped = append(p.dropped[:0], Due{due, 1})
 			if p.blockedBy >= 0 {
-				p.observer.Began(TopicPartition{p.cfg.Topic.Index, p.blockedBy}, due)
+				p.observer.Began(p.topicPartition(p.blockedBy), due)
 			}
-			p.observer.Dropped(TopicPartition{p.cfg.Topic.Index, p.blockedBy}, p.dropped, maxBlock)
+			p.observer.Dropped(p.topicPartition(p.blockedBy), p.dropped, maxBlock)
 			p.failTransaction(maxBlock)
+			p.turn++
 			p.load.take(1)
 			p.load.refused(now)
 			continue
@@ -66,15 +68,16 @@ func (p *Producer) generate() {
 // room returns the batch that takes the next record, if there is one, and else
 // says why not in blocked or paused.
 func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
-	if len(p.meta.topics[0].partitions) == 0 {
+	topic := p.nextTopic()
+	if len(p.meta.topics[topic].partitions) == 0 {
 		p.blocked, p.blockedBy = true, -1
 		p.meta.request()
 		return nil
 	}
 	if !p.hasPending {
-		p.pendingKey, p.hasPending = p.keys.draw(), true
+		p.drawRecord()
 	}
-	partition := p.choose()
+	partition := p.choose(&p.topics[topic])
 	if p.meta.bootstrapping() {
 		// A rebootstrap makes Java forget its topics, so send() waits. The record still counts against its partition.
 		p.blocked, p.blockedBy = true, partition
@@ -84,7 +87,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 	open := p.open(partition)
 	for open != nil && !p.fits(open, due) {
 		p.closeAppends(open)
-		partition = p.choose() // now that the batch is full, the record may go elsewhere
+		partition = p.choose(&p.topics[topic]) // now that the batch is full, the record may go elsewhere
 		open = p.open(partition)
 	}
 	if p.txn.on {
@@ -116,7 +119,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 	q := &p.partitions[partition]
 	q.queue = append(q.queue, b)
 	p.queued.add(partition)
-	p.observer.Began(TopicPartition{p.cfg.Topic.Index, partition}, due)
+	p.observer.Began(p.topicPartition(partition), due)
 	return b
 }
 
@@ -129,22 +132,27 @@ func (p *Producer) open(partition int32) *batch {
 	return nil
 }
 
-// choose returns the next record's partition.
-func (p *Producer) choose() int32 {
+// choose returns the place of the next record's partition.
+func (p *Producer) choose(t *producerTopic) int32 {
 	switch {
+	case p.pinned():
+		return t.places[int(p.load.traced.Partition)%len(t.places)]
 	case p.settings.Partitioner == clientconfig.PartitionerRoundRobin:
-		if p.sticky.partition < 0 {
-			p.sticky.partition = p.nextPartition()
+		if t.sticky.partition < 0 {
+			t.sticky.partition = p.nextPartition(t)
 		}
 	case p.keyed():
 		var key [keyBytes]byte
 		putKey(&key, p.pendingKey)
-		return partitionOfKey(key[:], int32(len(p.partitions)))
-	case p.movesOn():
-		p.sticky.partition, p.sticky.produced = p.drawPartition(), 0
+		return t.places[partitionOfKey(key[:], int32(len(t.places)))]
+	case p.movesOn(&t.sticky):
+		t.sticky.partition, t.sticky.produced = p.drawPartition(t), 0
 	}
-	return p.sticky.partition
+	return t.sticky.partition
 }
+
+// pinned reports whether a trace says which partition the next record goes to.
+func (p *Producer) pinned() bool { return p.cfg.Load.Kind == Replayed && p.load.traced.Partition >= 0 }
 
 // keyed tells whether keys decide the partition.
 func (p *Producer) keyed() bool {
@@ -155,14 +163,17 @@ func (p *Producer) fits(b *batch, due clock.Instant) bool {
 	if n := p.cfg.Load.BatchRecords; n > 0 {
 		return b.view.Count < n
 	}
-	return int64(b.expected()+p.sizeIn(b, due, 1, p.pendingKey)) <= b.reserved
+	return int64(b.expected()+p.sizeIn(b, due, 1, p.pendingKey, p.pendingBytes)) <= b.reserved
 }
 
 // sizeIn is what count records due then would add to the batch.
-func (p *Producer) sizeIn(b *batch, due clock.Instant, count int, key Key) int {
+func (p *Producer) sizeIn(b *batch, due clock.Instant, count int, key Key, valueBytes int) int {
 	delta := int64(0)
 	if b.view.Count > 0 {
 		delta = int64(due.Sub(b.view.Intended[0].At) / time.Millisecond)
+	}
+	if count == 1 {
+		return recordBytesOf(int(b.view.Count), delta, key, valueBytes)
 	}
 	return p.encoder.recordsBytes(int(b.view.Count), count, delta, key)
 }
@@ -183,9 +194,12 @@ func (p *Producer) append(b *batch, due clock.Instant) (count int64) {
 	if b.view.Count == 0 {
 		before = 0 // its header counts for the partitioner
 	}
-	b.size += p.sizeIn(b, due, int(count), p.pendingKey)
+	b.size += p.sizeIn(b, due, int(count), p.pendingKey, p.pendingBytes)
 	b.view.Intended = appendDue(b.view.Intended, due, int32(count))
-	if p.cfg.Load.Keys.Distribution != NoKeys {
+	if p.cfg.Load.Kind == Replayed {
+		b.sizes = append(b.sizes, int32(p.pendingBytes))
+	}
+	if p.cfg.Load.Keys.Distribution != NoKeys || p.cfg.Load.Kind == Replayed {
 		b.keys = append(b.keys, p.pendingKey)
 		b.tombstones = b.tombstones || p.pendingKey.Tombstone()
 	}
@@ -193,12 +207,12 @@ func (p *Producer) append(b *batch, due clock.Instant) (count int64) {
 	if p.cfg.Load.Kind == Handed {
 		p.originate(b, int32(count))
 	}
-	keyed := p.keyed()
+	keyed, sticky := p.keyed() || p.pinned(), &p.topics[b.topic].sticky
 	p.hasPending = false
 	if n := p.cfg.Load.BatchRecords; n > 0 {
 		if b.view.Count == n {
 			p.closeAppends(b)
-			p.sticky.partition = -1
+			sticky.partition = -1
 		}
 		return count
 	}
@@ -208,9 +222,9 @@ func (p *Producer) append(b *batch, due clock.Instant) (count int64) {
 	switch {
 	case keyed:
 	case p.settings.Partitioner == clientconfig.PartitionerRoundRobin:
-		p.sticky.partition = -1
+		sticky.partition = -1
 	default:
-		p.sticky.produced += int64(b.expected() - before)
+		sticky.produced += int64(b.expected() - before)
 	}
 	return count
 }
@@ -252,11 +266,13 @@ func (p *Producer) newBatch(partition int32, created clock.Instant) *batch {
 	} else {
 		b = new(batch)
 	}
-	intended, keys, origins := b.view.Intended[:0], b.keys[:0], b.view.Origins[:0]
+	intended, keys, sizes, origins := b.view.Intended[:0], b.keys[:0], b.sizes[:0], b.view.Origins[:0]
+	to := p.topicPartition(partition)
 	*b = batch{
-		view: Batch{Producer: p.cfg.Index, Topic: p.cfg.Topic.Index, Partition: partition, Acks: int8(p.settings.Acks),
+		view: Batch{Producer: p.cfg.Index, Topic: to.Topic, Partition: to.Partition, Acks: int8(p.settings.Acks),
 			ProducerID: record.EmptyProducerID, Epoch: record.EmptyProducerEpoch, Sequence: noSequence, Transactional: p.txn.on, Intended: intended, Origins: origins},
-		keys: keys, created: created, heldSince: created, size: record.HeaderBytes, ratio: p.encoder.ratio, leaderEpoch: -1,
+		place: partition, topic: p.partitions[partition].topic,
+		keys: keys, sizes: sizes, created: created, heldSince: created, size: record.HeaderBytes, ratio: p.encoder.ratio, leaderEpoch: -1,
 	}
 	p.outstanding++
 	if !p.expiring {
@@ -320,12 +336,12 @@ func (p *Producer) loadWake() clock.Instant {
 	}
 	l := &p.cfg.Load
 	if l.Keys.Distribution != NoKeys && !p.settings.PartitionerIgnoreKeys || p.settings.Partitioner != clientconfig.PartitionerDefault ||
-		len(p.partitions) == 0 {
+		len(p.partitions) == 0 || len(p.topics) > 1 || l.Kind == Replayed {
 		return next
 	}
 	var open *batch
-	if !p.movesOn() {
-		open = p.open(p.sticky.partition)
+	if sticky := &p.topics[0].sticky; !p.movesOn(sticky) {
+		open = p.open(sticky.partition)
 	}
 	switch {
 	case l.BatchRecords > 0:
@@ -356,5 +372,5 @@ func (p *Producer) insert(q *partitionQueue, b *batch) {
 		}
 	}
 	q.queue = slices.Insert(q.queue, at, b)
-	p.queued.add(b.view.Partition)
+	p.queued.add(b.place)
 }

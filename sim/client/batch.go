@@ -23,8 +23,11 @@ const noSequence = record.EmptySequence
 //
 // A done batch that is still flying waits for its answer, for the memory's sake.
 type batch struct {
-	view Batch // what the observer sees
-	keys []Key
+	view  Batch // what the observer sees
+	keys  []Key
+	sizes []int32 // of the values, if they come from a trace
+	// place is that of its partition in Producer.partitions, and topic which of the producer's topics it is for.
+	place, topic int32
 
 	created      clock.Instant
 	heldSince    clock.Instant // up to then its time has been put down to something
@@ -108,6 +111,7 @@ type encoder struct {
 	value   []byte
 	written recentSeries
 	size    int // of a value
+	variety Variety
 	// transactional marks the batches as part of a transaction.
 	transactional bool
 }
@@ -136,17 +140,29 @@ func varintBytes(x int64) int { return int(uint(9*bits.Len64(zigzag(x)|1)+64) / 
 
 func appendVarint(dst []byte, x int64) []byte { return binary.AppendUvarint(dst, zigzag(x)) }
 
-// recordBytes is what a record adds to a batch.
+// recordBytes is what a record of the usual size adds to a batch.
 func (e *encoder) recordBytes(index int, timestampDelta int64, key Key) int {
-	body := e.bodyBytes(index, timestampDelta, key)
+	return recordBytesOf(index, timestampDelta, key, e.size)
+}
+
+func recordBytesOf(index int, timestampDelta int64, key Key, valueBytes int) int {
+	body := bodyBytes(index, timestampDelta, key, valueBytes)
 	return varintBytes(int64(body)) + body
 }
 
-func (e *encoder) bodyBytes(index int, timestampDelta int64, key Key) int {
+// valueBytes is the size of a record's value.
+func (e *encoder) valueBytes(b *batch, index int) int {
+	if len(b.sizes) > 0 {
+		return int(b.sizes[index])
+	}
+	return e.size
+}
+
+func bodyBytes(index int, timestampDelta int64, key Key, valueBytes int) int {
 	if key.Tombstone() {
 		return 1 + varintBytes(timestampDelta) + varintBytes(int64(index)) + 1 + keyBytes + len(tombstoneTail) + PayloadHeaderBytes
 	}
-	n := 1 + varintBytes(timestampDelta) + varintBytes(int64(index)) + 1 + varintBytes(int64(e.size)) + e.size + 1
+	n := 1 + varintBytes(timestampDelta) + varintBytes(int64(index)) + 1 + varintBytes(int64(valueBytes)) + valueBytes + 1
 	if key != NoKey {
 		n += keyBytes
 	}
@@ -174,10 +190,10 @@ func (e *encoder) encode(b *batch) {
 		panic("client: a batch is encoded twice")
 	}
 	b.buffer = e.pool.Get(b.size)
-	if e.codec == record.None {
+	if e.codec == record.None && e.variety == 0 && len(b.sizes) == 0 {
 		e.encodePlain(b)
 	} else {
-		e.encodeCompressed(b)
+		e.encodeEach(b)
 	}
 	b.view.Bytes = b.buffer.Len()
 	b.stale = false
@@ -243,7 +259,7 @@ const tombstoneTail = "\x01\x02\x04" + identityHeader + "\x40"
 // has the others follow from it. A tombstone comes alone.
 func (e *encoder) appendAlike(dst []byte, b *batch, run, index, count int) []byte {
 	delta, key, from := b.timestampDelta(run), b.key(index), len(dst)
-	dst = append(appendVarint(dst, int64(e.bodyBytes(index, delta, key))), 0)
+	dst = append(appendVarint(dst, int64(bodyBytes(index, delta, key, e.size))), 0)
 	dst = appendVarint(dst, delta)
 	at := places{index: len(dst) - from}
 	dst = appendVarint(dst, int64(index))
@@ -293,21 +309,19 @@ func (e *encoder) putProducer(dst []byte, b *batch) {
 	be.PutUint32(dst[17:], crc32.Checksum(dst[21:], castagnoli))
 }
 
-func (e *encoder) encodeCompressed(b *batch) {
+// encodeEach writes the records one by one, and compresses them if there is a codec.
+func (e *encoder) encodeEach(b *batch) {
 	o := record.NoProducer(e.codec)
 	o.Level, o.Transactional = e.level, e.transactional
 	o.ProducerID, o.ProducerEpoch, o.BaseSequence = b.view.ProducerID, b.view.Epoch, b.view.Sequence
 	o.BaseTimestamp = int64(b.wall)
 	e.builder.Reset(b.buffer.Bytes(), o)
-	if e.value == nil {
-		e.value = appendFiller(make([]byte, PayloadHeaderBytes, e.size), e.size)
-	}
 	var key [keyBytes]byte
 	index := 0
 	for run, due := range b.view.Intended {
 		for range due.Count {
 			p := e.payloadOf(b, index, due.At)
-			putPayload(e.value, &p)
+			e.makeValue(&p, e.valueBytes(b, index), b.key(index).Tombstone())
 			k := []byte(nil)
 			if b.key(index) != NoKey {
 				putKey(&key, b.key(index))
@@ -322,7 +336,9 @@ func (e *encoder) encodeCompressed(b *batch) {
 		}
 	}
 	encoded := e.builder.Finish()
-	e.learn(b.size-record.HeaderBytes, len(encoded)-record.HeaderBytes)
+	if e.codec != record.None {
+		e.learn(b.size-record.HeaderBytes, len(encoded)-record.HeaderBytes)
+	}
 	if len(encoded) > b.buffer.Len() {
 		own := slices.Clone(encoded) // incompressible: the room did not suffice
 		b.buffer.Release()
@@ -333,6 +349,18 @@ func (e *encoder) encodeCompressed(b *batch) {
 	b.buffer = e.pool.Get(len(encoded))
 	copy(b.buffer.Bytes(), encoded)
 	whole.Release()
+}
+
+// makeValue leaves a record's value in e.value. The shared filler stays in place while the size does.
+func (e *encoder) makeValue(p *payload, size int, tombstone bool) {
+	resized := len(e.value) != size
+	e.value = slices.Grow(e.value[:0], size)[:size]
+	if !tombstone {
+		p.count |= uint32(e.variety) << 24
+	}
+	if putPayload(e.value, p); resized || e.variety != 0 {
+		e.variety.fill(e.value)
+	}
 }
 
 // refresh gives a batch whose producer state has changed another header, in

@@ -67,7 +67,10 @@ type ProducerConfig struct {
 	Index    int32
 	Settings clientconfig.Producer
 	Topic    Topic
-	Load     Load
+	// MoreTopics are written in turn with Topic, or as a Replayed load says. None may be created
+	// again, and there are no transactions with them.
+	MoreTopics []Topic
+	Load       Load
 	// Transactions has a meaning with a transactional.id only.
 	Transactions TransactionPlan
 	Observer     ProducerObserver
@@ -90,6 +93,8 @@ const (
 	SharedIterations
 	// Handed sends what a Copier is given.
 	Handed
+	// Replayed sends the records of Load.Source.
+	Replayed
 )
 
 // Rate is Count records every Per, which divides an hour.
@@ -127,6 +132,8 @@ type Load struct {
 
 	// MessageSizeBytes is the size of every value, PayloadHeaderBytes at least.
 	MessageSizeBytes int
+	Variety          Variety
+	Source           RecordSource // Replayed; its records have their own keys and sizes
 	Keys             Keys
 	// BatchRecords, when not 0, closes every batch at exactly so many records
 	// (the last one of a load may have fewer); linger.ms and batch.size then have

@@ -19,6 +19,9 @@ type arrivals struct {
 
 	ramp ramp // RampingRate
 
+	source RecordSource // Replayed
+	traced TracedRecord
+
 	// waiting holds, for ConstantVUs, when the idle ones send again.
 	waiting []idleVUs
 	first   int
@@ -60,6 +63,9 @@ func newArrivals(l *Load) arrivals {
 		a.head = a.shared()
 	case Handed:
 		a.head = clock.Never
+	case Replayed:
+		a.source = l.Source
+		a.nextTraced()
 	}
 	return a
 }
@@ -78,7 +84,7 @@ func (a *arrivals) resume(before *arrivals, now clock.Instant) {
 		return
 	}
 	a.taken, a.head, a.ramp = before.taken, before.head, before.ramp
-	a.ramp.load = a.load
+	a.ramp.load, a.source, a.traced = a.load, before.source, before.traced
 	for a.load.Kind != SharedIterations && a.head < now {
 		a.take(1)
 	}
@@ -132,6 +138,8 @@ func (a *arrivals) take(count int64) {
 		a.headOfWaiting()
 	case SharedIterations:
 		a.head = a.shared()
+	case Replayed:
+		a.nextTraced()
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 // complete decides what an answer, or the loss of one, means for a batch.
 func (p *Producer) complete(b *batch, code int16, baseOffset, logStart int64) {
-	q := &p.partitions[b.view.Partition]
+	q := &p.partitions[b.place]
 	b.flying = false
 	q.flying--
 	b.view.Now = p.net.now
@@ -69,7 +69,7 @@ const requestTimeout = "request.timeout.ms"
 // connection to it, or for news of another leader, has been held up by that as well.
 func (p *Producer) silent(broker int32) {
 	for i := range p.queued.all {
-		if p.meta.partition(0, int32(i)).leader == broker {
+		if p.leaderOf(i).leader == broker {
 			b := p.partitions[i].queue[0]
 			b.heldUp(requestTimeout, b.heldSince, p.net.now)
 		}
@@ -102,7 +102,7 @@ func (p *Producer) fail(q *partitionQueue, b *batch, code int16, reason string, 
 				q.close(b)
 			}
 		case bump || code == codeOutOfOrderSequence:
-			p.requestBump(b.view.Partition)
+			p.requestBump(b.place)
 		}
 	}
 	if code == codeProducerFenced {
@@ -180,7 +180,7 @@ func (p *Producer) giveUp(b *batch) {
 	if p.settings.EnableIdempotence && b.retried {
 		p.markUnresolved(b)
 	}
-	p.fail(&p.partitions[b.view.Partition], b, codeRequestTimedOut, deliveryTimeout, false)
+	p.fail(&p.partitions[b.place], b, codeRequestTimedOut, deliveryTimeout, false)
 }
 
 // splitBatch replaces a batch that the broker found too large by smaller ones
@@ -202,8 +202,8 @@ func (p *Producer) splitBatch(q *partitionQueue, b *batch) {
 	for run, due := range b.view.Intended {
 		for range due.Count {
 			n := len(parts)
-			if n == 0 || parts[n-1].expected()+p.sizeIn(parts[n-1], due.At, 1, b.key(i)) > limit {
-				part := p.newBatch(b.view.Partition, b.created)
+			if n == 0 || parts[n-1].expected()+p.sizeIn(parts[n-1], due.At, 1, b.key(i), p.encoder.valueBytes(b, i)) > limit {
+				part := p.newBatch(b.place, b.created)
 				part.wall = clock.Wall(b.timestamp(run))
 				part.split = true
 				p.observer.Began(TopicPartition{b.view.Topic, b.view.Partition}, due.At)
@@ -211,11 +211,14 @@ func (p *Producer) splitBatch(q *partitionQueue, b *batch) {
 				n++
 			}
 			part := parts[n-1]
-			part.size += p.sizeIn(part, due.At, 1, b.key(i))
+			part.size += p.sizeIn(part, due.At, 1, b.key(i), p.encoder.valueBytes(b, i))
 			part.view.Intended = appendDue(part.view.Intended, due.At, 1)
 			if len(b.keys) > 0 {
 				part.keys = append(part.keys, b.keys[i])
 				part.tombstones = part.tombstones || b.keys[i].Tombstone()
+			}
+			if len(b.sizes) > 0 {
+				part.sizes = append(part.sizes, b.sizes[i])
 			}
 			if o := b.origin(int32(i)); o.Count > 0 {
 				part.view.Origins = append(part.view.Origins, o)

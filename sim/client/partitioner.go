@@ -45,41 +45,41 @@ type sticky struct {
 
 // movesOn tells whether the next record without a key goes to another partition than the one
 // before: after batch.size bytes, but not as long as that would leave a fragment behind.
-func (p *Producer) movesOn() bool {
-	s, size := &p.sticky, max(p.settings.BatchSizeBytes, 1)
+func (p *Producer) movesOn(s *sticky) bool {
+	size := max(p.settings.BatchSizeBytes, 1)
 	return s.partition < 0 || s.produced >= 2*size || s.produced >= size && p.open(s.partition) == nil
 }
 
 // nextPartition takes the partitions that have a leader in turn, or all if none has.
-func (p *Producer) nextPartition() int32 {
+func (p *Producer) nextPartition(t *producerTopic) int32 {
 	p.leaders()
-	turn := p.sticky.turn
-	p.sticky.turn++
-	if n := int32(len(p.led)); n > 0 {
-		return p.led[turn%n]
+	turn := t.sticky.turn
+	t.sticky.turn++
+	if n := int32(len(t.led)); n > 0 {
+		return t.led[turn%n]
 	}
-	return turn % int32(len(p.partitions))
+	return t.places[turn%int32(len(t.places))]
 }
 
 // drawPartition draws the partition of the next records without a key from those that
 // have a leader, and when adaptive with a preference for short queues.
-func (p *Producer) drawPartition() int32 {
+func (p *Producer) drawPartition(t *producerTopic) int32 {
 	p.leaders()
-	count := int32(len(p.led))
+	count := int32(len(t.led))
 	switch {
 	case count == 0:
-		return p.sticky.rng.Int32N(int32(len(p.partitions)))
+		return t.places[t.sticky.rng.Int32N(int32(len(t.places)))]
 	case !p.settings.PartitionerAdaptive:
-		return p.led[p.sticky.rng.Int32N(count)]
+		return t.led[t.sticky.rng.Int32N(count)]
 	}
-	candidates := p.available()
+	candidates := p.available(t)
 	count = int32(len(candidates))
 	partitions, longest, total := p.partitions, 0, 0
 	for _, i := range candidates {
 		length := len(partitions[i].queue)
 		longest, total = max(longest, length), total+length
 	}
-	at := int(p.sticky.rng.Int32N(count*int32(longest+1) - int32(total)))
+	at := int(t.sticky.rng.Int32N(count*int32(longest+1) - int32(total)))
 	for _, i := range candidates {
 		if at -= longest + 1 - len(partitions[i].queue); at < 0 {
 			return i
@@ -90,20 +90,20 @@ func (p *Producer) drawPartition() int32 {
 
 // available returns the partitions with a leader, less those that have a batch for a broker which has taken no request for
 // partitioner.availability.timeout.ms (KIP-794). If that leaves none, it returns them all.
-func (p *Producer) available() []int32 {
+func (p *Producer) available(t *producerTopic) []int32 {
 	timeout := p.settings.PartitionerAvailabilityTimeoutMillis
 	if timeout == 0 {
-		return p.led
+		return t.led
 	}
-	left := p.sticky.available[:0]
-	for _, i := range p.led {
+	left := t.sticky.available[:0]
+	for _, i := range t.led {
 		node := &p.nodes[p.nodeOf[i]]
 		if len(p.partitions[i].queue) == 0 || node.readyAt.Sub(node.drainedAt).Milliseconds() <= timeout {
 			left = append(left, i)
 		}
 	}
-	if p.sticky.available = left; len(left) == 0 {
-		return p.led
+	if t.sticky.available = left; len(left) == 0 {
+		return t.led
 	}
 	return left
 }

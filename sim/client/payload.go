@@ -19,7 +19,7 @@ import (
 //	24:28  topic index << 16 | partition
 //	28:32  CRC32-C of the bytes before
 //
-// What follows is the filler: the same pseudo-random bytes in every record.
+// What follows is the filler: the same pseudo-random bytes in every record, unless it has a Variety.
 const PayloadHeaderBytes = 32
 
 // payload is the header of a value.
@@ -98,6 +98,9 @@ type payloadReader struct {
 	place  uint32 // topic and partition as they are encoded
 	common uint32 // sum of the header, less what its index adds
 	known  bool
+	// variety is not part of count.
+	variety Variety
+	scratch []byte
 
 	expected recentSeries
 }
@@ -112,12 +115,15 @@ func (r *payloadReader) read(value []byte) (problem string) {
 	header := value[:PayloadHeaderBytes]
 	r.index = be.Uint32(header[8:])
 	own := indexSum(r.index)
-	if !r.known || r.batch != be.Uint64(header) || r.count != be.Uint32(header[12:]) ||
+	if !r.known || r.batch != be.Uint64(header) || r.count|uint32(r.variety)<<24 != be.Uint32(header[12:]) ||
 		r.intended != clock.Instant(be.Uint64(header[16:])) || r.place != be.Uint32(header[24:]) {
 		r.remember(header, crc32.Checksum(header[:28], castagnoli)^own)
 	}
 	if got, want := r.common^own, be.Uint32(header[28:]); got != want {
 		return fmt.Sprintf("payload header has CRC %08x and says %08x", got, want)
+	}
+	if r.variety != 0 {
+		return r.checkVaried(value)
 	}
 	if len(value) <= fillerBytes && bytes.Equal(value[PayloadHeaderBytes:], filler[PayloadHeaderBytes:len(value)]) {
 		return ""
@@ -128,6 +134,9 @@ func (r *payloadReader) read(value []byte) (problem string) {
 func (r *payloadReader) remember(header []byte, common uint32) {
 	be := binary.BigEndian
 	r.batch, r.count, r.intended = be.Uint64(header), be.Uint32(header[12:]), clock.Instant(be.Uint64(header[16:]))
+	if r.variety = varietyOf(r.count); r.variety != 0 {
+		r.count &= variedCountMask
+	}
 	r.place = be.Uint32(header[24:])
 	r.topic, r.partition = int32(r.place>>16), int32(r.place&0xffff)
 	r.common, r.known = common, true

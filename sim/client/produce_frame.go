@@ -7,10 +7,10 @@ import (
 	"github.com/windtunnel/windtunnel/broker/wire"
 )
 
-// produceFrame encodes a Produce request for one topic around its batches,
-// which are not copied: s.Body holds them and s.Pieces says where they go. All
+// produceFrame encodes a Produce request around its batches, which are sorted by topic
+// and are not copied: s.Body holds them and s.Pieces says where they go. All
 // three of s are appended to.
-func produceFrame(h *wire.RequestHeader, t *topicMeta, transactionalID string, acks int16, timeoutMillis int32, batches []*batch, s *edge.Send) {
+func produceFrame(h *wire.RequestHeader, topics []topicMeta, transactionalID string, acks int16, timeoutMillis int32, batches []*batch, s *edge.Send) {
 	be := binary.BigEndian
 	flexible := h.Version >= 9
 	head := append(s.Head, 0, 0, 0, 0)
@@ -27,40 +27,54 @@ func produceFrame(h *wire.RequestHeader, t *topicMeta, transactionalID string, a
 	}
 	head = be.AppendUint16(head, uint16(acks))
 	head = be.AppendUint32(head, uint32(timeoutMillis))
-	switch {
-	case h.Version >= 13:
-		head = append(append(head, 2), t.id[:]...)
-	case flexible:
-		head = binary.AppendUvarint(append(head, 2), uint64(len(t.name)+1))
-		head = append(head, t.name...)
-	default:
-		head = be.AppendUint32(head, 1)
-		head = be.AppendUint16(head, uint16(len(t.name)))
-		head = append(head, t.name...)
+	count, total := 0, 0
+	for rest := batches; len(rest) > 0; rest = rest[ofFirstTopic(rest):] {
+		count++
 	}
-	if flexible {
-		head = binary.AppendUvarint(head, uint64(len(batches)+1))
-	} else {
-		head = be.AppendUint32(head, uint32(len(batches)))
-	}
-	total := 0
-	for _, b := range batches {
-		head = be.AppendUint32(head, uint32(b.view.Partition))
-		if flexible {
-			head = binary.AppendUvarint(head, uint64(b.buffer.Len()+1))
-		} else {
-			head = be.AppendUint32(head, uint32(b.buffer.Len()))
+	head = appendLength(head, count, flexible)
+	for len(batches) > 0 {
+		t, n := &topics[batches[0].topic], ofFirstTopic(batches)
+		switch {
+		case h.Version >= 13:
+			head = append(head, t.id[:]...)
+		case flexible:
+			head = append(appendLength(head, len(t.name), true), t.name...)
+		default:
+			head = append(be.AppendUint16(head, uint16(len(t.name))), t.name...)
 		}
-		total += b.buffer.Len()
-		s.Body = append(s.Body, b.buffer.Retain().All())
-		s.Pieces = append(s.Pieces, int32(len(head)))
-		if flexible {
-			head = append(head, 0)
+		head = appendLength(head, n, flexible)
+		for _, b := range batches[:n] {
+			head = appendLength(be.AppendUint32(head, uint32(b.view.Partition)), b.buffer.Len(), flexible)
+			total += b.buffer.Len()
+			s.Body = append(s.Body, b.buffer.Retain().All())
+			s.Pieces = append(s.Pieces, int32(len(head)))
+			head = appendNoTags(head, flexible)
 		}
+		head, batches = appendNoTags(head, flexible), batches[n:]
 	}
-	if flexible {
-		head = append(head, 0, 0)
-	}
+	head = appendNoTags(head, flexible)
 	be.PutUint32(head, uint32(len(head)-wire.FrameLengthBytes+total))
 	s.Head = head
+}
+
+// ofFirstTopic counts the batches in a row that have the topic of the first.
+func ofFirstTopic(batches []*batch) (n int) {
+	for n < len(batches) && batches[n].topic == batches[0].topic {
+		n++
+	}
+	return n
+}
+
+func appendLength(dst []byte, n int, flexible bool) []byte {
+	if flexible {
+		return binary.AppendUvarint(dst, uint64(n+1))
+	}
+	return binary.BigEndian.AppendUint32(dst, uint32(n))
+}
+
+func appendNoTags(dst []byte, flexible bool) []byte {
+	if flexible {
+		return append(dst, 0)
+	}
+	return dst
 }

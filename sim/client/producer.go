@@ -48,7 +48,8 @@ const forgottenAfter = 50 * time.Microsecond
 
 // partitionQueue is the producer's side of one partition.
 type partitionQueue struct {
-	queue []*batch // those to be sent, the open one last
+	topic, number int32
+	queue         []*batch // those to be sent, the open one last
 	sequences
 	flying int
 }
@@ -68,27 +69,29 @@ type Producer struct {
 
 	first      int32 // the topic's index at the start
 	partitions []partitionQueue
-	sticky     sticky
+	topics     []producerTopic
+	turn       int64 // of the topics
+	grownAt    int64 // the metadata update that partitions follows
 	identity   producerIdentity
 	txn        transactions
 	handed     []Origin // to a copier's producer, and in no batch yet
 
-	pendingKey  Key // drawn for the next record
-	hasPending  bool
-	blocked     bool  // the next record waits for memory or metadata
-	blockedBy   int32 // its partition; -1 if the topic's partitions are unknown
-	dropped     []Due // scratch
-	paused      bool  // shared iterations: enough batches outstanding
-	closing     bool
-	expiring    bool   // a timer is set for the oldest batch
-	nextID      uint64 // of the batch that is closed next, from 1 on
-	buffered    int64
-	outstanding int64        // batches without an outcome, open ones included
-	queued      partitionSet // those whose queue is not empty
+	pendingKey   Key // drawn for the next record
+	pendingBytes int
+	hasPending   bool
+	blocked      bool  // the next record waits for memory or metadata
+	blockedBy    int32 // its partition; -1 if the topic's partitions are unknown
+	dropped      []Due // scratch
+	paused       bool  // shared iterations: enough batches outstanding
+	closing      bool
+	expiring     bool   // a timer is set for the oldest batch
+	nextID       uint64 // of the batch that is closed next, from 1 on
+	buffered     int64
+	outstanding  int64        // batches without an outcome, open ones included
+	queued       partitionSet // those whose queue is not empty
 
 	nodes       []drainNode
 	nodeOf      []int32 // place in nodes of each partition's leader; -1
-	led         []int32 // partitions that have a leader
 	nodesAs     int64   // of which metadata version
 	requests    []produceRequest
 	free        []uint32 // unused requests
@@ -127,15 +130,21 @@ func NewProducer(cfg ProducerConfig) *Producer {
 	p.settings = &p.cfg.Settings
 	p.net = newNetwork(&p.cfg.Identity, &p.settings.Common, p)
 	p.net.inFlightMax = int(p.settings.MaxInFlight)
-	p.meta = newMetadata(&p.net, cfg.Bootstrap, []string{cfg.Topic.Name})
+	rng := rand.New(rand.NewPCG(cfg.Seed, pcgStream+2))
+	names := make([]string, 1+len(cfg.MoreTopics))
+	for i := range names {
+		names[i] = p.topic(int32(i)).Name
+		p.topics = append(p.topics, producerTopic{sticky: sticky{rng: rng, partition: -1}})
+	}
+	p.turn = cfg.Load.Instance * int64(len(names)) / max(cfg.Load.Instances, 1)
+	p.meta = newMetadata(&p.net, cfg.Bootstrap, names)
 	p.meta.deleted = p.hasLeft
 	p.load = newArrivals(&p.cfg.Load)
 	p.keys = newKeySource(cfg.Load.Keys, cfg.Seed)
 	p.encoder.codec = record.Codec(p.settings.Compression)
 	p.encoder.level = p.settings.CompressionLevels.Of(p.encoder.codec)
-	p.encoder.size = cfg.Load.MessageSizeBytes
+	p.encoder.size, p.pendingBytes, p.encoder.variety = cfg.Load.MessageSizeBytes, cfg.Load.MessageSizeBytes, cfg.Load.Variety
 	p.encoder.expectNothing()
-	p.sticky = sticky{rng: rand.New(rand.NewPCG(cfg.Seed, pcgStream+2)), partition: -1}
 	p.recordBytes = max(p.encoder.recordBytes(1<<20, 1<<40, 0), p.encoder.recordBytes(1<<20, 1<<40, tombstoneBit))
 	p.identity = producerIdentity{id: record.EmptyProducerID, epoch: record.EmptyProducerEpoch}
 	p.txn = newTransactions(p.settings, cfg.Transactions, cfg.Seed)
@@ -220,16 +229,6 @@ func (p *Producer) Stats() ProducerStats {
 	s.BufferedBytes = p.buffered
 	s.InFlight = int64(len(p.requests) - len(p.free))
 	return s
-}
-
-// grow follows the topic's number of partitions.
-func (p *Producer) grow() {
-	p.followTopic()
-	for len(p.partitions) < len(p.meta.topics[0].partitions) {
-		p.partitions = append(p.partitions, partitionQueue{sequences: newSequences()})
-	}
-	p.queued.grow(len(p.partitions))
-	p.txn.grow(len(p.partitions))
 }
 
 func (p *Producer) answered(from *peer, c *call, body []byte, _ *edge.Buffer) {

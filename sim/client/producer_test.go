@@ -321,7 +321,7 @@ func TestHeldBatchHoldsUpItsBroker(t *testing.T) {
 	}
 	add := func(partition int32) *batch {
 		b := p.newBatch(partition, p.net.now)
-		b.size += p.sizeIn(b, p.net.now, 1, NoKey)
+		b.size += p.sizeIn(b, p.net.now, 1, NoKey, p.pendingBytes)
 		b.view.Intended, b.view.Count = appendDue(b.view.Intended, p.net.now, 1), 1
 		p.closeAppends(b)
 		p.partitions[partition].queue = append(p.partitions[partition].queue, b)

@@ -31,7 +31,7 @@ func (p *Producer) hasLeft(id [16]byte) bool { return p.cfg.Topic.now(id) < p.cf
 // readdress gives a batch to the topic that has the name now. For the observer it is over, and another one
 // begins.
 func (p *Producer) readdress(b *batch) {
-	if b.view.Topic == p.cfg.Topic.Index {
+	if b.view.Topic == p.topic(b.topic).Index {
 		return
 	}
 	if b.invoked {

@@ -2,6 +2,7 @@ package client
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/timer"
@@ -30,12 +31,15 @@ func (p *Producer) leaders() {
 		return
 	}
 	p.nodesAs = p.meta.version
-	p.nodeOf, p.led = p.nodeOf[:0], p.led[:0]
+	p.nodeOf = p.nodeOf[:0]
+	for i := range p.topics {
+		p.topics[i].led = p.topics[i].led[:0]
+	}
 	for i := range p.nodes {
 		p.nodes[i].partitions = p.nodes[i].partitions[:0]
 	}
 	for partition := range p.partitions {
-		leader := p.meta.partition(0, int32(partition)).leader
+		leader := p.leaderOf(int32(partition)).leader
 		place := int32(-1)
 		if leader >= 0 {
 			for i := range p.nodes {
@@ -48,7 +52,8 @@ func (p *Producer) leaders() {
 				p.nodes = append(p.nodes, drainNode{id: leader, to: p.net.find(leader)})
 			}
 			p.nodes[place].partitions = append(p.nodes[place].partitions, int32(partition))
-			p.led = append(p.led, int32(partition))
+			t := &p.topics[p.partitions[partition].topic]
+			t.led = append(t.led, int32(partition))
 		}
 		p.nodeOf = append(p.nodeOf, place)
 	}
@@ -116,7 +121,7 @@ func (p *Producer) sendable(q *partitionQueue) bool {
 // backsOff tells whether a batch waits before it is sent again. Once its partition has
 // another leader than the one that failed it need not (KIP-951).
 func (p *Producer) backsOff(b *batch) bool {
-	return b.backoffUntil > p.net.now && p.meta.partition(0, b.view.Partition).epoch <= b.leaderEpoch
+	return b.backoffUntil > p.net.now && p.leaderOf(b.place).epoch <= b.leaderEpoch
 }
 
 // mutedByOrder: with one request in flight at a time a partition takes part in
@@ -196,7 +201,7 @@ func (p *Producer) board(q *partitionQueue, b *batch) {
 	b.flying = true
 	b.view.Attempts++
 	b.view.Now, b.sent = p.net.now, p.net.now
-	leader := p.meta.partition(0, b.view.Partition)
+	leader := p.leaderOf(b.place)
 	b.leaderEpoch, b.view.Leader = leader.epoch, leader.leader
 	if !b.invoked {
 		b.invoked = true
@@ -218,10 +223,14 @@ func (p *Producer) slot() uint32 {
 func (p *Producer) transmit(slot uint32, to *peer) {
 	n := &p.net
 	r := &p.requests[slot]
-	t := &p.meta.topics[0]
+	if len(p.topics) > 1 {
+		slices.SortStableFunc(r.batches, func(a, b *batch) int { return int(a.topic - b.topic) })
+	}
 	version := max(p.txn.version(to, kmsg.Produce, produceJoiningVersion), wire.ProduceVersionMin)
-	if t.id == ([16]byte{}) {
-		version = min(version, 12)
+	for _, b := range r.batches {
+		if p.meta.topics[b.topic].id == ([16]byte{}) {
+			version = min(version, 12)
+		}
 	}
 	n.correlation++
 	h := wire.RequestHeader{Key: wire.KeyProduce, Version: version, CorrelationID: n.correlation, ClientID: n.clientID, HasClientID: true}
@@ -229,7 +238,7 @@ func (p *Producer) transmit(slot uint32, to *peer) {
 	s := &n.out.Sends[len(n.out.Sends)-1]
 	s.Head = n.out.Head()
 	s.Body, s.Pieces = n.out.Body()
-	produceFrame(&h, t, p.settings.TransactionalID, int16(p.settings.Acks), int32(p.settings.RequestTimeoutMillis), r.batches, s)
+	produceFrame(&h, p.meta.topics, p.settings.TransactionalID, int16(p.settings.Acks), int32(p.settings.RequestTimeoutMillis), r.batches, s)
 	r.bytes = int(binary.BigEndian.Uint32(s.Head))
 	kind := callProduce
 	if p.settings.Acks == clientconfig.AcksNone {
@@ -297,23 +306,27 @@ func (p *Producer) produced(from *peer, c *call, body []byte) {
 	r := &p.requests[c.slot]
 	for i := range r.batches {
 		b := r.batches[i]
-		a := findAnswer(resp, b.view.Partition)
+		a := p.findAnswer(resp, b)
 		if a == nil {
 			p.complete(b, codeUnknownServer, -1, -1)
 			continue
 		}
 		if a.ErrorCode != codeNone {
-			p.meta.leaderMoved(0, a.Partition, a.CurrentLeader.LeaderID, a.CurrentLeader.LeaderEpoch)
+			p.meta.leaderMoved(int(b.topic), a.Partition, a.CurrentLeader.LeaderID, a.CurrentLeader.LeaderEpoch)
 		}
 		p.complete(b, a.ErrorCode, a.BaseOffset, a.LogStartOffset)
 	}
 	p.freeRequest(c.slot)
 }
 
-func findAnswer(resp *wire.ProduceResponse, partition int32) *wire.ProducePartitionResponse {
+func (p *Producer) findAnswer(resp *wire.ProduceResponse, b *batch) *wire.ProducePartitionResponse {
+	t := &p.meta.topics[b.topic]
 	for i := range resp.Topics {
+		if got := &resp.Topics[i]; len(resp.Topics) > 1 && got.Topic != t.name && (got.Topic != "" || got.TopicID != t.id) {
+			continue
+		}
 		for k := range resp.Topics[i].Partitions {
-			if a := &resp.Topics[i].Partitions[k]; a.Partition == partition {
+			if a := &resp.Topics[i].Partitions[k]; a.Partition == b.view.Partition {
 				return a
 			}
 		}

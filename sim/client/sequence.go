@@ -133,7 +133,7 @@ func (p *Producer) requestBump(partition int32) {
 }
 
 func (p *Producer) markUnresolved(b *batch) {
-	q := &p.partitions[b.view.Partition]
+	q := &p.partitions[b.place]
 	if q.unresolved == noSequence {
 		p.identity.unresolved++
 	}
@@ -245,9 +245,9 @@ func (p *Producer) mayRetry(q *partitionQueue, b *batch, code int16, logStart in
 		case p.txn.on:
 			return false
 		case q.lastOffset < logStart:
-			p.requestBump(b.view.Partition)
+			p.requestBump(b.place)
 		case b.view.ProducerID == p.identity.id && b.view.Epoch == p.identity.epoch:
-			p.requestBump(b.view.Partition)
+			p.requestBump(b.place)
 		}
 		return true
 	case codeOutOfOrderSequence:
@@ -258,7 +258,7 @@ func (p *Producer) mayRetry(q *partitionQueue, b *batch, code int16, logStart in
 			return false
 		}
 		if q.unresolved == noSequence || q.unresolved == b.view.Sequence {
-			p.requestBump(b.view.Partition)
+			p.requestBump(b.place)
 		}
 		return true
 	}

@@ -109,7 +109,7 @@ func (p *Producer) AppendWaits(list []BatchWait, now clock.Instant) []BatchWait 
 
 func (p *Producer) queuedWait(now clock.Instant, q *partitionQueue) Wait {
 	b := q.queue[0]
-	known := p.meta.partition(0, b.view.Partition)
+	known := p.leaderOf(b.place)
 	w := Wait{Broker: known.leader}
 	switch {
 	case known.leader < 0:

@@ -1,5 +1,5 @@
 // Package importer turns a live Kafka cluster into a scenario file. It sends only read-only
-// requests and never fetches a record. The file holds no address, credential or payload, and
+// requests, and fetches records only for a trace. The file holds no address, credential or payload, and
 // its comments list everything that was guessed or left out.
 package importer
 
@@ -21,6 +21,8 @@ type Cluster struct {
 	// A topic, broker or group whose properties could not be read is missing. Brokers are keyed by id.
 	topics, brokers, groups map[string]survey.Config
 	voters                  []int32
+	// recording is nil unless the traffic has been recorded.
+	recording *Recorder
 }
 
 // Read completes two snapshots of a cluster with its configuration. What the cluster does
@@ -58,7 +60,11 @@ func (c *Cluster) Scenario(outage Outage) ([]byte, error) {
 	m.addNodes()
 	m.addBrokerConfig()
 	m.addTopics()
-	m.addProducers()
+	if c.recording != nil {
+		m.addReplays()
+	} else {
+		m.addProducers()
+	}
 	m.addConsumers()
 	m.addHistory()
 	m.addTimeline(outage)

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -87,5 +88,27 @@ func TestEmptyCluster(t *testing.T) {
 	empty := &survey.Snapshot{Metadata: kadm.Metadata{Brokers: kadm.BrokerDetails{{NodeID: 0}}}}
 	if _, text := load(t, &Cluster{before: empty, after: empty}, Outage{}); !strings.Contains(text, "The load is invented") {
 		t.Errorf("no note about the load:\n%s", text)
+	}
+}
+
+// Goal: many topics alike give a short file that still has each topic's own placement and properties.
+func TestManyTopicsStayShort(t *testing.T) {
+	var names []string
+	c := &Cluster{topics: map[string]survey.Config{}}
+	for i := range 200 {
+		names = append(names, fmt.Sprintf("t%d", i))
+		c.topics[names[i]] = survey.Config{"retention.ms": {Value: "86400000", Source: kmsg.ConfigSourceDynamicTopicConfig}}
+	}
+	c.before, c.after = snapshot(0, 0, names...), snapshot(30, 30, names...)
+	c.after.Groups = survey.Groups{"g": {
+		DescribedGroupLag: kadm.DescribedGroupLag{ProtocolType: survey.TypeConsumer, Members: make([]kadm.DescribedGroupMember, 1)},
+		Coordinated:       &kadm.DescribedConsumerGroup{Members: []kadm.ConsumerGroupMember{{SubscribedTopics: names}}},
+	}}
+	s, text := load(t, c, Outage{})
+	if lines := strings.Count(text, "\n"); lines > 2*len(names)+60 || strings.Count(text, "86400000") != 1 || !strings.Contains(text, `"t{0..199}"`) {
+		t.Errorf("%d lines:\n%s", lines, text)
+	}
+	if last := s.Topic("t199"); last.Settings.RetentionMillis != 86400000 || !slices.Equal(last.Replicas[0], []int32{2, 1}) || len(s.Workload.Consumers[0].Topics) != 200 {
+		t.Errorf("the last topic is %+v", last)
 	}
 }

@@ -23,6 +23,7 @@ type model struct {
 	settings     config.Broker
 	topicList    []*topic
 	producers    []producer
+	replays      []replay
 	consumers    []consumer
 	description  string
 	timeline     []string

@@ -105,6 +105,9 @@ func (m *model) addConsumers() {
 	for _, p := range m.producers {
 		names[p.name] = true
 	}
+	for _, r := range m.replays {
+		names[r.name] = true
+	}
 	for _, name := range slices.Sorted(maps.Keys(m.after.Groups)) {
 		g := m.after.Groups[name]
 		c := consumer{group: name, count: min(len(g.Members), membersMax), share: g.Type() == survey.TypeShare}
@@ -114,7 +117,7 @@ func (m *model) addConsumers() {
 			unread = append(unread, name)
 		case c.count == 0:
 			stopped = append(stopped, name)
-		case len(c.topics) == 0 || members+c.count > consumersMax || name == "" || len(name) > groupNameMax || name != strings.ToValidUTF8(name, ""):
+		case len(c.topics) == 0 || members+c.count > consumersMax || !writableGroup(name):
 			other = append(other, name)
 		default:
 			if !c.copyProtocol(g) {
@@ -142,6 +145,12 @@ func (m *model) addConsumers() {
 
 // groupNameMax keeps a quoted name within a line of a scenario.
 const groupNameMax = 255
+
+// writableGroup reports whether a scenario reads a group's name as it is, and not as a range.
+func writableGroup(name string) bool {
+	isRange := strings.Contains(name, "{") && (strings.Contains(name, ",") || strings.Contains(name, ".."))
+	return name != "" && len(name) <= groupNameMax && name == strings.ToValidUTF8(name, "") && !isRange
+}
 
 func (m *model) hasTopic(name string) bool {
 	_, found := slices.BinarySearchFunc(m.topicList, name, func(t *topic, name string) int { return strings.Compare(t.name, name) })

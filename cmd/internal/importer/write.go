@@ -3,6 +3,7 @@ package importer
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -43,12 +44,16 @@ func (w *writer) flow(indent, key, open string, items []string, closing string) 
 	if len(items) == 0 {
 		return
 	}
+	w.wrap(indent+key+": "+open, indent+"  ", commaSeparated(items, closing))
+}
+
+func commaSeparated(items []string, closing string) []string {
 	words := slices.Clone(items)
 	for i := range len(words) - 1 {
 		words[i] += ","
 	}
 	words[len(words)-1] += closing
-	w.wrap(indent+key+": "+open, indent+"  ", words)
+	return words
 }
 
 func (w *writer) list(indent, key string, items []string) { w.flow(indent, key, "[", items, "]") }
@@ -79,8 +84,11 @@ func scalar(text string) string {
 
 func (m *model) yaml() []byte {
 	w := &writer{}
-	w.line("# Written by simrun import on %s. The load was sampled for %s.",
-		m.after.At.UTC().Format("2006-01-02 15:04 UTC"), m.after.At.Sub(m.before.At).Round(100*time.Millisecond))
+	load := fmt.Sprintf("The load was sampled for %s.", m.after.At.Sub(m.before.At).Round(100*time.Millisecond))
+	if r := m.recording; r != nil {
+		load = fmt.Sprintf("The trace has %s from %s.", r.To.Sub(r.From).Round(100*time.Millisecond), r.From.UTC().Format("2006-01-02 15:04:05 UTC"))
+	}
+	w.line("# Written by simrun import on %s. %s", m.after.At.UTC().Format("2006-01-02 15:04 UTC"), load)
 	m.guess("The network and the disks have the simulator's defaults, since Kafka does not report them. Set cluster.network and cluster.disks to yours.")
 	w.notes("Guessed", m.guessed)
 	w.notes("Left out", append(m.omitted, "Users, ACLs and quotas."))
@@ -136,14 +144,34 @@ func (m *model) writeCluster(w *writer) {
 }
 
 func (m *model) writeTopics(w *writer) {
-	w.line("\ntopics:")
+	factor, uses := m.usualFactor(), map[string]int{}
+	w.line("\ndefaults:\n  topics: { replication.factor: %d }\n\ntopics:", factor)
+	configOf := func(t *topic) string { return "{ " + strings.Join(each(t.config, property), ", ") + " }" }
 	for _, t := range m.topicList {
-		w.line("  %s:\n    partitions: %d\n    replication.factor: %d", scalar(t.name), len(t.replicas), t.replicationFactor())
-		w.list("    ", "replicas", each(t.replicas, func(brokers []int) string { return "[" + strings.Join(each(brokers, strconv.Itoa), ", ") + "]" }))
-		w.config("    ", t.config)
-		if recordBytes, _ := t.recordBytes(); t.history > 0 {
-			w.line("    history: { size: %s, message_size: %dB }", units.Format(t.history, decimalSizes), recordBytes)
+		uses[configOf(t)]++
+	}
+	anchors := map[string]int{}
+	for _, t := range m.topicList {
+		keys := []string{fmt.Sprintf("partitions: %d", len(t.replicas))}
+		if t.replicationFactor() != factor {
+			keys = append(keys, fmt.Sprintf("replication.factor: %d", t.replicationFactor()))
 		}
+		switch properties := configOf(t); {
+		case len(t.config) == 0:
+		case anchors[properties] > 0:
+			keys = append(keys, fmt.Sprintf("config: *config%d", anchors[properties]))
+		case uses[properties] > 1:
+			anchors[properties] = len(anchors) + 1
+			keys = append(keys, fmt.Sprintf("config: &config%d %s", anchors[properties], properties))
+		default:
+			keys = append(keys, "config: "+properties)
+		}
+		if recordBytes, _ := t.recordBytes(); t.history > 0 {
+			keys = append(keys, fmt.Sprintf("history: { size: %s, message_size: %dB }", units.Format(t.history, decimalSizes), recordBytes))
+		}
+		replicas := each(t.replicas, func(brokers []int) string { return "[" + strings.Join(each(brokers, strconv.Itoa), ",") + "]" })
+		replicas[0] = "replicas: [" + replicas[0]
+		w.flow("  ", scalar(t.name), "{ ", append(keys, replicas...), "] }")
 	}
 	if slices.ContainsFunc(m.consumers, func(c consumer) bool { return len(c.groupConfig) > 0 }) {
 		w.line("\ngroups:")
@@ -156,6 +184,60 @@ func (m *model) writeTopics(w *writer) {
 	}
 }
 
+// usualFactor is the replication factor that most topics have.
+func (m *model) usualFactor() int {
+	counts := make([]int, len(m.nodes)+1)
+	for _, t := range m.topicList {
+		counts[t.replicationFactor()]++
+	}
+	return slices.Index(counts, slices.Max(counts))
+}
+
+var numberedName = regexp.MustCompile(`^(.*?)(0|[1-9][0-9]{0,8})$`)
+
+// withRanges writes names as a list in which three or more that count upwards are one range: "t{1..200}".
+func withRanges(names []string) (items []string) {
+	numbers := map[string][]int{}
+	for _, name := range names {
+		if parts := numberedName.FindStringSubmatch(name); parts != nil {
+			n, _ := strconv.Atoi(parts[2])
+			numbers[parts[1]] = append(numbers[parts[1]], n)
+		} else {
+			items = append(items, scalar(name))
+		}
+	}
+	for _, prefix := range slices.Sorted(maps.Keys(numbers)) {
+		for list := slices.Sorted(slices.Values(numbers[prefix])); len(list) > 0; {
+			n := 1
+			for n < len(list) && list[n] == list[0]+n {
+				n++
+			}
+			text := fmt.Sprintf("%s{%d..%d}", prefix, list[0], list[n-1])
+			if n < 3 {
+				text, n = prefix+strconv.Itoa(list[0]), 1
+			}
+			items, list = append(items, scalar(text)), list[n:]
+		}
+	}
+	return items
+}
+
+func (m *model) writeReplay(w *writer, r *replay) {
+	w.line("    - name: %s\n      count: %d\n      executor: replay\n      trace: %s\n      loop: true", r.name, len(m.zones), scalar(m.recording.File))
+	if len(m.replays) > 1 {
+		w.list("      ", "topic", withRanges(r.topics))
+	}
+	var properties []config.KV
+	if r.codec != "none" {
+		w.line("      compressibility: %d%% # measured", max(0, 100-100*r.stored/max(r.plain, 1)))
+		properties = append(properties, config.KV{Name: "compression.type", Value: r.codec})
+	}
+	if r.sizeMax > recordBytesMax {
+		properties = setProperty(properties, "max.request.size", int64(r.sizeMax)+batchOverhead)
+	}
+	w.config("      ", properties)
+}
+
 var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
 
 func (m *model) writeWorkload(w *writer) {
@@ -165,24 +247,27 @@ func (m *model) writeWorkload(w *writer) {
 		if p.topic.compacted() {
 			keys = ", keys: { distribution: uniform }"
 		}
-		w.line("    - { name: %s, topic: %s, count: %d, executor: constant-arrival-rate, rate: %s, message_size: %dB%s }",
+		w.line("    - { name: %s, topic: %s, count: %d, rate: %s, message_size: %dB%s }",
 			scalar(p.name), scalar(p.topic.name), p.count, p.rate(), p.recordBytes, keys)
+	}
+	for i := range m.replays {
+		m.writeReplay(w, &m.replays[i])
 	}
 	if len(m.consumers) > 0 {
 		w.line("  consumers:")
 	}
 	for _, c := range m.consumers {
-		w.line("    - name: %s\n      group: %s\n      count: %d", scalar(c.name), scalar(c.group), c.count)
-		w.list("      ", "topic", each(c.topics, scalar))
-		if c.share {
-			w.line("      share: true")
+		keys := []string{"name: " + scalar(c.name), "group: " + scalar(c.group), fmt.Sprintf("count: %d", c.count)}
+		for key, on := range map[string]bool{"share": c.share, "instance_ids": c.static, "racks": c.racks} {
+			if on {
+				keys = append(keys, key+": true")
+			}
 		}
-		if c.static {
-			w.line("      instance_ids: true")
+		if slices.Sort(keys[3:]); len(c.config) > 0 {
+			keys = append(keys, "config: { "+strings.Join(each(c.config, property), ", ")+" }")
 		}
-		if c.racks {
-			w.line("      racks: true")
-		}
-		w.config("      ", c.config)
+		topics := withRanges(c.topics)
+		topics[0] = "topic: [" + topics[0]
+		w.wrap("    - { ", "        ", commaSeparated(append(keys, topics...), "] }"))
 	}
 }

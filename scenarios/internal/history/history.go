@@ -168,7 +168,7 @@ func (h *History) addTopic(of *scenarios.Topic) {
 	t := Topic{Name: of.Name, Compacted: of.Compacted(), Existing: int(of.Partitions), Partitions: make([]Partition, s.PartitionsEver(of))}
 	linger := time.Duration(0)
 	for i := range s.Workload.Producers {
-		if p := &s.Workload.Producers[i]; p.Topic == t.Name {
+		if p := &s.Workload.Producers[i]; p.Writes(t.Name) {
 			t.NoAcks = t.NoAcks || p.Settings.Acks == clientconfig.AcksNone
 			t.transaction = max(t.transaction, p.Transaction.Every)
 			linger = max(linger, time.Duration(p.Settings.LingerMillis)*time.Millisecond)

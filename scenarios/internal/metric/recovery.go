@@ -118,19 +118,24 @@ func (s *Sampler) baselineLag() int64 {
 		return 0
 	}
 	sorted := slices.Sorted(slices.Values(s.baseline))
-	return max(sorted[len(sorted)*99/100], usualLag(&s.history.Scenario.Workload))
+	return max(sorted[len(sorted)*99/100], usualLag(s.history.Scenario))
 }
 
 // usualLag is the lag of groups that keep up: the records that producers with an arrival rate offer in a tenth of a
 // second and, if their topic is read with read_committed, during a transaction.
-func usualLag(w *scenarios.Workload) (records int64) {
+func usualLag(s *scenarios.Scenario) (records int64) {
+	w := &s.Workload
 	for i := range w.Producers {
 		p := &w.Producers[i]
 		wait := time.Second / 10
 		if slices.ContainsFunc(w.Consumers, func(c scenarios.Consumer) bool {
-			return slices.Contains(c.Topics, p.Topic) && c.Settings.Isolation == clientconfig.ReadCommitted
+			return slices.ContainsFunc(c.Topics, p.Writes) && c.Settings.Isolation == clientconfig.ReadCommitted
 		}) {
 			wait += p.Transaction.Every
+		}
+		if p.Executor == scenarios.ExecutorReplay {
+			mean, _ := s.ReplayedThroughput(p)
+			records += int64(mean.Records * wait.Seconds())
 		}
 		if p.Rate.Per > 0 {
 			records += p.Rate.Count * wait.Milliseconds() / p.Rate.Per.Milliseconds()

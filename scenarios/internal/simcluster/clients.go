@@ -134,6 +134,15 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 		load.Kind = client.ConstantVUs
 	case "shared-iterations":
 		load.Kind = client.SharedIterations
+	case scenarios.ExecutorReplay:
+		load.Kind, load.Source = client.Replayed, c.newReplayer(h, load)
+	}
+	if p.Compressibility != nil && c.Scenario.Compresses(p) {
+		load.Variety = client.Compressible(int(*p.Compressibility+5_000) / 10_000)
+	}
+	var more []client.Topic
+	for _, name := range p.TopicNames()[1:] {
+		more = append(more, c.topic(name))
 	}
 	settings := p.Settings
 	if p.Transaction.Every > 0 && settings.TransactionalID == "" {
@@ -141,7 +150,7 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 	}
 	return client.ProducerConfig{
 		Transactions: client.TransactionPlan{Start: startOf(p.StartAt), Every: p.Transaction.Every, AbortPPM: int64(p.Transaction.Abort)},
-		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), Load: load, Observer: c.Observer,
+		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load, Observer: c.Observer,
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/traffic"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
@@ -42,6 +43,10 @@ type Cluster struct {
 	DownForGood    []netsim.HostID
 	Pills          Pills
 
+	// TraceError is set if a trace could not be read to its end. The run then has no verdict.
+	TraceError error
+
+	traces    []*traffic.Trace // by entry of producers
 	operator  Operator
 	producers []*client.Producer // the newest process of each, by number
 	predictor *predictor
@@ -77,6 +82,9 @@ type Options struct {
 
 // Start builds the world. Its hosts boot with its first step.
 func (c *Cluster) Start(o Options) error {
+	if err := c.openTraces(); err != nil {
+		return err
+	}
 	topology := c.Topology(c.Scenario)
 	if err := topology.Validate(); err != nil {
 		return fmt.Errorf("%s: cannot build the network: %w", c.Scenario.File, err)

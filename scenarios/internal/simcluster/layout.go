@@ -231,7 +231,18 @@ func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostCo
 			booted(h, n)
 			return n
 		},
-		Disk: diskConfig(&m.Disks), Cost: sim.BrokerCost().AtSpeed(int64(m.CPUSpeed)), RestartAfterExit: RestartAfterExit,
+		Disk: diskConfig(&m.Disks), Cost: c.processorCost(h), RestartAfterExit: RestartAfterExit,
 		StayDown: h.AddedBy > 0,
 	}
+}
+
+// processorCost is what a node's events take. A scale model slows down the brokers, whose processors the load competes for.
+func (c *Cluster) processorCost(h *Host) sim.Cost {
+	cost := sim.BrokerCost().AtSpeed(int64(h.machine.CPUSpeed))
+	if n := time.Duration(c.Scenario.Modelled.Scale); n > 1 && h.Role == RoleBroker {
+		for _, d := range []*time.Duration{&cost.Frame, &cost.KiB, &cost.Send, &cost.Disk} {
+			*d *= n
+		}
+	}
+	return cost
 }

@@ -2,49 +2,127 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/importer"
 	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/units"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/spf13/cobra"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// importFlags are the flags of import, as written.
+type importFlags struct {
+	sample, since, until string
+	record               pathFlag
+}
+
 func (a *App) importCommand() *cobra.Command {
-	var sample string
+	var f importFlags
 	cmd := &cobra.Command{
 		Use: "import", Short: "Print a scenario that models a live Kafka cluster", Args: cobra.NoArgs,
 		Long: `Read a live Kafka cluster and print a scenario with its zones, brokers, topics, groups
 and measured load, and a zone outage as the timeline. Comments list what was guessed.
-It sends only read-only requests and fetches no record. It connects as brokerctl does.`,
-		Example: "  simrun import --brokers localhost:9092 > my-cluster.yaml\n  simrun my-cluster.yaml",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			duration, err := units.ParseDuration(sample)
-			if err != nil || duration < time.Second {
-				return fmt.Errorf("--sample %q: write a duration of at least 1s, such as 30s or 5m", sample)
-			}
-			values, err := connect.FromFlags(cmd.Flags(), os.Getenv, os.UserConfigDir)
-			if err != nil {
-				return err
-			}
-			client, err := connect.Open(cmd.Context(), values)
-			if err != nil {
-				return err
-			}
-			defer client.Close()
-			return a.importCluster(cmd.Context(), client, duration)
-		},
+It sends only read-only requests, and connects as brokerctl does.
+
+With --record it also fetches the records of a time range and writes a trace of their
+times, partitions, sizes and key hashes, without content. The scenario replays it.`,
+		Example: "  simrun import --brokers localhost:9092 > my-cluster.yaml\n" +
+			"  simrun import --brokers localhost:9092 --record peak.trace --since 10m > my-cluster.yaml\n  simrun my-cluster.yaml",
+		RunE: func(cmd *cobra.Command, _ []string) error { return a.runImport(cmd, &f) },
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVar(&sample, "sample", "30s", "how long to measure the load (`duration`)")
+	cmd.Flags().StringVar(&f.sample, "sample", "30s", "how long to measure the load (`duration`)")
+	cmd.Flags().Var(&f.record, "record", "write a trace of the traffic to this `file`")
+	cmd.Flags().StringVar(&f.since, "since", "", "record from this `time`: 2025-01-31T12:00:00Z, or 10m for ten minutes ago (default: the sample)")
+	cmd.Flags().StringVar(&f.until, "until", "", "record up to this `time` (default: now)")
 	connect.AddFlags(cmd.Flags())
 	return cmd
 }
 
-func (a *App) importCluster(ctx context.Context, client *connect.Client, sample time.Duration) error {
+func (a *App) runImport(cmd *cobra.Command, f *importFlags) error {
+	sample, problem := quantity.Duration(f.sample)
+	if problem != nil || sample < time.Second {
+		return fmt.Errorf("--sample %q: write a duration of at least 1s, such as 30s or 5m", f.sample)
+	}
+	recorder, err := f.recorder(time.Now())
+	if err != nil {
+		return err
+	}
+	var options []kgo.Opt
+	if recorder != nil {
+		options = recorder.Options()
+	}
+	if f.since != "" && !cmd.Flags().Changed("sample") {
+		sample = 0 // the trace has the load
+	}
+	values, err := connect.FromFlags(cmd.Flags(), os.Getenv, os.UserConfigDir)
+	if err != nil {
+		return err
+	}
+	client, err := connect.Open(cmd.Context(), values, options...)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return a.importCluster(cmd.Context(), client, sample, recorder)
+}
+
+// recorder returns nil without --record. Its range is zero if it is to be that of the sample.
+func (f *importFlags) recorder(now time.Time) (r *importer.Recorder, err error) {
+	switch {
+	case f.record == "" && f.since+f.until != "":
+		return nil, errors.New("--since and --until set the range of a trace; add --record FILE")
+	case f.record == "":
+		return nil, nil
+	case f.since == "" && f.until != "":
+		return nil, errors.New("--until needs --since")
+	}
+	r = &importer.Recorder{File: string(f.record)}
+	if f.since != "" {
+		if r.From, err = parseMoment("--since", f.since, now); err != nil {
+			return nil, err
+		}
+		if r.To = now; f.until != "" {
+			r.To, err = parseMoment("--until", f.until, now)
+		}
+		if err == nil && (r.To.Sub(r.From) < time.Millisecond || r.To.After(now) || r.From.Unix() < 0) {
+			err = errors.New("--since must be before --until, and both in the past")
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if info, err := os.Stat(r.File); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("--record %s: not a regular file", r.File)
+	}
+	probe, err := os.CreateTemp(filepath.Dir(r.File), ".simrun-")
+	if err != nil {
+		return nil, fmt.Errorf("--record %s: cannot write there: %w", r.File, errors.Unwrap(err))
+	}
+	return r, errors.Join(probe.Close(), os.Remove(probe.Name()))
+}
+
+// parseMoment reads a time, or how long ago it was. A time without a zone is local.
+func parseMoment(flag, text string, now time.Time) (time.Time, error) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateTime, "2006-01-02 15:04", time.DateOnly} {
+		if at, err := time.ParseInLocation(layout, text, time.Local); err == nil {
+			return at, nil
+		}
+	}
+	ago, problem := quantity.Duration(text)
+	if problem != nil {
+		return now, fmt.Errorf("%s %q: write a time such as 2025-01-31T12:00:00Z, or how long ago, such as 10m", flag, text)
+	}
+	return now.Add(-ago.Abs()), nil
+}
+
+func (a *App) importCluster(ctx context.Context, client *connect.Client, sample time.Duration, recorder *importer.Recorder) error {
 	before, err := survey.Take(ctx, client.Client, client.Timeout())
 	if err != nil {
 		return client.Explain(err)
@@ -57,11 +135,32 @@ func (a *App) importCluster(ctx context.Context, client *connect.Client, sample 
 	if err != nil {
 		return client.Explain(err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*client.Timeout()) // for topics, brokers and groups
+	reading, cancel := context.WithTimeout(ctx, 3*client.Timeout()) // for topics, brokers and groups
 	defer cancel()
-	text, err := importer.Read(ctx, client.Client, before, after).Scenario(importer.Outage{})
+	cluster := importer.Read(reading, client.Client, before, after)
+	if recorder != nil {
+		if recorder.From.IsZero() {
+			recorder.From, recorder.To = before.At, after.At
+		}
+		if err := a.recordTraffic(ctx, client, cluster, recorder); err != nil {
+			return err
+		}
+	}
+	text, err := cluster.Scenario(importer.Outage{})
 	if err == nil {
 		a.print("%s", text)
 	}
 	return err
+}
+
+func (a *App) recordTraffic(ctx context.Context, client *connect.Client, cluster *importer.Cluster, r *importer.Recorder) error {
+	var shown time.Time
+	r.Patience, r.Progress = client.Timeout(), func(done, total int64) {
+		if done == total || time.Since(shown) >= progressLines {
+			shown = time.Now()
+			a.warn("simrun: recording, %d of %d offsets read\n", done, total)
+		}
+	}
+	file := &replacement{path: r.File}
+	return file.finish(cluster.Record(ctx, client.Client, r, file))
 }

@@ -21,7 +21,10 @@ const fileScenario = "scenario.yaml"
 func writeReport(dir string, j *job, out *Outcome) error {
 	files := map[string][]byte{fileScenario: j.Source}
 	maps.Copy(files, out.Files)
-	return reports.Write(dir, out.Result, files)
+	if err := reports.Write(dir, out.Result, files); err != nil {
+		return err
+	}
+	return copyTraces(j, filepath.Join(dir, fileScenario))
 }
 
 // placeReports gives each job its directory: the one that was named or, of

@@ -129,6 +129,10 @@ type scenarioFlags struct {
 
 func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
+	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and time-outs", func(text string) error {
+		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
+		return nil
+	})
 }
 
 // apply returns the scenario with the flags applied. They become part of its text, so child
@@ -138,6 +142,10 @@ func (f *scenarioFlags) apply(src source) (loaded, error) {
 	var err error
 	if len(f.settings) > 0 {
 		for _, s := range f.settings {
+			if s.Path == "scale" {
+				one.flags += " --scale " + shellQuote(s.Value)
+				continue
+			}
 			one.flags += " --set " + shellQuote(s.String())
 		}
 		one.text, err = scenarios.Apply(src.text, src.name, f.settings)

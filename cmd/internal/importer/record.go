@@ -1,0 +1,250 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/traffic"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// Recorder writes a trace of a cluster's traffic. It fetches records as a consumer without a
+// group, and keeps only their times, partitions, sizes and key hashes.
+type Recorder struct {
+	// File is the trace's name in the scenario.
+	File     string
+	From, To time.Time
+	// Patience is how long a request, or a wait for the next records, may take.
+	Patience time.Duration
+	// Progress is called after each fetch, with the offsets read and those in the range.
+	Progress func(done, total int64)
+
+	topics     []traffic.Topic
+	incomplete []string
+	moved      int64 // records whose timestamps were outside the range
+
+	mu          sync.Mutex
+	compression map[string]*compression // by topic
+}
+
+// compression sums up the batches of a topic.
+type compression struct {
+	plain, stored int64
+	byCodec       [len(codecNames)]int64
+}
+
+var codecNames = [...]string{"none", "gzip", "snappy", "lz4", "zstd"}
+
+// Options are those that the client of Record needs.
+func (r *Recorder) Options() []kgo.Opt {
+	return []kgo.Opt{kgo.WithHooks(r), kgo.KeepControlRecords(), kgo.FetchMaxBytes(8 << 20), kgo.MaxConcurrentFetches(8), kgo.FetchMaxWait(200 * time.Millisecond)}
+}
+
+// OnFetchBatchRead implements kgo.HookFetchBatchRead.
+func (r *Recorder) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, _ int32, batch kgo.FetchBatchMetrics) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if c := r.compression[topic]; c != nil && int(batch.CompressionType) < len(codecNames) {
+		c.plain, c.stored = c.plain+int64(batch.UncompressedBytes), c.stored+int64(batch.CompressedBytes)
+		c.byCodec[batch.CompressionType] += int64(batch.UncompressedBytes)
+	}
+}
+
+type partition struct {
+	topic  string
+	number int32
+}
+
+// offsets is what is left to read of a partition.
+type offsets struct{ next, end int64 }
+
+// Record writes the trace of the topics that the cluster's scenario has. From then on that scenario replays it.
+func (c *Cluster) Record(ctx context.Context, client *kgo.Client, r *Recorder, out io.Writer) error {
+	m := &model{Cluster: c}
+	m.addNodes()
+	m.addBrokerConfig()
+	m.addTopics()
+	left, err := r.listOffsets(ctx, client, m.topicList)
+	if err != nil {
+		return fmt.Errorf("find the offsets of the time range: %w", err)
+	}
+	var b traffic.Builder
+	err = r.fetch(ctx, client, left, newSummarizer(m, r, &b).add)
+	trace := b.Trace()
+	defer func() { _ = trace.Close() }() // a temporary file
+	switch {
+	case err != nil:
+		return err
+	case trace.Records == 0 && len(r.incomplete) > 0:
+		return fmt.Errorf("no record could be read of %s; --record needs the right Read on the topics", nameList(r.incomplete))
+	case trace.Records == 0:
+		return fmt.Errorf("no record has a timestamp from %s to %s; choose another range with --since and --until", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339))
+	}
+	trace.StartMillis, trace.LengthMillis = r.From.UnixMilli(), r.To.UnixMilli()-r.From.UnixMilli()
+	r.topics, c.recording = trace.Topics, r
+	return trace.Encode(out)
+}
+
+func (r *Recorder) listOffsets(ctx context.Context, client *kgo.Client, topics []*topic) (map[partition]offsets, error) {
+	ctx, cancel := context.WithTimeout(ctx, 4*r.Patience) // two requests for each bound
+	defer cancel()
+	r.mu.Lock()
+	r.compression = map[string]*compression{}
+	for _, t := range topics {
+		r.compression[t.name] = &compression{}
+	}
+	names := slices.Sorted(maps.Keys(r.compression))
+	r.mu.Unlock()
+	var bounds [2]kadm.ListedOffsets
+	for i, at := range []time.Time{r.From, r.To} {
+		var err error
+		if bounds[i], err = kadm.NewClient(client).ListOffsetsAfterMilli(ctx, at.UnixMilli(), names...); len(bounds[i]) == 0 && err != nil {
+			return nil, err
+		}
+	}
+	left := map[partition]offsets{}
+	for _, t := range topics {
+		for number := range int32(len(t.replicas)) {
+			first, hasFirst := bounds[0].Lookup(t.name, number)
+			end, hasEnd := bounds[1].Lookup(t.name, number)
+			if !hasFirst || !hasEnd || first.Err != nil || end.Err != nil {
+				r.incomplete = append(r.incomplete, t.name)
+			} else if first.Offset >= 0 && first.Offset < end.Offset {
+				left[partition{t.name, number}] = offsets{first.Offset, end.Offset}
+			}
+		}
+	}
+	return left, nil
+}
+
+// fetch reads what is left of each partition. One that fails or stalls is given up, and its topic noted.
+func (r *Recorder) fetch(ctx context.Context, client *kgo.Client, left map[partition]offsets, add func(*kgo.Record) error) (err error) {
+	starts, done, total := map[string]map[int32]kgo.Offset{}, int64(0), int64(0)
+	for p, o := range left {
+		if total += o.end - o.next; starts[p.topic] == nil {
+			starts[p.topic] = map[int32]kgo.Offset{}
+		}
+		starts[p.topic][p.number] = kgo.NewOffset().At(o.next)
+	}
+	client.AddConsumePartitions(starts)
+	for len(left) > 0 && err == nil {
+		poll, cancel := context.WithTimeout(ctx, r.Patience)
+		fetches := client.PollFetches(poll)
+		cancel()
+		if errors.Is(fetches.Err0(), context.DeadlineExceeded) || ctx.Err() != nil {
+			break
+		}
+		finished := map[string][]int32{}
+		fetches.EachPartition(func(got kgo.FetchTopicPartition) {
+			p := partition{got.Topic, got.Partition}
+			o, wanted := left[p]
+			if !wanted {
+				return
+			}
+			for _, record := range got.Records {
+				if record.Offset < o.end && !record.Attrs.IsControl() && err == nil {
+					err = add(record)
+				}
+				next := min(record.Offset+1, o.end)
+				done, o.next = done+next-o.next, next
+			}
+			if left[p] = o; got.Err != nil && o.next < o.end {
+				r.incomplete = append(r.incomplete, p.topic)
+			}
+			if got.Err != nil || o.next == o.end {
+				delete(left, p)
+				finished[p.topic] = append(finished[p.topic], p.number)
+			}
+		})
+		client.PauseFetchPartitions(finished)
+		r.Progress(done, total)
+	}
+	for p := range left {
+		r.incomplete = append(r.incomplete, p.topic)
+	}
+	return errors.Join(err, ctx.Err())
+}
+
+// summarizer turns records into those of a trace.
+type summarizer struct {
+	recorder *Recorder
+	builder  *traffic.Builder
+	topics   map[string]*topic
+	// seed is never stored, so a guessed key cannot be checked against the trace.
+	seed maphash.Seed
+}
+
+func newSummarizer(m *model, r *Recorder, b *traffic.Builder) *summarizer {
+	s := &summarizer{recorder: r, builder: b, topics: map[string]*topic{}, seed: maphash.MakeSeed()}
+	for _, t := range m.topicList {
+		s.topics[t.name] = t
+	}
+	return s
+}
+
+// simulatedKeyBytes is the size of a replayed key. What a real key and headers take beyond it counts as value.
+const simulatedKeyBytes = 8
+
+func (s *summarizer) add(record *kgo.Record) error {
+	r, t := s.recorder, s.topics[record.Topic]
+	millis := min(max(record.Timestamp.UnixMilli(), r.From.UnixMilli()), r.To.UnixMilli()-1)
+	if millis != record.Timestamp.UnixMilli() {
+		r.moved++
+	}
+	size := len(record.Value) + max(len(record.Key)-simulatedKeyBytes, 0)
+	for _, header := range record.Headers {
+		size += len(header.Key) + len(header.Value)
+	}
+	limit := min(t.settings.MaxMessageBytes-batchOverhead, traffic.SizeMax)
+	out := traffic.Record{Millis: millis, Partition: record.Partition, Size: int32(max(0, min(int64(size), limit))), Keyed: record.Key != nil || t.compacted()}
+	if out.Keyed {
+		out.Key = uint32(maphash.Bytes(s.seed, record.Key))
+	}
+	if out.Keyed && record.Value == nil {
+		out.Size = traffic.Tombstone
+	}
+	return s.builder.Add(record.Topic, out)
+}
+
+// replay is an entry of producers that replays the topics of one codec.
+type replay struct {
+	name, codec   string
+	topics        []string
+	plain, stored int64
+	sizeMax       int32
+}
+
+// addReplays takes the place of addProducers.
+func (m *model) addReplays() {
+	r := m.recording
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var byCodec [len(codecNames)]replay
+	for _, t := range r.topics {
+		c := r.compression[t.Name]
+		entry := &byCodec[slices.Index(c.byCodec[:], slices.Max(c.byCodec[:]))]
+		entry.topics, entry.sizeMax = append(entry.topics, t.Name), max(entry.sizeMax, t.SizeMax)
+		entry.plain, entry.stored = entry.plain+c.plain, entry.stored+c.stored
+	}
+	for i, entry := range byCodec {
+		if slices.Sort(entry.topics); len(entry.topics) > 0 {
+			entry.name, entry.codec = strings.TrimSuffix("replay-"+codecNames[i], "-none"), codecNames[i]
+			m.replays = append(m.replays, entry)
+		}
+	}
+	m.omit("Some or all of the traffic of these topics, which could not be read", r.incomplete)
+	if r.moved > 0 {
+		m.guess("%d records had timestamps outside the recorded range, and are replayed at its start or end.", r.moved)
+	}
+	m.guess("Brokers do not know their producers' number, zones or properties (acks, linger.ms, transactions). " +
+		"One producer in each zone replays the trace with the Java client's defaults. Raise count to the number that you have.")
+}

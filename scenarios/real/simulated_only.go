@@ -1,0 +1,25 @@
+package real
+
+import (
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// refuseSimulatedOnly refuses the kinds of load that only the simulator can make.
+func refuseSimulatedOnly(s *scenarios.Scenario) error {
+	if s.Scale > 1 {
+		return fmt.Errorf("real processes cannot be a %s scale model, because their disks and links keep their speed; lower the rates instead", s.Scale)
+	}
+	for i := range s.Workload.Producers {
+		switch p := &s.Workload.Producers[i]; {
+		case p.Executor == scenarios.ExecutorReplay:
+			return fmt.Errorf("producers %s: only the simulator replays a trace; give them a rate", p.Name)
+		case len(p.Topics) > 1:
+			return fmt.Errorf("producers %s: on real processes an entry writes one topic; write one entry for each", p.Name)
+		case p.Compressibility != nil && s.Compresses(p):
+			return fmt.Errorf("producers %s: only the simulator applies compressibility; remove it", p.Name)
+		}
+	}
+	return nil
+}

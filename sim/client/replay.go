@@ -1,0 +1,39 @@
+package client
+
+import "github.com/windtunnel/windtunnel/clock"
+
+// TracedRecord is one record of a Replayed load.
+type TracedRecord struct {
+	Due        clock.Instant
+	Topic      int32 // 0 is ProducerConfig.Topic, and the others count through MoreTopics
+	Partition  int32 // -1 leaves it to the partitioner
+	Key        Key
+	ValueBytes int // at least PayloadHeaderBytes
+}
+
+// RecordSource yields the records of one producer in the order of time.
+type RecordSource interface {
+	Next() (TracedRecord, bool)
+}
+
+// AsTombstone returns the key of a record without a value.
+func (k Key) AsTombstone() Key { return k | tombstoneBit }
+
+// nextTraced makes the source's next record the head of the load.
+func (a *arrivals) nextTraced() {
+	a.head = clock.Never
+	if r, ok := a.source.Next(); ok {
+		a.traced, a.head = r, a.limit(r.Due)
+	}
+}
+
+// drawRecord decides the key and the size of the next record.
+func (p *Producer) drawRecord() {
+	p.hasPending = true
+	if p.cfg.Load.Kind != Replayed {
+		p.pendingKey = p.keys.draw()
+		return
+	}
+	p.pendingKey, p.pendingBytes = p.load.traced.Key, p.load.traced.ValueBytes
+	p.recordBytes = recordBytesOf(1<<20, 1<<40, p.pendingKey, p.pendingBytes)
+}
