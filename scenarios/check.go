@@ -90,7 +90,7 @@ func (l *loader) checkBugs(s *Scenario) *Error {
 	for i, name := range s.KnownBugs {
 		set, known := s.Cluster.Brokers.Settings.Bugs.With(name)
 		if !known {
-			return l.refuse(fmt.Sprintf("known_bugs[%d]", i), "the museum has no such switch", nearest(name, knownSwitches()))
+			return l.refuse(fmt.Sprintf("known_bugs[%d]", i), "unknown bug; docs/museum.md lists them", nearest(name, knownSwitches()))
 		}
 		s.Cluster.Brokers.Settings.Bugs = set
 	}
@@ -190,7 +190,7 @@ func (l *loader) checkNetwork(s *Scenario) *Error {
 		}
 		for j := range i {
 			if o := n.Links[j].Between; slices.Equal(o, z.Between) || o[0] == z.Between[1] && o[1] == z.Between[0] {
-				return l.refuse(path+"/between", "these two zones have a link already")
+				return l.refuse(path+"/between", "these two zones already have a link")
 			}
 		}
 		if err := l.checkDelays(&z.Link, path+"/link", crossZoneLatency); err != nil {
@@ -212,10 +212,10 @@ func (l *loader) checkDelays(link *Link, path string, usual time.Duration) *Erro
 		}
 	}
 	if l.has(path+"/p99") && (link.Latency == 0 || link.P99 < link.Latency) {
-		return l.refuse(path+"/p99", fmt.Sprintf("p99 is not below the latency, which is %s and not zero", link.Latency))
+		return l.refuse(path+"/p99", fmt.Sprintf("p99 must be at least the latency, which is %s and must not be zero", link.Latency))
 	}
 	if l.has(path+"/measured") && (len(link.Measured) == 0 || len(link.Measured) > delaysMax) {
-		return l.refuse(path+"/measured", fmt.Sprintf("measured holds 1 to %d delays", delaysMax))
+		return l.refuse(path+"/measured", fmt.Sprintf("measured must list 1 to %d delays", delaysMax))
 	}
 	for i, text := range link.Measured {
 		delay, problem := quantity.Duration(text)
@@ -238,7 +238,7 @@ func (l *loader) applyFlush(c *Cluster) *Error {
 		return nil
 	}
 	if place := "cluster/brokers/config//log.flush.interval.messages"; l.has(place) {
-		return l.refuse(place, "contradicts the flush policy of the disks")
+		return l.refuse(place, "this contradicts cluster.disks.flush; remove one of them")
 	}
 	c.Brokers.Settings.TopicDefaults.FlushMessages = max(1, c.Disks.Flush.Every)
 	return nil
@@ -314,7 +314,7 @@ func (l *loader) given(path string, keys ...string) (given []string) {
 // exclusive refuses the second of several keys of which one may be given.
 func (l *loader) exclusive(path string, keys ...string) *Error {
 	if given := l.given(path, keys...); len(given) > 1 {
-		return l.refuse(path+"/"+given[1], fmt.Sprintf("%s and %s exclude each other", given[0], given[1]))
+		return l.refuse(path+"/"+given[1], fmt.Sprintf("%s and %s cannot be used together", given[0], given[1]))
 	}
 	return nil
 }

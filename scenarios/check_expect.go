@@ -24,7 +24,7 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 		return err
 	}
 	if l.has("expect/after_heal") && len(x.AfterHeal) == 0 {
-		return l.refuse("expect/after_heal", "after_heal waits for nothing: name a state, or leave it out")
+		return l.refuse("expect/after_heal", "after_heal is empty; name a state, or leave it out")
 	}
 	for i := range x.AfterHeal {
 		if err := l.checkRecovery(s, &x.AfterHeal[i], fmt.Sprintf("expect/after_heal[%d]", i)); err != nil {
@@ -70,7 +70,7 @@ func (l *loader) checkPhases(s *Scenario) *Error {
 	}
 	lasts := func(e Event) bool { return e.Lasts() }
 	if l.has("expect/during_fault") && s.Expect.Recovery == 0 && !slices.ContainsFunc(s.Timeline, lasts) {
-		return l.refuse("expect/during_fault", "during_fault has no meaning: every event is over as it begins; say in 'recovery' how long its effects count")
+		return l.refuse("expect/during_fault", "during_fault covers no time, because every event is instantaneous; set recovery to how long their effects count")
 	}
 	return nil
 }
@@ -168,7 +168,7 @@ func (l *loader) checkRecovery(s *Scenario, r *Recovery, path string) *Error {
 	case r.Baseline && !relative:
 		return l.failAt(n, r.Name+" reaches a percentage", "100%")
 	case r.Baseline && slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.At == 0 }):
-		return l.failAt(n, "there is no baseline: the first event begins with the scenario")
+		return l.failAt(n, "there is no baseline, because the first event is at 0s")
 	case r.Name == "produce_latency" && !s.sendsBeforeEvents():
 		return l.failAt(n, "there is no baseline: no producer starts before the first event")
 	case r.Name == "produce_latency" && !s.sendsAfterEvents():
@@ -229,7 +229,7 @@ func (s *Scenario) sendsAfterEvents() bool {
 func (l *loader) checkClaims(s *Scenario) *Error {
 	x := &s.Expect
 	if l.has("expect/safety") && len(x.Safety) == 0 {
-		return l.refuse("expect/safety", "safety names no claim: leave it out to hold the run to all that the configuration allows")
+		return l.refuse("expect/safety", "safety is empty; leave it out to check every guarantee that the configuration provides")
 	}
 	var claims lin.Claims
 	if len(x.Safety) > 0 {
@@ -266,11 +266,11 @@ func (l *loader) checkClaims(s *Scenario) *Error {
 			why = unclaimed(claims, claim)
 		}
 		if i := slices.IndexFunc(claims, func(c lin.Claim) bool { return c.Name == claim && c.Made && c.Topics != nil }); why != "" && i >= 0 {
-			why = strings.TrimSuffix(why, "; change that, or leave the claim out") +
-				"; leave it out, and the run is held to it for " + strings.Join(claims[i].Topics, ", ")
+			why = strings.TrimSuffix(why, "; change that, or remove it from safety") +
+				"; remove it from safety, and it is still checked for " + strings.Join(claims[i].Topics, ", ")
 		}
 		if why != "" {
-			return l.failAt(n, "cannot be claimed: "+why)
+			return l.failAt(n, "this guarantee does not apply: "+why)
 		}
 	}
 	return nil
@@ -280,7 +280,7 @@ func (l *loader) checkClaims(s *Scenario) *Error {
 func unclaimed(claims lin.Claims, name string) string {
 	for _, claim := range claims {
 		if claim.Name == name && !claim.Made {
-			return strings.ToLower(claim.Why[:1]) + strings.TrimSuffix(claim.Why[1:], ".") + "; change that, or leave the claim out"
+			return strings.ToLower(claim.Why[:1]) + strings.TrimSuffix(claim.Why[1:], ".") + "; change that, or remove it from safety"
 		}
 	}
 	return ""

@@ -20,9 +20,9 @@ func (l *loader) checkReset(s *Scenario, e *Event, path string) *Error {
 	case !e.ToEarliest && !e.ToLatest && e.ByDuration == 0 && e.ShiftBy == 0:
 		return l.refuse(path+"/"+l.given(path, ways...)[0], "reset_offsets does nothing")
 	case l.has(path+"/topic") && l.has(path+"/partition"):
-		return l.refuse(path+"/topic", "topic and partition exclude each other")
+		return l.refuse(path+"/topic", "topic and partition cannot be used together")
 	case s.ShareGroup(e.Group) != nil:
-		return l.refuse(path+"/group", "a share group has no committed offsets; where it begins, share.auto.offset.reset says")
+		return l.refuse(path+"/group", "a share group has no committed offsets; share.auto.offset.reset sets where it starts")
 	}
 	if err := l.checkResetTopics(s, e, path); err != nil {
 		return err
@@ -31,10 +31,10 @@ func (l *loader) checkReset(s *Scenario, e *Event, path string) *Error {
 		switch c := &s.Workload.Consumers[i]; {
 		case c.Group != e.Group:
 		case c.CopyTo != "":
-			return l.refuse(path+"/group", fmt.Sprintf("%s would copy records again or pass over them, and the checkers hold it to one copy of each", c.Name))
+			return l.refuse(path+"/group", fmt.Sprintf("%s uses copy_to, and a reset would duplicate or skip copies", c.Name))
 		default:
 			if why := s.occupies(c, e.At); why != "" {
-				return l.refuse(path+"/at", fmt.Sprintf("Kafka resets the offsets of a group only while nobody is in it, and %s %s", c.Name, why))
+				return l.refuse(path+"/at", fmt.Sprintf("Kafka resets offsets only while the group is empty, and %s %s", c.Name, why))
 			}
 		}
 	}
@@ -74,7 +74,7 @@ func (l *loader) checkPill(s *Scenario, e *Event, path string) *Error {
 	}
 	topic, _, _ := ParsePartition(e.Partition)
 	if !s.written(topic) || !s.readBy(topic, func(c *Consumer) bool { return !c.Share }) {
-		return l.refuse(path+"/partition", "nobody comes to it: the topic needs a producer, and a consumer that is not in a share group")
+		return l.refuse(path+"/partition", "no consumer would reach this record: the topic needs a producer, and a consumer that is not in a share group")
 	}
 	return nil
 }
@@ -95,11 +95,11 @@ func (s *Scenario) occupies(c *Consumer, at time.Duration) string {
 	}
 	i := slices.IndexFunc(stops, func(w Window) bool { return w.At <= at && at < w.At+w.For })
 	if i < 0 {
-		return "runs at that time: give it a pause"
+		return "is running at that time; give it a pause"
 	}
 	session := time.Duration(c.Settings.SessionTimeoutMillis) * time.Millisecond
 	if w := stops[i]; w.At > 0 && w.For <= session && (c.InstanceIDs || c.Settings.GroupInstanceID != "") {
-		return fmt.Sprintf("is a static member, who stays in it for session.timeout.ms (%s) when it stops: stop it for longer", session)
+		return fmt.Sprintf("is a static member and stays in the group for session.timeout.ms (%s) after it stops; make the pause longer", session)
 	}
 	return ""
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // emptyZone is what is wrong with a link or a cut of a zone without anybody.
-const emptyZone = "no node and no client is in this zone: what is done to it does nothing"
+const emptyZone = "this zone has no node and no client, so the setting would have no effect"
 
 // checkHits refuses events that do nothing in any run. Who has no leader, or is down by
 // chance, is found when the event begins.
@@ -52,7 +52,7 @@ func (s *Scenario) Misses(e *Event) (key, why string) {
 // missesClock says why a clock never jumps.
 func (*Scenario) missesClock(e *Event) (key, why string) {
 	if e.Strobe > 0 && e.Period >= e.For {
-		return "", fmt.Sprintf("the clock would jump for the first time after %s, when this is over: give it a shorter period", e.Period)
+		return "", fmt.Sprintf("the first jump would come after %s, when the fault is over; use a shorter period", e.Period)
 	}
 	return "", ""
 }
@@ -63,13 +63,13 @@ func (s *Scenario) nobody(e *Event, t *Target) string {
 	case t.Kind == TargetZone && !s.Inhabited(t.Zone):
 		return emptyZone
 	case t.Kind == TargetZone && !e.HitsClients() && s.partiesIn(t.Zone)&nodes == 0:
-		return fmt.Sprintf("only clients are in this zone, and %s is aimed at nodes", e.Verb())
+		return fmt.Sprintf("this zone has only clients, and %s affects nodes", e.Verb())
 	case t.Kind == TargetMinority && s.brokersAt(e) < 3:
-		return fmt.Sprintf("nobody is a minority of %d brokers", s.brokersAt(e))
+		return fmt.Sprintf("a cluster of %d brokers has no minority", s.brokersAt(e))
 	case e.Operator == "reassign" || e.Operator == "move_leader":
 		for i := range s.Timeline {
 			if o := &s.Timeline[i]; o.Operator == "decommission" && o.At <= e.At && slices.Contains(t.Nodes, o.Target.Nodes[0]) {
-				return fmt.Sprintf("%s is decommissioned by line %d, and takes no partition any more", o.Target.Nodes[0], o.Line)
+				return fmt.Sprintf("%s is decommissioned on line %d and can no longer host a partition", o.Target.Nodes[0], o.Line)
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func (s *Scenario) brokersAt(e *Event) int64 {
 func (s *Scenario) asleep(e *Event, t *Target) string {
 	if t.Kind == TargetClients && e.has(freezes) {
 		if at := s.startOf(t.Clients); at >= e.End() {
-			return fmt.Sprintf("there is nothing to pause before %s, when the first of them starts", at)
+			return fmt.Sprintf("these clients start at %s, so there is nothing to pause before then", at)
 		}
 		return ""
 	}
@@ -109,7 +109,7 @@ func (s *Scenario) asleep(e *Event, t *Target) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("%s is down at that time by line %d, so that %s does nothing: aim it at a node that runs, or at another time",
+	return fmt.Sprintf("%s is down at that time (line %d), so %s would have no effect; choose a running node or another time",
 		strings.Join(names, ", "), by.Line, e.Verb())
 }
 
@@ -128,13 +128,13 @@ func (s *Scenario) killsNobody(e *Event, names []string) string {
 		}
 		for _, p := range c.Pauses {
 			if p.At < until(s, e) && e.At < p.At+p.For {
-				return fmt.Sprintf("%s is stopped by a pause from %s to %s: kill it at another time, or leave out the pause", c.Name, p.At, p.At+p.For)
+				return fmt.Sprintf("%s is stopped by a pause from %s to %s; kill it at another time, or remove the pause", c.Name, p.At, p.At+p.For)
 			}
 		}
 		running = running || c.StartAt <= e.At && (c.StopAt == 0 || e.At < c.StopAt)
 	}
 	if !running {
-		return "none of them runs at that time"
+		return "none of these clients is running at that time"
 	}
 	return ""
 }
@@ -176,7 +176,7 @@ func (s *Scenario) downBy(e *Event, name string) *Event {
 func (s *Scenario) missesPackets(e *Event) (key, why string) {
 	strangers := func(key string, one, other []string) (string, string) {
 		if a, b := s.partiesOf(one), s.partiesOf(other); !talk(a, b) {
-			return key, fmt.Sprintf("there are %s on one side and %s on the other, who never talk to each other", a, b)
+			return key, fmt.Sprintf("one side has %s and the other %s, which never connect to each other", a, b)
 		}
 		return "", ""
 	}
@@ -184,10 +184,10 @@ func (s *Scenario) missesPackets(e *Event) (key, why string) {
 	case e.Target.Kind == TargetZone && (e.Shape == "isolate" || e.Fault == "zone_outage" && e.Mode == "network"):
 		others := slices.DeleteFunc(slices.Clone(s.Cluster.Zones), func(zone string) bool { return zone == e.Target.Zone })
 		if s.partiesOf(others) == 0 {
-			return "/target", "nobody is outside this zone, so that there is nothing to cut it off from: cut off a node instead"
+			return "/target", "there is nothing outside this zone to cut it off from; isolate a node instead"
 		}
 	case e.Fault == "link" && e.Duplicate > 0 && e.Latency+e.Jitter == 0 && e.LostPackets()+e.Reorder == 0 && !s.limitsBandwidth():
-		return "/duplicate", "a packet that is sent twice takes bandwidth and does nothing else, and there is no limit to that here: give the link a bandwidth"
+		return "/duplicate", "duplicate packets only use bandwidth, and this link has no limit; give it a bandwidth"
 	case len(e.Between) == 2:
 		return strangers("/between", e.Between[0], e.Between[1])
 	case e.Fault == "link":
@@ -208,7 +208,7 @@ func (s *Scenario) limitsBandwidth() bool {
 func (s *Scenario) missesRequests(e *Event) (key, why string) {
 	from, to := s.parties(&e.From), s.parties(&e.To)
 	if single(&e.From) && sameTarget(&e.From, &e.To) || from == brokers && to == brokers && s.brokersAt(e) == 1 {
-		return "/to", "a node sends nothing to itself"
+		return "/to", "a node sends no requests to itself"
 	}
 	if sends(from, to, e.API) {
 		return "", ""

@@ -13,7 +13,7 @@ import (
 func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 	place := path + "/target"
 	if e.Target.Kind != TargetNodes || len(e.Target.Nodes) != 1 || !strings.HasPrefix(e.Target.Nodes[0], "broker-") {
-		return l.fail(l.at(place), "decommission is aimed at one broker by name, like { node: broker-1 }", e.Target.Text)
+		return l.fail(l.at(place), "decommission needs one broker by name, such as { node: broker-1 }", e.Target.Text)
 	}
 	brokers, leaving := s.Cluster.brokerCount(), int64(0)
 	for i := range s.Timeline {
@@ -23,7 +23,7 @@ func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 		case o.Operator == e.Operator && o.At <= e.At:
 			leaving++
 			if o != e && slices.Equal(o.Target.Nodes, e.Target.Nodes) {
-				return l.refuse(place, fmt.Sprintf("%s is decommissioned already by line %d", e.Target.Text, o.Line))
+				return l.refuse(place, fmt.Sprintf("%s is already decommissioned on line %d", e.Target.Text, o.Line))
 			}
 		}
 	}
@@ -35,7 +35,7 @@ func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 		copies = max(copies, s.Topics[i].ReplicationFactor)
 	}
 	if brokers-leaving < copies {
-		return l.refuse(place, fmt.Sprintf("the %d brokers that are left could not hold %d replicas of a partition", brokers-leaving, copies))
+		return l.refuse(place, fmt.Sprintf("the %d remaining brokers cannot hold %d replicas of a partition", brokers-leaving, copies))
 	}
 	return nil
 }
@@ -54,7 +54,7 @@ func (l *loader) checkGrowth(s *Scenario, e *Event, path string) *Error {
 		}
 	}
 	if e.Partitions <= had {
-		return l.refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions by then, and a topic only grows", topic.Name, had))
+		return l.refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions at that time, and the number can only increase", topic.Name, had))
 	}
 	return l.checkReplicaCount(s, path+"/partitions")
 }
@@ -86,11 +86,11 @@ func (l *loader) checkAlteration(s *Scenario, e *Event, path string) *Error {
 	}
 	for _, kv := range e.Config {
 		if !slices.Contains(alterable, kv.Name) {
-			return l.refuse(path+"/config//"+kv.Name, "what can be changed in a run is "+strings.Join(alterable, ", "))
+			return l.refuse(path+"/config//"+kv.Name, "only these properties can change during a run: "+strings.Join(alterable, ", "))
 		}
 	}
 	if settings.MinInsyncReplicas > topic.ReplicationFactor {
-		return l.refuse(path+"/config//min.insync.replicas=", fmt.Sprintf("it can never be reached with replication.factor %d", topic.ReplicationFactor))
+		return l.refuse(path+"/config//min.insync.replicas=", fmt.Sprintf("min.insync.replicas can never be reached with replication.factor %d", topic.ReplicationFactor))
 	}
 	e.Settings = settings
 	return nil
@@ -133,7 +133,7 @@ func (l *loader) checkDeletion(s *Scenario, e *Event, path string) *Error {
 	}
 	topic, _, _ := ParsePartition(e.Partition)
 	if s.Topic(topic).Settings.CleanupPolicy == config.CleanupCompact {
-		return l.refuse(path, "brokers delete no records of a topic that is compacted only: its cleanup.policy needs delete")
+		return l.refuse(path, "brokers refuse to delete records unless the topic's cleanup.policy includes delete")
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (l *loader) checkMove(s *Scenario, e *Event, path string) *Error {
 
 func (l *loader) checkBackup(s *Scenario, e *Event, path string) *Error {
 	if e.Age > e.At {
-		return l.refuse(path+"/age", "the copy would be older than the scenario")
+		return l.refuse(path+"/age", "the backup would be older than the start of the scenario")
 	}
 	return l.checkDown(s, e, path, "age")
 }

@@ -78,7 +78,7 @@ func (l *loader) addBrokers(s *Scenario) *Error {
 			continue
 		}
 		if l.has(path) && len(e.Zones) == 0 {
-			return l.refuse(path, "zones names the zone of at least one new broker")
+			return l.refuse(path, "zones must list the zone of each new broker")
 		}
 		for j, zone := range e.Zones {
 			if err := l.knownZone(s, zone, fmt.Sprintf("%s[%d]", path, j)); err != nil {
@@ -140,13 +140,13 @@ func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
 		return l.refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
 	}
 	if l.has(path+"/for") && e.For == 0 {
-		return l.refuse(path+"/for", "a fault that lasts no time does nothing")
+		return l.refuse(path+"/for", "for must be above zero")
 	}
 	if l.has(path+"/restart_after") && e.RestartAfter == 0 {
-		return l.refuse(path+"/restart_after", "a node that is started again at once has not been down; leave the key out if it is to stay down")
+		return l.refuse(path+"/restart_after", "restart_after must be above zero; leave it out to keep the node down")
 	}
 	if l.has(path+"/for") && l.has(path+"/restart_after") {
-		return l.refuse(path+"/restart_after", "for and restart_after say the same; give one")
+		return l.refuse(path+"/restart_after", "for and restart_after mean the same; use one")
 	}
 	if e.End() > s.Duration {
 		key := "/for"
@@ -177,13 +177,13 @@ func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Erro
 		}
 	}
 	if e.Target.Kind != TargetNone && !slices.Contains(v.kinds, "nodes") && e.Target.Kind != TargetZone {
-		return l.fail(l.at(path+"/target"), v.name+" is aimed at a zone, like { zone: b }", e.Target.Text)
+		return l.fail(l.at(path+"/target"), v.name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
 	}
 	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") && !s.IsProgram(&e.Target) {
-		return l.refuse(path+"/target", v.name+" is aimed at nodes, not at clients")
+		return l.refuse(path+"/target", v.name+" affects nodes, not clients")
 	}
 	if e.To.Kind == TargetClients {
-		return l.refuse(path+"/to", v.name+" is aimed at nodes, not at clients")
+		return l.refuse(path+"/to", v.name+" affects nodes, not clients")
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 	case TargetClients:
 		for i, name := range t.Clients {
 			if names := append(s.Workload.clients(), s.programNames()...); !slices.Contains(names, name) {
-				return l.refuse(l.item(place, i), "no client of the workload is named so", nearest(name, names))
+				return l.refuse(l.item(place, i), "no client of the workload has this name", nearest(name, names))
 			}
 		}
 	case TargetLeaderOf, TargetFollowerOf:
@@ -289,7 +289,7 @@ func (l *loader) knownNode(s *Scenario, name, path string) *Error {
 	if len(names) > 12 {
 		known = fmt.Sprintf("%s to %s", names[0], names[len(names)-1])
 	}
-	return l.fail(l.at(path), "unknown node; known are: "+known, name, nearest(name, names))
+	return l.fail(l.at(path), "unknown node; choose from: "+known, name, nearest(name, names))
 }
 
 // checkVerb holds each verb to its own rules.
@@ -313,13 +313,13 @@ func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
 	given := l.given(path, "bump", "strobe", "drift")
 	switch {
 	case len(given) > 1:
-		return l.refuse(path+"/"+given[1], given[0]+" and "+given[1]+" exclude each other: write two events")
+		return l.refuse(path+"/"+given[1], given[0]+" and "+given[1]+" cannot be used together; write two events")
 	case e.Bump == 0 && e.Strobe == 0 && e.Drift.Truncate(time.Microsecond) == 0:
-		return l.refuse(path, "clock does nothing: it jumps by no time, and gains less than 1us in a second")
+		return l.refuse(path, "clock has no effect: the jump is zero and the drift is below 1us a second")
 	case (e.Bump == 0) != (e.For > 0):
-		return l.refuse(path, "strobe and drift need 'for', and bump, which happens once, does not take it")
+		return l.refuse(path, "strobe and drift need 'for'; bump happens once and takes none")
 	case l.has(path+"/period") && e.Strobe == 0:
-		return l.refuse(path+"/period", "period belongs to strobe")
+		return l.refuse(path+"/period", "period applies only to strobe")
 	}
 	return nil
 }
@@ -332,9 +332,9 @@ func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
 	case !e.Fail && !e.ChangeIP:
 		return l.refuse(path, "dns does nothing: fail and change_ip are false")
 	case e.Fail != (e.For > 0):
-		return l.refuse(path, "fail needs 'for', and change_ip, which happens once, does not take it")
+		return l.refuse(path, "fail needs 'for'; change_ip happens once and takes none")
 	case e.ChangeIP && e.Target.Kind == TargetClients:
-		return l.refuse(path+"/target", "nobody asks for the name of a client; change_ip is aimed at nodes")
+		return l.refuse(path+"/target", "change_ip affects nodes; no process looks up a client's name")
 	}
 	return nil
 }
@@ -376,7 +376,7 @@ func (l *loader) checkSets(s *Scenario, e *Event, path string) *Error {
 	setOf := map[string]int{} // of each node; only looked up
 	for i, set := range e.Between {
 		if len(set) == 0 {
-			return l.refuse(path+"/between", "a set is empty: the fault is aimed at nothing")
+			return l.refuse(path+"/between", "each set must name at least one zone or node")
 		}
 		for j, name := range set {
 			item := l.at(l.item(fmt.Sprintf("%s/between[%d]", path, i), j))
@@ -393,7 +393,7 @@ func (l *loader) checkSets(s *Scenario, e *Event, path string) *Error {
 			}
 			for _, node := range nodes {
 				if earlier, known := setOf[node]; known && earlier != i {
-					return l.failAt(item, "is in both sets")
+					return l.failAt(item, "this node is in both sets")
 				}
 				setOf[node] = i
 			}
@@ -461,7 +461,7 @@ func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
 	case once && e.For > 0:
 		return l.refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
 	case e.Bandwidth > 0 && e.Bandwidth.BytesPerSecond() < 1000:
-		return l.refuse(path+"/bandwidth", "a throttled disk moves at least 1kB a second", "1kB")
+		return l.refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
 	case e.Lose:
 		return l.checkDown(s, e, path, "lose")
 	}
@@ -480,7 +480,7 @@ func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
 		if !slices.ContainsFunc(s.Timeline, func(o Event) bool {
 			return o.TakesDown() && o.At < e.At && e.At < until(s, &o) && slices.Contains(down(s, &o), name)
 		}) {
-			return l.refuse(path+"/"+key, fmt.Sprintf("%s runs at that time: take it down with kill or power_loss first", name))
+			return l.refuse(path+"/"+key, fmt.Sprintf("%s is running at that time; take it down with kill or power_loss first", name))
 		}
 	}
 	return nil
@@ -531,7 +531,7 @@ func (l *loader) checkOverlap(s *Scenario) *Error {
 			}
 			for _, name := range hit {
 				if slices.Contains(down(s, a), name) {
-					return l.refuse(fmt.Sprintf("timeline[%d]/target", second), fmt.Sprintf("%s is already down at that time by line %d", name, a.Line))
+					return l.refuse(fmt.Sprintf("timeline[%d]/target", second), fmt.Sprintf("%s is already down at that time (line %d)", name, a.Line))
 				}
 			}
 		}

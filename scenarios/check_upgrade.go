@@ -40,7 +40,7 @@ func (l *loader) checkUpgrades(s *Scenario) *Error {
 func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels config.FeatureLevels) *Error {
 	for _, key := range []string{"features", "release_version"} {
 		if l.has(path + "/" + key) {
-			return l.refuse(path+"/"+key, "levels change when every node has the software for them: write another event")
+			return l.refuse(path+"/"+key, "feature levels can change only after every node has the new software; use a separate event")
 		}
 	}
 	if err := e.Release.Parse(e.Software); err != nil {
@@ -48,9 +48,9 @@ func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels
 	}
 	switch order := cmp.Compare(e.Release.Metadata(), now.Metadata()); {
 	case order == 0:
-		return l.refuse(path+"/software", fmt.Sprintf("the nodes are of %s by then", &now))
+		return l.refuse(path+"/software", fmt.Sprintf("the nodes already run %s at that time", &now))
 	case (order < 0) != (e.Operator == "downgrade"):
-		return l.refuse(path+"/software", fmt.Sprintf("the nodes are of %s by then, so that this is no %s", &now, e.Operator))
+		return l.refuse(path+"/software", fmt.Sprintf("the nodes run %s at that time, so this is no %s", &now, e.Operator))
 	}
 	for _, level := range levels {
 		if why := config.Supports(e.Release.Features(), level); why != "" {
@@ -64,10 +64,10 @@ func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels
 func (l *loader) checkLevels(e *Event, path string, release config.Release, levels config.FeatureLevels) *Error {
 	down := e.Operator == "downgrade"
 	if l.has(path + "/gap") {
-		return l.refuse(path+"/gap", "gap is between nodes that get other software: levels change at once")
+		return l.refuse(path+"/gap", "gap applies only to software; feature levels change at once")
 	}
 	if l.has(path+"/features") && l.has(path+"/release_version") {
-		return l.refuse(path+"/features", "features and release_version exclude each other")
+		return l.refuse(path+"/features", "features and release_version cannot be used together")
 	}
 	at := func(string) string { return path + "/release_version" }
 	if e.ReleaseVersion != "" {
@@ -77,7 +77,7 @@ func (l *loader) checkLevels(e *Event, path string, release config.Release, leve
 		}
 		e.Levels = levels.Towards(config.LevelsAt(to.Metadata()), down)
 		if len(e.Levels) == 0 {
-			return l.refuse(path+"/release_version", fmt.Sprintf("the cluster has the levels of %s by then", &to))
+			return l.refuse(path+"/release_version", fmt.Sprintf("the cluster already has the levels of %s at that time", &to))
 		}
 	} else {
 		at = func(name string) string { return path + "/features//" + name }
@@ -87,7 +87,7 @@ func (l *loader) checkLevels(e *Event, path string, release config.Release, leve
 				return l.refuse(at(kv.Name), err.Error())
 			}
 			if levels.Of(level.Name) == level.Level {
-				return l.refuse(at(kv.Name), fmt.Sprintf("%s is at %d by then", level.Name, level.Level))
+				return l.refuse(at(kv.Name), fmt.Sprintf("%s is at level %d at that time", level.Name, level.Level))
 			}
 			e.Levels = append(e.Levels, level)
 		}
@@ -98,7 +98,7 @@ func (l *loader) checkLevels(e *Event, path string, release config.Release, leve
 	next := levels.With(e.Levels)
 	for _, level := range e.Levels {
 		if why := config.Supports(release.Features(), level); why != "" {
-			return l.refuse(at(level.Name), fmt.Sprintf("%s cannot be at %d: the nodes are of %s by then, which %s", level.Name, level.Level, &release, why))
+			return l.refuse(at(level.Name), fmt.Sprintf("%s cannot be at level %d: the nodes run %s at that time, which %s", level.Name, level.Level, &release, why))
 		}
 		if why := levels.Refuse(level, down, next); why != "" {
 			return l.refuse(at(level.Name), fmt.Sprintf("%s cannot be at %d: %s", level.Name, level.Level, why))

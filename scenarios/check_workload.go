@@ -176,11 +176,11 @@ func (l *loader) checkRecordKeys(p *Producer, topic *Topic, path string) *Error 
 	}
 	switch {
 	case keyless && topic.Compacted():
-		return l.refuse(place, fmt.Sprintf("the topic %s is compacted and takes no record without a key: its producers need keys, such as { distribution: uniform }", topic.Name))
+		return l.refuse(place, fmt.Sprintf("the topic %s is compacted and rejects records without a key; add keys: uniform", topic.Name))
 	case keyless && p.Tombstones > 0:
-		return l.refuse(path+"/tombstones", "a tombstone names the key to forget: tombstones need keys, such as { distribution: uniform }")
+		return l.refuse(path+"/tombstones", "tombstones need keys; add keys: uniform")
 	case topic.Compacted() && p.Keys.Cardinality > compactedKeysMax:
-		return l.refuse(path+"/keys/cardinality", fmt.Sprintf("the checkers remember each key of a compacted topic, at most %d", compactedKeysMax))
+		return l.refuse(path+"/keys/cardinality", fmt.Sprintf("a compacted topic can be checked with at most %d keys", compactedKeysMax))
 	}
 	return nil
 }
@@ -190,10 +190,10 @@ func (l *loader) checkTransactionState(s *Scenario, place string) *Error {
 	b, brokers := &s.Cluster.Brokers.Settings, s.Cluster.brokerCount()
 	switch {
 	case b.TransactionStateReplicationFactor > brokers:
-		return l.refuse(place, fmt.Sprintf("transactions need __transaction_state, whose %d replicas need as many brokers: give transaction.state.log.replication.factor: %d in cluster/brokers/config",
+		return l.refuse(place, fmt.Sprintf("__transaction_state needs %d replicas, which is more than there are brokers; set transaction.state.log.replication.factor: %d in cluster.brokers.config",
 			b.TransactionStateReplicationFactor, brokers))
 	case b.TransactionStateMinISR > b.TransactionStateReplicationFactor:
-		return l.refuse(place, fmt.Sprintf("transactions need __transaction_state, which has no more than %d replicas and takes nothing while fewer than %d are in sync: give transaction.state.log.min.isr in cluster/brokers/config",
+		return l.refuse(place, fmt.Sprintf("__transaction_state has %d replicas and needs %d in sync; lower transaction.state.log.min.isr in cluster.brokers.config",
 			b.TransactionStateReplicationFactor, b.TransactionStateMinISR))
 	}
 	return nil
@@ -204,11 +204,11 @@ func (l *loader) checkTransaction(s *Scenario, p *Producer, path string) *Error 
 	place, name := path+"/transaction", path+"/config//transactional.id"
 	switch on := p.Transaction.Every > 0; {
 	case !on && p.Settings.TransactionalID != "":
-		return l.refuse(name, "a transactional.id is for transactions: say when they end, such as transaction: { every: 100ms }")
+		return l.refuse(name, "a transactional.id needs transactions; add transaction: { every: 100ms }")
 	case !on:
 		return nil
 	case p.Settings.TransactionalID != "" && p.Count > 1:
-		return l.refuse(name, "producers that share a transactional.id fence each other; without it each has its own name")
+		return l.refuse(name, "producers that share a transactional.id fence each other; remove it, and each uses its own name")
 	case !p.Settings.EnableIdempotence:
 		return l.refuse(place, "transactions need enable.idempotence, which needs acks=all, at most 5 requests in flight and retries")
 	}
@@ -274,11 +274,11 @@ func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
 		l.report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
 	}
 	if l.has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
-		return l.refuse(path+"/rate", "a rate of nothing is no load")
+		return l.refuse(path+"/rate", "the rate must be above zero")
 	}
 	loud := func(stage Stage) bool { return stage.Target.Count > 0 }
 	if p.Executor == "ramping-arrival-rate" && p.Rate.Count == 0 && !slices.ContainsFunc(p.Stages, loud) {
-		return l.refuse(path+"/stages", "no stage has a target above nothing: this is no load")
+		return l.refuse(path+"/stages", "the rate or the target of a stage must be above zero")
 	}
 	ramp := time.Duration(0)
 	for i, stage := range p.Stages {
@@ -367,7 +367,7 @@ func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Err
 	brokers := s.Cluster.brokerCount()
 	if b.OffsetsTopicReplicationFactor > brokers {
 		n := l.at(path + "/group")
-		return l.failAt(n, fmt.Sprintf("a group needs __consumer_offsets, whose %d replicas need as many brokers: give offsets.topic.replication.factor: %d in cluster/brokers/config",
+		return l.failAt(n, fmt.Sprintf("__consumer_offsets needs %d replicas, which is more than there are brokers; set offsets.topic.replication.factor: %d in cluster.brokers.config",
 			b.OffsetsTopicReplicationFactor, brokers))
 	}
 	if r := b.ShareCoordinator.TopicReplicationFactor; c.Share && r > brokers {
@@ -391,11 +391,11 @@ func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
 	}
 	switch {
 	case s.comesBack(c, c.CopyTo, len(s.Workload.Consumers)):
-		return l.refuse(place, "copies that come back to what the group reads never end")
+		return l.refuse(place, "the copies would return to a topic that this group reads, in an endless loop")
 	case c.Settings.EnableAutoCommit:
 		return l.refuse(place, "the transactions commit the offsets: copy_to needs enable.auto.commit: false")
 	case c.Settings.AutoOffsetReset != clientconfig.ResetEarliest:
-		return l.refuse(place, "what is passed over is not copied: copy_to needs auto.offset.reset: earliest")
+		return l.refuse(place, "copy_to needs auto.offset.reset: earliest, or skipped records are never copied")
 	}
 	return nil
 }
@@ -424,7 +424,7 @@ func (l *loader) checkTimes(s *Scenario, c *Consumer, path string) *Error {
 		return l.refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
 	}
 	if c.StopAt != 0 && c.StopAt <= c.StartAt {
-		return l.refuse(path+"/stop_at", "stops before it starts")
+		return l.refuse(path+"/stop_at", "stop_at must be after start_at")
 	}
 	if err := l.within(path+"/stop_at", c.StopAt, s.Duration, "stop_at"); err != nil {
 		return err
@@ -447,7 +447,7 @@ func (l *loader) checkWindows(s *Scenario, c *Consumer, windows []Window, path, 
 	for i, w := range windows {
 		place := fmt.Sprintf("%s/%ss[%d]", path, what, i)
 		if w.At < end {
-			return l.refuse(place+"/at", what+"s are in order, do not overlap and lie after start_at")
+			return l.refuse(place+"/at", what+"s must be in order, must not overlap and must begin after start_at")
 		}
 		end = w.At + w.For
 		limit := s.Duration

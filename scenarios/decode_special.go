@@ -40,7 +40,7 @@ func (l *loader) decodeTarget(n *node, path string, out *Target) *Error {
 		}
 		err := l.decodeWords(value, path+"/value", field{key: kind}, names)
 		if err == nil && len(*names) == 0 {
-			return l.failAt(value, kind+" names nobody: the fault is aimed at nothing")
+			return l.failAt(value, kind+" must list at least one name")
 		}
 		out.Text = strings.Join(*names, ", ")
 		return err
@@ -66,7 +66,7 @@ func (l *loader) decodeTargetWord(n *node, text string, words []string, out *Tar
 	if nodeName.MatchString(text) {
 		meant = "{ node: " + text + " }"
 	}
-	return l.failAt(n, "unknown target; known words are: "+strings.Join(words, ", ")+"; others are mappings such as { zone: b }", meant)
+	return l.failAt(n, "unknown target; use one of: "+strings.Join(words, ", ")+"; others are mappings such as { zone: b }", meant)
 }
 
 // nodeName is what somebody writes who forgets that a node is not a word.
@@ -162,7 +162,7 @@ func (l *loader) decodeAssertionTexts(n *node, m metric, series string, out *[]A
 		items = n.values
 	}
 	if len(items) == 0 {
-		return l.failAt(n, m.name+" has no assertion, such as "+exampleOf(m))
+		return l.failAt(n, m.name+" needs an assertion, such as "+exampleOf(m))
 	}
 	for _, item := range items {
 		if item.kind != nodeScalar || item.text == "" {

@@ -23,7 +23,7 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 		return slices.IndexFunc(n.keys, func(k *node) bool { return k.text == key })
 	}
 	if at := given("at"); at >= 0 {
-		return nil, l.failAt(n.keys[at], "it happens at once, and has no time")
+		return nil, l.failAt(n.keys[at], "this event happens at once; remove the key at")
 	}
 	now := *s
 	now.Duration, now.Timeline, now.Cluster.Brokers.Added = forEver, make([]Event, 1), nil

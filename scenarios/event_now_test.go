@@ -30,7 +30,7 @@ func TestEventNow(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"{ fault: kil, target: one }":                        `event:1:10: unknown fault`,
-		"{ fault: kill, target: one, at: 3s }":               "event:1:29: it happens at once, and has no time",
+		"{ fault: kill, target: one, at: 3s }":               "event:1:29: this event happens at once; remove the key at",
 		"{ fault: kill, target: { leader_of: invoices/0 } }": "unknown topic",
 		"kill":            "the event must be a mapping",
 		"{ fault: kill }": `kill needs the key "target"`,

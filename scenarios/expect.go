@@ -14,13 +14,13 @@ import (
 
 // Expect is what a run must show to pass.
 type Expect struct {
-	Safety      []string      `key:"safety" enum:"@safety" doc:"Claims that the configuration must allow and the run must keep; when left out, of each topic every claim that its configuration allows."`
-	Loss        string        `key:"loss" default:"none" enum:"none|predicted|some" doc:"none: no acknowledged record is lost. predicted: exactly those are lost that the simulator says must be. some: as predicted, and at least one."`
-	DuringFault []Assertion   `key:"during_fault" doc:"Assertions about the time from each fault until it has healed and recovery has passed."`
-	Recovery    time.Duration `key:"recovery" default:"0s" min:"0s" max:"1h" doc:"Time after each heal that still counts as the fault's, in during_fault, thresholds and reports: what is sent then may wait for connections that are being made anew."`
-	AfterHeal   []Recovery    `key:"after_heal" named:"yes" doc:"What must be reached again after the last fault has healed."`
-	Thresholds  []Assertion   `key:"thresholds" doc:"Assertions about the time outside the faults and the recovery from them."`
-	Minimums    Minimums      `key:"minimums" doc:"A run in which less than this happened proves nothing and is inconclusive."`
+	Safety      []string      `key:"safety" enum:"@safety" doc:"[Guarantees](#guarantees) that the configuration must provide and the run must keep. Without this key, each topic is checked for every guarantee that its configuration provides."`
+	Loss        string        `key:"loss" default:"none" enum:"none|predicted|some" doc:"none: no acknowledged record is lost. predicted: exactly the records that the simulator predicts are lost. some: as predicted, and at least one."`
+	DuringFault []Assertion   `key:"during_fault" doc:"Assertions about the time from each fault until it has healed, plus recovery."`
+	Recovery    time.Duration `key:"recovery" default:"0s" min:"0s" max:"1h" doc:"Time after each heal that still counts as part of the fault, in during_fault, thresholds and reports. It allows for clients that reconnect."`
+	AfterHeal   []Recovery    `key:"after_heal" named:"yes" doc:"[States](#states-after-the-heal) that must return after the last fault has healed."`
+	Thresholds  []Assertion   `key:"thresholds" doc:"Assertions about the time outside faults and their recovery."`
+	Minimums    Minimums      `key:"minimums" doc:"The least that must happen. A run with less is inconclusive."`
 
 	Program ProgramExpect `key:"program" doc:"Which findings about your own program fail a run of simrun exec."`
 }
@@ -29,10 +29,10 @@ type Expect struct {
 type Minimums struct {
 	Acked      int64 `key:"acked" default:"1" min:"0" max:"1000000000000" doc:"Records acknowledged."`
 	Delivered  int64 `key:"delivered" default:"0" min:"0" max:"1000000000000" doc:"Records delivered to consumers."`
-	Faults     int64 `key:"faults" default:"0" min:"0" max:"1000000" doc:"Faults that met something; when left out, one for each fault in the timeline."`
+	Faults     int64 `key:"faults" default:"0" min:"0" max:"1000000" doc:"Faults that had an effect. Without this key, every fault in the timeline must have one."`
 	Elections  int64 `key:"elections" default:"0" min:"0" max:"1000000" doc:"Partition leaders elected."`
-	Compacted  int64 `key:"compacted" default:"0" min:"0" max:"1000000000000" doc:"Records of compacted topics that are gone when everything is read again in the end."`
-	Rebalances int64 `key:"rebalances" default:"0" min:"0" max:"1000000" doc:"Rebalances, counted as the metric of that name is: generations that groups have completed after the first in which they were stable."`
+	Compacted  int64 `key:"compacted" default:"0" min:"0" max:"1000000000000" doc:"Records that compaction has removed by the end."`
+	Rebalances int64 `key:"rebalances" default:"0" min:"0" max:"1000000" doc:"Rebalances, counted as the metric rebalances counts them."`
 }
 
 // Recovery is a state that must be reached again.
@@ -41,7 +41,7 @@ type Recovery struct {
 	Reach     PPM           // share of what there is; unused when Baseline
 	Baseline  bool          // its value from before the first fault
 	ReachText string        `key:"reach" need:"yes" doc:"A percentage, or baseline for the value from before the first fault."`
-	Within    time.Duration `key:"within" need:"yes" min:"1s" max:"24h" doc:"Time from the last heal; states are looked at every second."`
+	Within    time.Duration `key:"within" need:"yes" min:"1s" max:"24h" doc:"The time allowed after the last heal. States are sampled every second."`
 }
 
 // UnitKind says what a metric is measured in.
@@ -154,22 +154,22 @@ func (a Assertion) Missed(measured int64) bool {
 // safetyClaims are the claims that 'safety' may name.
 var safetyClaims = []struct{ name, doc string }{
 	{"no_lost_acks", "No acknowledged record is lost."},
-	{"no_reorder", "Each producer's records stand in each partition in the order of sending."},
-	{"no_broker_duplicates", "No record stands in the log twice."},
+	{"no_reorder", "Each partition has each producer's records in the order in which they were sent."},
+	{"no_broker_duplicates", "No record is in the log twice."},
 	{"no_divergent_replicas", "Replicas are equal below the high watermark."},
 	{"no_offset_rewind", "High watermark, log start and committed offsets never go back."},
-	{"no_phantom_reads", "What was delivered is still there at the end."},
-	{"single_owner", "A partition has one owner in each generation of a group; in a consumer group (KIP-848) nobody else has it before its owner has revoked it, or is out of the group."},
-	{"read_committed", "Every read_committed group is given the records of committed transactions, and none of others; one whose producer does not know its outcome has the same one everywhere."},
+	{"no_phantom_reads", "Every delivered record is still in the log at the end."},
+	{"single_owner", "A partition has one owner in each generation of a group. In a consumer group (KIP-848) no other member gets it before its owner has revoked it or left the group."},
+	{"read_committed", "Every read_committed group receives the records of committed transactions and no others. A transaction whose producer does not know its outcome has the same outcome everywhere."},
 	{"exactly_once", "A group with copy_to has one committed copy of each record that it has read."},
-	{"accepted_once", "Of share groups: what a member has accepted or rejected is delivered no more once the leader has confirmed that."},
-	{"single_holder", "Of share groups: while a member holds a record, its leader gives it to nobody else, and takes nobody else's word about it, up to the end of its lock or of the member's session."},
-	{"delivery_counts", "Of share groups: no record is delivered more often than share.delivery.count.limit, and deliveries are counted."},
-	{"dead_letters", "Of share groups with a dead-letter queue: what they have rejected or were given too often is there, and nothing else."},
-	{"newest_kept", "Of compacted topics: the newest record of each key stays readable, but for a tombstone whose time is over."},
-	{"compaction_lags", "Of compacted topics: no record goes within min.compaction.lag.ms, no tombstone within delete.retention.ms."},
-	{"no_resurrected_keys", "Of compacted topics: whoever was given a value is given its tombstone too, if within delete.retention.ms."},
-	{"all_read", "Every acknowledged record is delivered to every group that reads its topic, by the end. Nothing excuses a group: neither that it began at the latest offset behind them, nor that retention deleted them first. What a transaction has aborted a read_committed group need not be given. A share group must be done with them, too: they are accepted, rejected, or delivered as often as they may be."},
+	{"accepted_once", "Share groups: a record is not delivered again once the leader has confirmed that it was accepted or rejected."},
+	{"single_holder", "Share groups: while a member holds a record's lock and its session, the leader neither delivers the record to another member nor accepts another member's acknowledgement of it."},
+	{"delivery_counts", "Share groups: deliveries are counted, and no record is delivered more than share.delivery.count.limit times."},
+	{"dead_letters", "Share groups with a dead-letter queue: it holds exactly the records that were rejected or reached the delivery limit."},
+	{"newest_kept", "Compacted topics: the newest record of each key stays readable, except for an expired tombstone."},
+	{"compaction_lags", "Compacted topics: no record is removed within min.compaction.lag.ms, and no tombstone within delete.retention.ms."},
+	{"no_resurrected_keys", "Compacted topics: a consumer that received a value also receives its tombstone, if it reads within delete.retention.ms."},
+	{"all_read", "By the end, every acknowledged record is delivered to every group that reads its topic. Starting at the latest offset, or retention, is no excuse. A read_committed group need not receive aborted records. A share group must also finish each record: accept it, reject it, or reach the delivery limit."},
 }
 
 // parseAssertion reads "p99<20ms", "max <= 15s" and "==0".
@@ -192,12 +192,12 @@ func parseAssertion(m metric, series, text string) (Assertion, string, string) {
 		if op := strings.TrimSuffix(rest, limit); op == "=<" || op == "=>" {
 			meant = op[1:] + "="
 		}
-		return a, "unknown comparison; known are: <, <=, ==, !=, >=, >", a.Text[:at] + meant + limit
+		return a, "unknown comparison; use <, <=, ==, !=, >= or >", a.Text[:at] + meant + limit
 	}
 	a.Stat = statisticOf(a.Text[:at])
 	switch {
 	case a.Stat == "" && m.stats != nil:
-		return a, fmt.Sprintf("%s is a distribution; say which statistic, one of: %s", m.name, strings.Join(m.stats, ", ")), ""
+		return a, fmt.Sprintf("%s needs a statistic, one of: %s", m.name, strings.Join(m.stats, ", ")), ""
 	case a.Stat != "" && m.stats == nil:
 		return a, fmt.Sprintf("%s is one number, without statistics; write it like %s", m.name, exampleOf(m)), a.Text[at:]
 	case a.Stat != "" && !slices.Contains(m.stats, a.Stat):
@@ -266,7 +266,7 @@ func (a Assertion) pointless() string {
 	case low && high && !(inside && a.Compare == NotEqual):
 		return fmt.Sprintf("cannot fail: %s %s", a.Metric, bounds)
 	case !low && !high && !(inside && a.Compare == Equal):
-		return fmt.Sprintf("can never hold: %s %s", a.Metric, bounds)
+		return fmt.Sprintf("can never be met: %s %s", a.Metric, bounds)
 	}
 	return ""
 }

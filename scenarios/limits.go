@@ -2,9 +2,13 @@ package scenarios
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/traffic"
 )
 
 // Limits of a scenario file. They admit 10,000 topics with the placement of 100,000 replicas.
@@ -26,9 +30,29 @@ const (
 
 // limitsText states the limits for the reference.
 func limitsText() string {
-	return fmt.Sprintf("A file has at most %d MiB, %d bytes in a line, %d punctuation marks, %d levels of nesting, %d keys in one mapping\n"+
-		"(and so %[5]d topics) and %d entries without a value. A scenario has at most %d brokers and %d replicas.\n",
-		fileBytesMax>>20, lineBytesMax, punctuationMax, depthMax, keysMax, emptyValuesMax, brokersMax, replicasMax)
+	text := "\n## Limits\n\nA file past a limit is refused before it runs. The tables of keys give the range of each value.\n\n| what | at most |\n| --- | --- |\n"
+	for _, row := range []struct {
+		what string
+		most int64
+	}{
+		{"MiB in a file", fileBytesMax >> 20}, {"bytes in a line", lineBytesMax}, {"punctuation marks in a file", punctuationMax},
+		{"levels of nesting", depthMax}, {"keys in a mapping, topics, and names in a range", keysMax}, {"entries without a value", emptyValuesMax},
+		{"MiB in the paths of all values (topics.orders.config and so on)", pathBytesMax >> 20},
+		{"anchors", anchorsMax}, {"values that aliases, defaults and ranges add", expandedMax}, {"errors reported at once", errorsMax},
+		{"characters in the name of a scenario, zone or client", 64}, {"brokers", brokersMax}, {"controllers in `count` or `nodes`", 9},
+		{"replicas of all topics", replicasMax}, {"producers; as many consumers", clientsMax}, {"events in the timeline", eventsMax},
+		{"pauses of a consumer", pausesMax}, {"measured delays of a link", delaysMax}, {"the number in a rate", quantity.RateCountMax},
+		{"requests a second of `admin_storm`", stormRateMax}, {"keys of a compacted topic's producer", compactedKeysMax},
+		{"segments of `history`, replicas included", historySegmentsMax}, {"records of `history`", historyRecordsMax},
+		{"topics in a trace", traffic.TopicsMax}, {"MiB of a record in a trace", traffic.SizeMax >> 20}, {"N of a `scale` of 1/N", scaleMax},
+	} {
+		digits := strconv.FormatInt(row.most, 10)
+		for at := len(digits) - 3; at > 0; at -= 3 {
+			digits = digits[:at] + "," + digits[at:]
+		}
+		text += "| " + row.what + " | " + digits + " |\n"
+	}
+	return text
 }
 
 // checkLines bounds the number of tokens before they are made: there are at most two for each mark.

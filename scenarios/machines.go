@@ -193,7 +193,7 @@ func (l *loader) checkOverride(s *Scenario, index int) *Error {
 		return l.refuse(path, "the override changes nothing: give config, disks, interface, start_time or cpu_speed")
 	}
 	if b := o.Disks.Bandwidth; b != nil && *b > 0 && *b < diskBandwidthMin {
-		return l.refuse(path+"/disks/bandwidth", "a disk moves at least 1MB a second", "1MB")
+		return l.refuse(path+"/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB")
 	}
 	earlier := *c
 	earlier.Brokers.Overrides = c.Brokers.Overrides[:index]

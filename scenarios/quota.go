@@ -10,7 +10,7 @@ import (
 // Quota limits what the clients of one client.id may ask of a cluster. Where nothing is
 // said there is no limit.
 type Quota struct {
-	Client                 string `key:"client" need:"yes" doc:"Whose it is, by client.id: the name of producers or consumers unless their config has another, or admin, who carries out what operators do. <default> stands for every client.id without quotas of its own."`
+	Client                 string `key:"client" need:"yes" doc:"The client.id: the name of an entry of producers or consumers, or the one in its config. admin runs the operator actions. <default> is every client.id without its own quota."`
 	ProducerByteRate       Size   `key:"producer_byte_rate" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may write to each broker."`
 	ConsumerByteRate       Size   `key:"consumer_byte_rate" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"Bytes a second that all of them together may read from each broker."`
 	ControllerMutationRate int64  `key:"controller_mutation_rate" default:"0" min:"0" max:"1000000" doc:"Partitions a second that all of them together may create and delete."`
@@ -82,10 +82,10 @@ func (l *loader) checkQuotas(s *Scenario) *Error {
 			return err
 		}
 		if slices.ContainsFunc(s.Quotas[:i], func(o Quota) bool { return o.Client == q.Client }) {
-			return l.refuse(path+"/client", "it has quotas already: write them in one")
+			return l.refuse(path+"/client", "this client already has an entry; put all its quotas there")
 		}
 		if !slices.ContainsFunc(q.Limits(), func(x Limit) bool { return x.Value > 0 }) {
-			return l.refuse(path, "a quota without a limit")
+			return l.refuse(path, "a quota needs at least one limit")
 		}
 	}
 	return nil
@@ -106,14 +106,14 @@ func (l *loader) checkQuota(s *Scenario, q *Quota, path string) *Error {
 	known := slices.Concat(writes, reads, []string{AdminClientID, QuotaDefault})
 	switch {
 	case !slices.Contains(known, q.Client):
-		return l.refuse(path+"/client", "no client has this client.id; known are: "+strings.Join(slices.Compact(known), ", "), nearest(q.Client, known))
+		return l.refuse(path+"/client", "no client has this client.id; choose from: "+strings.Join(slices.Compact(known), ", "), nearest(q.Client, known))
 	case q.Client == QuotaDefault:
 	case q.ProducerByteRate > 0 && !slices.Contains(writes, q.Client):
 		return l.refuse(path+"/producer_byte_rate", q.Client+" writes nothing")
 	case q.ConsumerByteRate > 0 && !slices.Contains(reads, q.Client):
 		return l.refuse(path+"/consumer_byte_rate", q.Client+" reads nothing")
 	case q.ControllerMutationRate > 0 && q.Client != AdminClientID:
-		return l.refuse(path+"/controller_mutation_rate", q.Client+" creates and deletes nothing; "+AdminClientID+" does")
+		return l.refuse(path+"/controller_mutation_rate", q.Client+" creates and deletes no topics; only "+AdminClientID+" does")
 	}
 	return nil
 }

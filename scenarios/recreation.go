@@ -69,21 +69,21 @@ func (e *Event) names(topic string) bool {
 func (s *Scenario) Keeps(t *Topic, e *Event) string {
 	for i := range s.Timeline {
 		if o := &s.Timeline[i]; o != e && o.names(t.Name) {
-			return fmt.Sprintf("line %d is about %s, too: which of the two topics of that name it would meet is not said", o.Line, t.Name)
+			return fmt.Sprintf("line %d also names %s, and it is unclear whether that means the old or the new topic", o.Line, t.Name)
 		}
 	}
 	for i := range s.Workload.Consumers {
 		if c := &s.Workload.Consumers[i]; slices.Contains(c.Topics, t.Name) && (c.Share || c.CopyTo != "") {
-			return fmt.Sprintf("%s reads %s as a share group or to copy it, and the checkers do not follow either to another topic", c.Name, t.Name)
+			return fmt.Sprintf("%s reads %s as a share group or with copy_to, which cannot be checked across a recreated topic", c.Name, t.Name)
 		}
 	}
 	switch {
 	case s.Transactional(t.Name):
-		return fmt.Sprintf("%s is written in transactions, and the checkers do not follow them to another topic", t.Name)
+		return fmt.Sprintf("%s is written in transactions, which cannot be checked across a recreated topic", t.Name)
 	case t.Compacted():
-		return fmt.Sprintf("%s is compacted, and the checkers do not follow its keys to another topic", t.Name)
+		return fmt.Sprintf("%s is compacted, and its keys cannot be checked across a recreated topic", t.Name)
 	case s.HoldsLetters(t.Name):
-		return fmt.Sprintf("%s is a dead-letter queue, whose records no producer has sent", t.Name)
+		return fmt.Sprintf("%s is a dead-letter queue, which cannot be recreated", t.Name)
 	}
 	releases := []config.Release{s.Cluster.Brokers.Settings.Release}
 	for i := range s.Timeline {
@@ -93,7 +93,7 @@ func (s *Scenario) Keeps(t *Topic, e *Event) string {
 	}
 	for _, r := range releases {
 		if version, _ := r.Newest(kmsg.Produce, produceByID); version < produceByID {
-			return fmt.Sprintf("producers name topics by id since Kafka 4.1 only, and the nodes are of %s: of what is under way nobody could tell which topic it is for", &r)
+			return fmt.Sprintf("the nodes run %s, and before Kafka 4.1 Produce requests have no topic id, so a request in flight could belong to either topic", &r)
 		}
 	}
 	return ""

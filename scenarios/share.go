@@ -95,7 +95,7 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 	queue := s.DeadLetterQueue(group)
 	if queue == "" {
 		if l.has(path) {
-			return l.refuse(path, "only share groups have dead-letter queues: its members say share: true")
+			return l.refuse(path, "only share groups have dead-letter queues; set share: true on its consumers")
 		}
 		return nil
 	}
@@ -106,13 +106,13 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 	prefix := s.Cluster.Brokers.Settings.ShareGroups.DeadLetters.TopicPrefix
 	switch {
 	case !strings.HasPrefix(queue, prefix):
-		return l.refuse(path, fmt.Sprintf("brokers want its name to begin with %s (errors.deadletterqueue.topic.name.prefix)", prefix))
+		return l.refuse(path, fmt.Sprintf("a dead-letter topic's name must start with %s (errors.deadletterqueue.topic.name.prefix)", prefix))
 	case !t.Settings.DeadLetterQueue:
-		return l.refuse(path, "the topic does not admit it: give it errors.deadletterqueue.group.enable: true")
+		return l.refuse(path, "a dead-letter topic needs errors.deadletterqueue.group.enable: true")
 	case t.Compacted():
-		return l.refuse(path, "letters have no keys of their own, and the topic is compacted")
+		return l.refuse(path, "a dead-letter topic cannot be compacted, because its records have no keys")
 	case s.written(queue) || s.readBy(queue, func(*Consumer) bool { return true }):
-		return l.refuse(path, "producers or consumers of the workload use the topic: only the judges read letters")
+		return l.refuse(path, "the workload's producers and consumers cannot use a dead-letter topic; the checker reads it")
 	}
 	return nil
 }
@@ -122,13 +122,13 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 func (l *loader) checkShare(s *Scenario, c *Consumer, path string) *Error {
 	for i := range s.Workload.Consumers {
 		if o := &s.Workload.Consumers[i]; o.Group == c.Group && o.Share != c.Share && !l.failed(fmt.Sprintf("workload/consumers[%d]", i)) {
-			return l.refuse(path+"/group", "other consumers join it as a group of the other kind: all or none of its members say share: true")
+			return l.refuse(path+"/group", "a group is either a share group or not; set share: true on all of its consumers or on none")
 		}
 	}
 	if !c.Share {
 		for _, key := range []string{"release", "reject", "renew"} {
 			if l.has(path + "/" + key) {
-				return l.refuse(path+"/"+key, key+" is for members of a share group: they say share: true")
+				return l.refuse(path+"/"+key, key+" applies only to share groups; set share: true")
 			}
 		}
 		return nil
@@ -140,7 +140,7 @@ func (l *loader) checkShare(s *Scenario, c *Consumer, path string) *Error {
 	}
 	for i, name := range c.Topics {
 		if s.Topic(name).Compacted() {
-			return l.refuse(fmt.Sprintf("%s/topic[%d]", path, i), fmt.Sprintf("the topic %s is compacted, and the checkers do not follow share groups there", name))
+			return l.refuse(fmt.Sprintf("%s/topic[%d]", path, i), fmt.Sprintf("share groups cannot be checked on a compacted topic, and %s is compacted", name))
 		}
 	}
 	if s.ShareGroup(c.Group).IsolationLevel == 1 {
@@ -148,12 +148,12 @@ func (l *loader) checkShare(s *Scenario, c *Consumer, path string) *Error {
 	}
 	if c.Release+c.Reject > 0 || c.Renew {
 		if place := path + "/config//share.acknowledgement.mode="; l.has(place) && c.Settings.Acknowledgement == clientconfig.AcknowledgeImplicit {
-			return l.refuse(place, "who accepts all records releases, rejects and renews none")
+			return l.refuse(place, "release, reject and renew need share.acknowledgement.mode: explicit")
 		}
 		c.Settings.Acknowledgement = clientconfig.AcknowledgeExplicit
 	}
 	if c.Release+c.Reject > 1_000_000 {
-		return l.refuse(path+"/reject", "release and reject are more than all records")
+		return l.refuse(path+"/reject", "release and reject add up to more than 100%")
 	}
 	return nil
 }

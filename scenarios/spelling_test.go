@@ -190,3 +190,25 @@ func TestRanges(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+// Goal: the examples of the reference load, and mean what it says.
+func TestReferenceExamples(t *testing.T) {
+	var examples []string
+	for _, part := range strings.Split(introduction, "```yaml\n")[1:] {
+		example, _, _ := strings.Cut(part, "```")
+		examples = append(examples, example)
+	}
+	pasted := mustLoad(t, edited(t, plainConfig, strings.ReplaceAll(examples[0], "\n  ", "\n        ")))
+	if got := pasted.Workload.Producers[0].Config; len(got) != 2 || got[1].Value != "120000" {
+		t.Errorf("the pasted properties are %v", got)
+	}
+	s := mustLoad(t, []byte(examples[1]))
+	w, billing := &s.Workload, s.Topic("billing")
+	if len(s.Topics) != 202 || len(w.Producers) != 21 || len(w.Consumers) != 50 || len(w.Producers[19].Topics) != 10 ||
+		billing.Partitions != 6 || billing.Settings.MinInsyncReplicas != 2 || len(billing.Config) != 2 {
+		t.Errorf("the large cluster is:\n%s", Marshal(s))
+	}
+	if diff := cmp.Diff(s, mustLoad(t, Marshal(s))); diff != "" {
+		t.Errorf("after Marshal (-want +got):\n%s", diff)
+	}
+}
