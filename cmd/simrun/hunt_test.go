@@ -57,3 +57,17 @@ func TestHuntExample(t *testing.T) {
 		t.Errorf("worst-outage.yaml does not show %+v", summary.Worst)
 	}
 }
+
+// Goal: a violated no_lost_acks stays violated in the shrunk scenario, although a permitted loss would take fewer settings.
+func TestShrinkKeepsTheViolation(t *testing.T) {
+	small := filepath.Join(t.TempDir(), "small.yaml")
+	status, out := simrun(t, "shrink", "../../scenarios/museum/isr-shrink-optimistic.yaml", "-q", "--out", small,
+		"--set", "workload.consumers=null", "--set", "workload.producers.writer.rate=3/s", "--set", "settle=5s")
+	var r reports.Result
+	if _, text := simrun(t, "--format", "json", small); status != 0 || json.Unmarshal([]byte(text), &r) != nil {
+		t.Fatalf("exit status %d:\n%s\n%s", status, out, text)
+	}
+	if !slices.ContainsFunc(r.Claims, func(c reports.Claim) bool { return c.Name == "no_lost_acks" && c.Made && !c.Held }) || r.VirtualSeconds > 60 {
+		t.Errorf("%s\nIt runs for %v s, and fails with %v", out, r.VirtualSeconds, r.Reasons)
+	}
+}

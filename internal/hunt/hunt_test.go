@@ -280,3 +280,16 @@ func TestInconclusiveRuns(t *testing.T) {
 		}
 	}
 }
+
+// Goal: every shipped scenario can be hunted in, whatever its timeline and expectations are.
+func TestEveryShippedScenario(t *testing.T) {
+	for _, name := range scenarios.Shipped() {
+		h, err := New(scenariotest.Shipped(t, name), Options{Gap: DefaultGap}, nil)
+		if err == nil {
+			_, err = h.load(schedule{})
+		}
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
