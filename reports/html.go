@@ -66,6 +66,7 @@ type pageView struct {
 	NotModelled    []tile
 	Causes         []causeRow
 	CausesMore     int
+	Program        string
 	Tiles          []tile
 	ClaimsHeld     string
 	Claims         []markedRow
@@ -176,6 +177,12 @@ func newPageView(r *Result) *pageView {
 	v.latency(r)
 	v.gaps(r)
 	v.partitions(r)
+	if r.Program != nil {
+		v.Program = ProgramText(r.Program)
+		if r.Records.Offered == 0 { // the tiles are about the scenario's own load
+			v.Tiles = nil
+		}
+	}
 	v.Picture = newPicture(r)
 	v.Matrix = newMatrix(r.ZoneTraffic)
 	v.Data = newChartData(r)

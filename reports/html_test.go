@@ -52,6 +52,9 @@ func TestHTMLHasEverything(t *testing.T) {
 	if s := mustHTML(t, permitted()); !strings.Contains(s, "1234 observed, 1234 predicted") || strings.Contains(s, `class="tile bad"`) {
 		t.Error("a permitted loss does not read as permitted")
 	}
+	if s := mustHTML(t, &Result{Program: &Program{Acked: 1_234}}); !strings.Contains(s, "1,234 acked") || strings.Contains(s, "records acked") {
+		t.Error("the page of simrun exec does not show the program in place of the missing load")
+	}
 	if bare := mustHTML(t, &Result{Verdict: Inconclusive}); !strings.Contains(bare, "INCONCLUSIVE") {
 		t.Error("the page of an empty result has no verdict")
 	}

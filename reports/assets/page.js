@@ -217,11 +217,14 @@
 
   var printing = false;
   if (window.ResizeObserver) {
+    // Drawing changes the observed size, so it waits for the next frame.
     var observer = new ResizeObserver(function () {
-      if (printing) return;
-      charts.forEach(function (c) {
-        var w = Math.floor(c.body.clientWidth);
-        if (w > 60 && Math.abs(w - c.width) > 1) draw(c, w);
+      requestAnimationFrame(function () {
+        if (printing) return;
+        charts.forEach(function (c) {
+          var w = Math.floor(c.body.clientWidth);
+          if (w > 60 && Math.abs(w - c.width) > 1) draw(c, w);
+        });
       });
     });
     charts.forEach(function (c) { observer.observe(c.body); });

@@ -7,7 +7,7 @@ var timeline = (function () {
   var seconds = data.seconds || [];
   var end = Math.max(recorded.to_seconds || 0, seconds.length ? seconds[seconds.length - 1] : 0, 1);
   var NARROWEST = 0.01, PANEL_ROWS = 12;
-  var KINDS = { fault: "Faults", node: "Nodes", partition: "Partitions", group: "Groups" };
+  var KINDS = { fault: "Faults", node: "Nodes", group: "Groups", partition: "Partitions" }; // the longest list last
   var WORDS = { fault: "fault", in_sync: "in sync", under_replicated: "under-replicated", under_min_isr: "below min ISR",
     offline: "no leader", produce_stall: "writes stall", fetch_stall: "reads stall", lost: "records lost" };
   var RESOURCES = { disk: "disk", disk_space: "disk space", network_in: "network in", network_out: "network out", processor: "CPU" };
@@ -75,8 +75,8 @@ var timeline = (function () {
   }
 
   function drawLanes() {
-    var states = new Map(), kind;
-    lanes.forEach(function (lane) {
+    var states = new Map(), order = Object.keys(KINDS), kind;
+    lanes.slice().sort(function (a, b) { return order.indexOf(a.kind) - order.indexOf(b.kind); }).forEach(function (lane) {
       if (lane.kind !== kind) element(board, "div", "lanekind", KINDS[kind = lane.kind] || kind);
       var row = element(board, "div", "lane");
       row.dataset.kind = lane.kind;
@@ -195,7 +195,7 @@ var timeline = (function () {
       });
       var troubled = rows.filter(function (row) { return row.notable && shown.indexOf(row) < 0; }).length, healthy = rows.length - shown.length - troubled;
       if (troubled) element(list, "li", "empty", troubled + " more in the lanes");
-      if (healthy) element(list, "li", "empty", healthy + (shown.length ? " more" : "") + " healthy");
+      if (healthy) element(list, "li", "empty", healthy + (shown.length ? " more" : "") + " " + { node: "up", group: "stable", partition: "in sync" }[kind]);
     });
   }
   axis.onCursor.push(function () {
