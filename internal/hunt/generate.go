@@ -77,7 +77,7 @@ func (g *generator) extend(plan schedule, m *Moment) schedule {
 			where.machines = append(where.machines, node)
 		}
 	}
-	for range 1 + g.random.IntN(4) {
+	for range 2 + g.random.IntN(5) {
 		faults = g.add(faults, g.hunt.verbs, where)
 		where = g.near(faults[max(0, len(faults)-2):])
 		where.at = max(where.at, at)

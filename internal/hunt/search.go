@@ -125,7 +125,7 @@ func (k *searcher) next(run int) schedule {
 	g := k.generator
 	worst := k.worst[pick(g, Writes, Writes, Reads)].plan
 	switch n := g.random.IntN(10); {
-	case run <= freshRuns || n < 4:
+	case run <= freshRuns || n < 5:
 	case n < 9 && len(k.archive) > 0:
 		c := &k.archive[g.weighted(len(k.archive), func(i int) int { return k.archive[i].weight() })]
 		c.visits++
