@@ -90,6 +90,13 @@ swarm: ## 200 random clusters, loads and faults, the same ones each time
 soak: ## random clusters, loads and faults for SOAK
 	WINDTUNNEL_SOAK=$(SOAK) $(GO) test -timeout 0 -run TestSwarm ./scenarios/swarm
 
+.PHONY: hunt-museum
+hunt-museum: ON ?= 5m
+hunt-museum: OFF ?= 5m
+hunt-museum: ## hunt for the museum's BUGS (default: all), ON of CPU time each and OFF with the switch off, then docs/museum.md; needs Linux
+	$(GO) run ./scenarios/internal/campaign/huntmuseum -on $(ON) -off $(OFF) $(BUGS); status=$$?; \
+	  $(GO) test ./scenarios/museum -run Page -update && exit $$status
+
 fuzz: ## each fuzz target for FUZZTIME
 	@set -e; for pkg in $$($(GO) list ./...); do \
 	  for target in $$($(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \

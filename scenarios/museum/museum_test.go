@@ -98,17 +98,22 @@ func TestPage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# The museum
 
-Bugs that real systems had, each a switch that breaks one rule of this broker (` + "`broker/bugs`" + `). Only a scenario
-can turn one on, with ` + "`known_bugs`" + `; brokerd cannot. ` + "`simrun scenarios/museum/NAME.yaml`" + ` must then fail, and
-` + "`go test ./scenarios/museum`" + ` holds it to that: with the switch on the simulator finds the bug, with it off the same seed
-passes, and the switch without the fault does no harm.
+The museum is a set of bugs that real systems have had. Each is a switch that breaks one rule of the broker, and shows
+that the simulator detects the result. Only a scenario can turn a switch on, with ` + "`known_bugs`" + `; brokerd cannot.
 
-| switch | the rule that it breaks | where the rule comes from | what happens |
+` + "`simrun scenarios/museum/NAME.yaml --runs all`" + ` reproduces a bug. ` + "`go test ./scenarios/museum`" + ` checks that one of
+the scenario's seeds fails with the switch on, that the same seed passes with it off, and that clients notice nothing
+without the faults.
+
+## The bugs
+
+| switch | the rule that it breaks | source of the rule | what happens |
 | --- | --- | --- | --- |
 `)
 	for _, e := range bugs.Exhibits() {
 		fmt.Fprintf(&b, "| [`%s`](../scenarios/museum/%s.yaml) | %s | %s | %s |\n", e.Name, e.Name, e.Rule, e.Source, exhibit(t, e.Name).Description)
 	}
+	b.WriteString(huntSection(t))
 	if *update {
 		if err := os.WriteFile(page, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)

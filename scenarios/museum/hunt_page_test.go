@@ -1,0 +1,59 @@
+package museum_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/broker/bugs"
+	"github.com/windtunnel/windtunnel/scenarios/internal/campaign"
+)
+
+const huntIntroduction = `
+## What a hunt finds
+
+[%[1]ssimrun hunt%[1]s](hunt.md) finds **%[2]d of the %[3]d bugs** without being given a timeline. With the switches off it had
+**%[4]d findings** in %[5]d runs.
+
+Each hunt gets the cluster, the load and the switch of the bug's scenario. The timeline and the expectations are removed,
+and %[1]sexpect.loss%[1]s is %[1]spredicted%[1]s, so only a guarantee, an invariant or a failure to recover can be a finding. The search is
+that of %[1]s--budget anything --faults all --seed 1%[1]s, and knows no particular bug. It ends with the first finding whose run
+does not fail with the switch off. The control hunts in the same cluster and load with the switch off and another seed.
+
+%[1]smake hunt-museum%[1]s repeats the campaign with 5 CPU minutes for each hunt (%[1]sON=5m OFF=5m%[1]s), and writes this table. The stored
+results used the limits that the table gives, on %[6]s. Run counts vary widely with the seed and with any change
+to the simulator.
+
+The two bugs %[1]sraft-no-prevote%[1]s and %[1]sraft-no-check-quorum%[1]s cost availability and break no guarantee. Their scenarios
+detect them with thresholds, which this campaign removes.
+
+| switch | finding | runs | CPU seconds / limit | control: runs | CPU seconds | findings |
+| --- | --- | ---: | ---: | ---: | ---: | ---: |
+`
+
+// huntSection is the part of the page about the stored campaign.
+func huntSection(t *testing.T) string {
+	t.Helper()
+	results, err := campaign.Read("hunt.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows strings.Builder
+	found, controlRuns, controlFindings := 0, 0, 0
+	for _, e := range bugs.Exhibits() {
+		on, off, finding, wrong := results.On[e.Name], results.Off[e.Name], "**not found**", 0
+		if on.Runs == 0 || off.Runs == 0 {
+			t.Errorf("hunt.json lacks %s; run make hunt-museum BUGS=%[1]s", e.Name)
+		}
+		if f := on.Finding; f != nil {
+			found, finding = found+1, cmp.Or(f.Subject, string(f.Reason))
+		}
+		if off.Finding != nil {
+			wrong = 1
+		}
+		controlRuns, controlFindings = controlRuns+off.Runs, controlFindings+wrong
+		fmt.Fprintf(&rows, "| `%s` | %s | %d | %.1f / %.0f | %d | %.0f | %d |\n", e.Name, finding, on.Runs, on.CPUSeconds, on.LimitSeconds, off.Runs, off.CPUSeconds, wrong)
+	}
+	return fmt.Sprintf(huntIntroduction, "`", found, len(bugs.Exhibits()), controlFindings, controlRuns, results.Hardware) + rows.String()
+}
