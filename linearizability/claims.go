@@ -502,7 +502,7 @@ func forgets(c *Configuration, g *GroupTraits, topic string) (why string) {
 	case g.UncleanElection:
 		return "Unclean leader election is enabled for " + topic
 	case losing > 0 && g.MinInsyncReplicas < 2:
-		return fmt.Sprintf("The faults can destroy data on %s of %s at once, and its min.insync.replicas=%d guarantees no second copy", replicas(losing), topic, g.MinInsyncReplicas)
+		return fmt.Sprintf("The faults can destroy data on %s of %s, and its min.insync.replicas=%d guarantees no second copy", replicas(losing), topic, g.MinInsyncReplicas)
 	case losing > 0 && losing >= g.MinInsyncReplicas:
 		return fmt.Sprintf("The faults can destroy data on %s of %s at once, and its min.insync.replicas=%d guarantees only %d copies", replicas(losing), topic, g.MinInsyncReplicas, g.MinInsyncReplicas)
 	}

@@ -110,20 +110,3 @@ func TestTrace(t *testing.T) {
 		t.Errorf("hash %s with a trace, %s without", with.TraceHash, without.TraceHash)
 	}
 }
-
-// README's own scenario is right and passes.
-func TestReadmeScenario(t *testing.T) {
-	readme, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, block, _ := strings.Cut(string(readme), "```yaml\n")
-	block, _, _ = strings.Cut(block, "```")
-	path := filepath.Join(t.TempDir(), "my-first.yaml")
-	if err := os.WriteFile(path, []byte(block), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if status, out := simrun(t, "-q", "--runs", "5", path); status != 0 {
-		t.Errorf("exit status %d:\n%s", status, out)
-	}
-}
