@@ -1,6 +1,7 @@
 name: no-transaction
 description: The processor is killed after it has written invoices and just before it commits.
 duration: 4s
+settle: 5m # how long simrun waits for progress: a JVM starts slowly on a busy machine
 cluster:
   zones: [a]
   controllers: { count: 1 }

@@ -56,7 +56,7 @@ func (u *userProgram) run(ctx context.Context, v Visit) error {
 	go func() { exited <- cmd.Wait() }()
 	select {
 	case err = <-exited:
-		if u.supervised {
+		if u.supervised && tree.running() {
 			u.shutDown(tree) // what it has left behind must not run beside its next process
 		}
 	case <-ctx.Done():
@@ -85,7 +85,7 @@ func (u *userProgram) environment(v Visit, eventsURL string) []string {
 // shutDown sends SIGTERM and waits for all processes: a shell exits at once, while its child may still be committing.
 func (u *userProgram) shutDown(tree *processTree) {
 	tree.terminate()
-	for deadline := time.Now().Add(shutdownGrace); tree.running(); time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(shutdownGrace); tree.running(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			u.app.warn("simrun: %s did not exit within %v of SIGTERM, and is killed\n", u.command[0], shutdownGrace)
 			tree.kill()

@@ -86,3 +86,13 @@ func TestEventsRefuseForeignOrigin(t *testing.T) {
 		t.Errorf("status %d: %s", response.Code, response.Body)
 	}
 }
+
+// Goal: --runs runs consecutive seeds, each with its own report and a command that repeats it, and the worst counts.
+func TestExecSeeds(t *testing.T) {
+	file, out := scenarioFile(t, "good", "pass"), t.TempDir()
+	simrun(t, "exec", "--seed", "5", "--runs", "3", "--out", out, file, "--", "sh", "-c", "test $SIMRUN_SEED$SIMRUN_INSTANCE$SIMRUN_PROCESSED != 61positions").
+		want(t, exitFail, "--seed 6 --", "3 runs", "seeds 5 7", "bit for bit")
+	if res, err := reports.Read(filepath.Join(out, "good-6")); err != nil || res.Verdict != reports.Fail {
+		t.Errorf("the report of seed 6: %+v, %v", res, err)
+	}
+}

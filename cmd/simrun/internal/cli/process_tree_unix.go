@@ -72,13 +72,15 @@ func (t *processTree) id() int {
 	return t.root
 }
 
-func (t *processTree) signal(s syscall.Signal) {
+func (t *processTree) signal(signals ...syscall.Signal) {
 	pids, ok := t.members()
 	if !ok {
 		pids = []int{t.id()}
 	}
-	for _, pid := range pids {
-		_ = syscall.Kill(pid, s) // it may have just exited
+	for _, s := range signals {
+		for _, pid := range pids {
+			_ = syscall.Kill(pid, s) // it may have just exited
+		}
 	}
 }
 
@@ -88,11 +90,19 @@ func (t *processTree) freeze() { _ = syscall.Kill(t.id(), syscall.SIGSTOP) }
 func (t *processTree) kill()      { t.freeze(); t.signal(syscall.SIGKILL) }
 func (t *processTree) pause()     { t.freeze(); t.signal(syscall.SIGSTOP) }
 func (t *processTree) resume()    { t.signal(syscall.SIGCONT) }
-func (t *processTree) terminate() { t.signal(syscall.SIGTERM); t.resume() }
+func (t *processTree) terminate() { t.signal(syscall.SIGTERM, syscall.SIGCONT) }
 
+// running reads all of /proc only if it has to tell a zombie from a process that runs.
 func (t *processTree) running() bool {
-	if pids, ok := t.members(); ok {
-		return len(pids) > 0
+	exists := syscall.Kill(t.id(), 0) == nil
+	t.mu.Lock()
+	for pid := range t.known {
+		exists = exists || syscall.Kill(pid, 0) == nil
 	}
-	return syscall.Kill(t.id(), 0) == nil
+	t.mu.Unlock()
+	if !exists {
+		return false
+	}
+	pids, ok := t.members()
+	return !ok || len(pids) > 0
 }
