@@ -233,9 +233,9 @@ timeline:
 	slices.Sort(missed)
 	want := []string{
 		"dns at 0s had no effect: broker-2 had no connection",
-		"dns at 0s had no effect: broker-2 looked up no name",
+		"dns at 0s had no effect: broker-2 made no DNS lookup",
 		"hold_rpc at 0s had no effect: node broker-2 sent node broker-1 no Fetch",
-		"kill at 0s had no effect: broker-2 did not run",
+		"kill at 0s had no effect: broker-2 was not running",
 		"link at 0s had no effect: no traffic crossed it",
 		"partition at 0s had no effect: no traffic crossed it",
 		"reset_connections at 0s had no effect: broker-2 had no connection",

@@ -443,7 +443,7 @@ workload:
   producers:
     - { name: shop, topic: orders, executor: shared-iterations, records: 1, message_size: 100B }
 `)
-	for _, when := range []string{"starting the cluster", "settling"} {
+	for _, when := range []string{"starting the cluster", "waiting for the cluster to recover"} {
 		t.Run(when, func(t *testing.T) {
 			t.Parallel()
 			ctx, interrupt := context.WithCancel(t.Context())
