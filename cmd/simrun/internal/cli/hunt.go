@@ -124,6 +124,7 @@ type huntPlan struct {
 	Budget     string   `json:"budget"`
 	GapSeconds float64  `json:"gap_seconds"`
 	Faults     []string `json:"faults"`
+	Scale      int64    `json:"scale,omitempty"` // N of a scale model 1/N
 	// KeptEvents counts the operator's actions of the scenario, which are in every run.
 	KeptEvents int `json:"kept_events,omitempty"`
 }
@@ -137,6 +138,9 @@ type huntLine struct {
 
 func (a *App) hunt(one loaded, f *huntFlags) error {
 	a.warnOfOverloads(one)
+	if err := pinTraces(one.scenario); err != nil {
+		return err
+	}
 	seed := uint64(one.scenario.Seed)
 	if f.seed.given {
 		seed = f.seed.value
@@ -147,6 +151,7 @@ func (a *App) hunt(one loaded, f *huntFlags) error {
 	}
 	plan := huntPlan{
 		Scenario: one.scenario.Name, File: one.name, Seed: seed, Budget: h.Budget().String(), GapSeconds: f.gap.Seconds(), Faults: h.Verbs(), KeptEvents: h.KeptEvents(),
+		Scale: int64(one.scenario.Scale),
 	}
 	f.out = cmp.Or(f.out, huntDirectory(one.name))
 	if err := probeDirectory(f.out); err != nil {

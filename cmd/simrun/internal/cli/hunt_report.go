@@ -176,6 +176,9 @@ func (s *huntSummary) text(dir string) string {
 	case exitInconclusive:
 		headline = "INCONCLUSIVE"
 	}
+	if s.Scale > 1 {
+		headline += fmt.Sprintf(" (scale model 1/%d)", s.Scale)
+	}
 	fmt.Fprintf(&b, "%s  %s · %s · seed %s · %s · %s\n", headline, shrink.OneLine(s.Scenario), shrink.OneLine(s.Budget), reports.SeedText(s.Seed),
 		countOf(s.Runs, "run"), countOf(s.States, "state"))
 	command := func(file string) string { return "simrun " + shrink.OneLine(shellQuote(filepath.Join(dir, file))) }

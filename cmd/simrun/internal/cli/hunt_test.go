@@ -64,6 +64,17 @@ func TestHuntShards(t *testing.T) {
 	}
 }
 
+// Goal: a finding runs from the hunt's directory, although the scenario names its trace relative to itself.
+func TestHuntWithATrace(t *testing.T) {
+	odd, dir := scenarioFile(t, "odd", "fail on odd seeds"), t.TempDir()
+	if err := os.WriteFile(filepath.Join(filepath.Dir(odd), "load.csv"), []byte("timestamp_ms,size\n0,100\n5000,100\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	simrun(t, "hunt", odd, "--runs", "2", "--out", dir, "--set", "seed=1", "--set", "expect=null",
+		"--set", "workload.producers=[{ name: p, topic: orders, executor: replay, trace: load.csv }]").want(t, exitFail)
+	simrun(t, filepath.Join(dir, "01-odd.yaml")).want(t, exitFail, "odd")
+}
+
 func TestHuntRefuses(t *testing.T) {
 	file := scenarioFile(t, "good", "pass")
 	for want, args := range map[string][]string{

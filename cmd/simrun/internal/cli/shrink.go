@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -53,6 +54,9 @@ func (a *App) shrinkCommand() *cobra.Command {
 
 func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 	s := one.scenario
+	if err := pinTraces(s); err != nil {
+		return err
+	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	failures, err := a.failures(s)
@@ -90,6 +94,16 @@ func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 		a.status = a.stop.status()
 	}
 	return nil
+}
+
+// pinTraces makes the paths of replayed traces absolute, so that a scenario written to another directory finds them.
+func pinTraces(s *scenarios.Scenario) (err error) {
+	for i := range s.Workload.Producers {
+		if p := &s.Workload.Producers[i]; p.Trace != "" && err == nil {
+			p.Trace, err = filepath.Abs(s.TracePath(p))
+		}
+	}
+	return err
 }
 
 // smallest returns the smallest scenario that it finds with the same failure, and how that one fails.
