@@ -147,6 +147,10 @@ var flaws = []struct {
 	{"a log start that moves for no reason", "", moveLogStart, reports.Fail, "log-start-invalid"},
 	{"a group is not given what lies before", "", func(r *run) { passOver(r, 3) }, reports.Fail, "skipped-by-group"},
 	{"a group goes on where it stands", "", func(r *run) { passOver(r, 0) }, reports.Pass, ""},
+	{"a group has passed records that no producer sent", "", func(r *run) {
+		end := r.History.Partition(firstKey.Partition).AckedEnd
+		r.History.Passed(0, firstKey.Partition, history.Offsets{From: end, To: end + 5})
+	}, reports.Inconclusive, "not every record is accounted for"},
 	{"an acknowledged record is nowhere", "", sendUnseen, reports.Fail, "lost-ack"},
 	{"two records at one place", "", readOther, reports.Fail, "inconsistent-offset"},
 	{"phantoms", "{ safety: [no_phantom_reads] }", cutDelivered, reports.Fail, "the guarantee no_phantom_reads was violated"},
