@@ -126,7 +126,7 @@ func testConsole(t *testing.T, broker string) {
 	b.click("#outages [name=broker]")
 	b.expect("Without broker 1")
 	b.picture("what-if")
-	wantDownload(t, site+*b.element("#download").MustAttribute("href"), "  orders:\n    partitions: 4\n", "cleanup.policy: ", "nodes: [broker-1, controller-1]")
+	wantDownload(t, site+*b.element("#download").MustAttribute("href"), "  orders: { partitions: 4,", "cleanup.policy: ", "nodes: [broker-1, controller-1]")
 
 	b.open(site+"/topics/orders/settings", "Delete this topic")
 	b.fill("#delete [name=confirm]", "order")

@@ -68,6 +68,9 @@ func (v *Variant) Add(r *Result, report string) {
 	v.runs = slices.Insert(v.runs, at, run)
 	v.builds = appendNew(v.builds, r.Build)
 	v.notes = appendNew(v.notes, r.Fidelity.Notes()...)
+	if r.Scale > 1 {
+		v.notes = appendNew(v.notes, "This is a "+ScaleText(r.Scale)+". "+r.ScaleNote())
+	}
 	if r.Verdict == Pass && len(v.notChecked) == 0 {
 		v.notChecked = r.NotChecked
 	}

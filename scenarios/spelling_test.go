@@ -92,7 +92,7 @@ func TestSpellingsMeanTheSame(t *testing.T) {
 		{plainConfig, "config:\nacks=all\nlinger.ms=5\n"},
 		{plainConfig, "config: [acks=all, linger.ms=5]\n"}, {plainConfig, "config: { acks=all, linger.ms=5 }\n"},
 		{plainConfig, "config: { acks: all, bootstrap.servers: a:9092,b:9092, linger.ms: 5, session.timeout.ms: 45000 }\n"},
-		{"name: plain\n", "%YAML 1.2\n---\nname: plain\ntimeline:\n# - { at: 1s }\n"},
+		{"name: plain\n", "```yaml\n%YAML 1.2\n---\nname: plain\ntimeline:\n# - { at: 1s }\n"},
 		{"name: plain\n", "name: plain\nx-base: &base { partitions: 1, replication.factor: 3 }\n", "    replication.factor: 3\n", "    <<: *base\n"},
 		{"{ count: 3 }", "&three { count: 3 }", "brokers: { count: 3 }", "brokers: *three"},
 		{"name: plain\n", "name: plain\ndefaults:\n  topics: { partitions: 1, replicationFactor: 3 }\n  producers: { config: { linger.ms: 5, acks: 0 } }\n",

@@ -45,7 +45,7 @@ var (
 func (s *source) yamlText() string {
 	lines := append([]string(nil), s.lines...)
 	for i := 0; i < len(lines); i++ {
-		if strings.HasPrefix(lines[i], "%YAML ") || strings.TrimSpace(lines[i]) == "" && strings.Contains(lines[i], "\t") {
+		if strings.HasPrefix(lines[i], "%YAML ") || strings.HasPrefix(lines[i], "```") || strings.TrimSpace(lines[i]) == "" && strings.Contains(lines[i], "\t") {
 			lines[i] = ""
 		}
 		if !strings.Contains(lines[i], "config:") {

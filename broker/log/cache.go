@@ -36,6 +36,15 @@ type limits struct {
 	tailBytesPerLog, tailBytes, coldBytes, scanBytes int64
 }
 
+// DivideCaches makes the caches of batches n times smaller, as on a machine with that much less
+// memory. Call it once, before the first event. The simulator does so for a scale model.
+func (m *Manager) DivideCaches(n int64) {
+	m.limits.tailBytesPerLog /= n
+	m.limits.tailBytes /= n
+	m.limits.coldBytes = max(m.limits.coldBytes/n, 4<<10)
+	m.cold.divisor = n
+}
+
 // tailEntry is one recent batch.
 type tailEntry struct {
 	base, next int64

@@ -43,6 +43,7 @@ type coldCache struct {
 	pools    [poolCount]loadPool
 	lru      chunkList // chunks without a reservation, least recently read first
 	lruBytes int64
+	divisor  int64 // of coldCacheBytes; see DivideCaches
 	spare    []*chunk
 }
 
@@ -198,7 +199,7 @@ func (l *Log) findChunk(s *segment, offset int64) *chunk {
 // markRead ends a chunk's reservation, if it has one, and makes it the last to be evicted.
 func (m *Manager) markRead(k *chunk) {
 	m.unlinkChunk(k)
-	for m.cold.lru.oldest != nil && m.cold.lruBytes+k.memory() > coldCacheBytes {
+	for m.cold.lru.oldest != nil && m.cold.lruBytes+k.memory() > coldCacheBytes/max(1, m.cold.divisor) {
 		m.dropChunk(m.cold.lru.oldest)
 	}
 	m.cold.lru.push(k)

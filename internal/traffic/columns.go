@@ -105,7 +105,7 @@ func (r *textReader) add(l *layout, cells []string) (err error) {
 		r.named = l.at[columnTopic] > 0
 	}
 	if r.named != (topic != "") {
-		return errors.New("either all records have a topic, or the trace has no such column")
+		return errors.New("either all records have a topic, or none; remove rows that are no records, such as totals")
 	}
 	if record.Millis, err = r.clock.parse(cell(columnTime), l.timeUnit); err != nil {
 		return fmt.Errorf("timestamp %.40q: %w", cell(columnTime), err)

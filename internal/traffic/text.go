@@ -114,11 +114,16 @@ func (r *textReader) nextLine() bool {
 	for r.lines.Scan() {
 		r.number++
 		r.text = strings.TrimPrefix(r.lines.Text(), "\ufeff")
-		if content := strings.TrimSpace(r.text); strings.Trim(content, ",;|\t\" \x1a") != "" && content[0] != '#' {
+		if content := strings.TrimSpace(r.text); strings.Trim(content, ",;|\t\" \x1a") != "" && !isComment(content) {
 			return true
 		}
 	}
 	return false
+}
+
+// isComment includes the fence of a block that was copied from Markdown.
+func isComment(line string) bool {
+	return line[0] == '#' || strings.HasPrefix(line, "//") || strings.HasPrefix(line, "```")
 }
 
 func (r *textReader) readJSONLines() error {

@@ -47,7 +47,7 @@ func TestFormats(t *testing.T) {
 		"spreadsheet": "\ufeffTraffic export;;\r\r\"Size (bytes)\";Topic;Key Hash;Partition;Time;note\r1.024;orders;k1;0;1700000000,0;\r;;;;;\r" +
 			"-1;orders;k1;NULL;1700000001;\"a;b\"\r40;audit;;3;1700000000,25",
 		"dates": "time\ttopic\tpartition\tkey\tsize\n2023-11-14T22:13:20Z\torders\t0\tk1\t1024\n2023-11-14 23:13:20.250+01:00\taudit\t3\t\t40\n2023-11-14 22:13:21\torders\t-1\tk1\t-1\n",
-		"JSON Lines": `{"timestamp": 1700000000000, "topic": "orders", "partition": "0", "keyHash": "k1", "size": 1024}` + "\n" +
+		"JSON Lines": "```json\n// exported\n" + `{"timestamp": 1700000000000, "topic": "orders", "partition": "0", "keyHash": "k1", "size": 1024}` + "\n" +
 			`{"topic":"audit","partition":3,"ts":1700000000250,"key":null,"payload":"` + strings.Repeat("x", 40) + `"}` + "\n\n" +
 			`{"ts":1700000001000,"topic":"orders","key":"k1","size":null}`,
 	} {

@@ -1,8 +1,15 @@
 package disk
 
-// chunk is the unit in which the page cache remembers what it holds, and in
-// which the device reads ahead.
-const chunk = 256 << 10
+// ReadAheadDefault is the usual size of a chunk: the unit in which the page cache remembers what
+// it holds, and in which the device reads ahead.
+const ReadAheadDefault = 256 << 10
+
+func (d *Disk) chunk() int64 {
+	if d.cfg.ReadAheadBytes > 0 {
+		return d.cfg.ReadAheadBytes
+	}
+	return ReadAheadDefault
+}
 
 // pageCache knows which chunks of which files are in memory. Chunks leave in
 // the order in which they came, dirty ones excepted.
@@ -25,8 +32,8 @@ func (n *node) isHot(i int64) bool {
 }
 
 // cold returns how many bytes of [from, to) a read must fetch from the device.
-func (c *pageCache) cold(n *node, from, to int64) int64 {
-	var bytes int64
+func (c *pageCache) cold(d *Disk, n *node, from, to int64) (bytes int64) {
+	chunk := d.chunk()
 	for i := from / chunk; i*chunk < to; i++ {
 		if !n.isHot(i) {
 			bytes += min(to, (i+1)*chunk) - max(from, i*chunk)
@@ -37,7 +44,8 @@ func (c *pageCache) cold(n *node, from, to int64) int64 {
 
 // touch brings [from, to) into the cache.
 func (c *pageCache) touch(d *Disk, n *node, from, to int64) {
-	for i := int64(uint64(from) / chunk); i*chunk < to; i++ {
+	chunk := d.chunk()
+	for i := from / chunk; i*chunk < to; i++ {
 		if n.isHot(i) {
 			continue
 		}
@@ -47,12 +55,12 @@ func (c *pageCache) touch(d *Disk, n *node, from, to int64) {
 		n.hot[i>>6] |= 1 << (i & 63)
 		if d.cfg.CacheBytes > 0 {
 			c.ring = append(c.ring, chunkRef{node: n, id: n.id, index: int32(i)})
-			c.evict(d.cfg.CacheBytes)
+			c.evict(d.cfg.CacheBytes, chunk)
 		}
 	}
 }
 
-func (c *pageCache) evict(limit int64) {
+func (c *pageCache) evict(limit, chunk int64) {
 	for try := 0; try < evictTries && int64(len(c.ring)-c.head)*chunk > limit; try++ {
 		r := c.ring[c.head]
 		c.ring[c.head] = chunkRef{}

@@ -24,6 +24,8 @@ import (
 type Config struct {
 	Capacity   int64 // bytes that files can hold; 0 is unlimited
 	CacheBytes int64 // page cache; older clean pages are dropped; 0 is unlimited
+	// ReadAheadBytes is the unit of the page cache; 0 is ReadAheadDefault.
+	ReadAheadBytes int64
 
 	CacheLatency       time.Duration // of an operation that needs the page cache only
 	CacheBytesPerMilli int64         // copy speed of the page cache, bytes per millisecond

@@ -58,7 +58,7 @@ func (d *Disk) startRead(now, end clock.Instant, p *pendingOp, n *node) clock.In
 		return end
 	}
 	to := off + min(length, n.size-off)
-	cold := d.cache.cold(n, off, to)
+	cold := d.cache.cold(d, n, off, to)
 	if cold == 0 {
 		return end.Add(d.copyTime(to - off))
 	}

@@ -267,7 +267,7 @@ func (d *diagnosis) ofMarkers() Wait {
 // Writes reports whether a host is a producer, or a consumer that copies, which writes to a topic.
 func (r *Recorder) Writes(id netsim.HostID, topic string) bool {
 	host, load := &r.cluster.Hosts[id], &r.cluster.Scenario.Workload
-	return host.Role == simcluster.RoleProducer && load.Producers[host.Entry].Topic == topic ||
+	return host.Role == simcluster.RoleProducer && load.Producers[host.Entry].Writes(topic) ||
 		host.Role == simcluster.RoleConsumer && load.Consumers[host.Entry].CopyTo == topic
 }
 

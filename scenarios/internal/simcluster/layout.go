@@ -228,12 +228,24 @@ func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostCo
 			cfg.Listeners = listener.Plain(c.advertisedHost(h), clientPort)
 			cfg.Seed, cfg.LongRunning = info.Seed, info.Number == 1 && h.AddedBy == 0
 			n := broker.New(cfg)
+			if scale := int64(c.Scenario.Modelled.Scale); scale > 1 && n.Logs() != nil {
+				n.Logs().DivideCaches(scale)
+			}
 			booted(h, n)
 			return n
 		},
-		Disk: diskConfig(&m.Disks), Cost: c.processorCost(h), RestartAfterExit: RestartAfterExit,
+		Disk: c.nodeDisk(h), Cost: c.processorCost(h), RestartAfterExit: RestartAfterExit,
 		StayDown: h.AddedBy > 0,
 	}
+}
+
+// nodeDisk is a node's disk. A scale model reads ahead less, or its small fetches would find most of their bytes cached.
+func (c *Cluster) nodeDisk(h *Host) *disk.Config {
+	d := diskConfig(&h.machine.Disks)
+	if n := int64(c.Scenario.Modelled.Scale); n > 1 {
+		d.ReadAheadBytes = disk.ReadAheadDefault / n
+	}
+	return d
 }
 
 // processorCost is what a node's events take. A scale model slows down the brokers, whose processors the load competes for.
