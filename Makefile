@@ -110,6 +110,10 @@ bench: ## speed, memory and allocations of whole runs, a minute or two
 bench-scale: ## 1/20 scale models beside the full runs of three capacity-bound scenarios
 	$(GO) test -run '^$$' -bench ScaleModels -benchtime 1x ./scenarios/runner
 
+.PHONY: bench-recording
+bench-recording: ## CPU time with and without the recorder of causes, as a ratio, and the memory that it holds
+	$(GO) test -run '^$$' -bench Recording -benchtime 1x ./scenarios/runner
+
 bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
 	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
 

@@ -37,6 +37,7 @@ type Options struct {
 	MaxMemory int64
 
 	eagerStorage bool // see simcluster.Options
+	unrecorded   bool // no causes and no timeline, so that tests can measure what they cost
 }
 
 // ProgressEvents is how many events lie between two calls of Progress.
@@ -101,14 +102,20 @@ type run struct {
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 	r := &run{Cluster: simcluster.New(s), options: o, nextSample: history.Origin}
 	r.faults, r.recorder = simfault.New(r.Cluster, o.Seed), recorder.New(r.Cluster)
+	var observers []sim.Observer
+	if !o.unrecorded {
+		observers = append(observers, r.recorder)
+	}
 	err := r.Start(simcluster.Options{
 		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
-		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: []sim.Observer{r.recorder},
+		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: observers,
 	})
 	if err != nil {
 		return nil, err
 	}
-	r.recorder.Start()
+	if !o.unrecorded {
+		r.recorder.Start()
+	}
 	r.sampler = metric.NewSampler(r.History)
 	r.evidence = verdict.Run{History: r.History, Sampler: r.sampler, Inside: r.Cluster, Measures: metric.Inside}
 	return r, nil
@@ -159,7 +166,9 @@ func (r *run) outcome() *Outcome {
 	}
 	files := verdict.Decide(e, res)
 	res.TempFileBytes = r.resources.temp.Size()
-	r.recorder.Finish()
-	cause.Explain(cause.Run{Cluster: r.Cluster, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
+	if !r.options.unrecorded {
+		r.recorder.Finish()
+		cause.Explain(cause.Run{Cluster: r.Cluster, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
+	}
 	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

@@ -29,6 +29,7 @@ const (
 	WaitCommit                // the application waits for a commit of offsets
 	WaitGroup                 // the member joins its group
 	WaitOffsets               // for the group's committed offsets
+	WaitPoll                  // records have been fetched, and wait for the application
 	WaitClosed                // the consumer has not been started, or has been closed
 )
 
@@ -37,7 +38,8 @@ type Wait struct {
 	State  WaitState
 	Broker int32       // -1 if the state is about none
 	Conn   edge.ConnID // in WaitResponse
-	Since  clock.Instant
+	// Since is when the request or the dial began; in WaitReconnect when a dial failed, or 0.
+	Since clock.Instant
 }
 
 // peerWait is what the connection to a broker waits for; WaitNothing if it is idle and usable.
@@ -53,7 +55,9 @@ func (n *network) peerWait(now clock.Instant, id, broker int32) Wait {
 	case p.state == peerDialing:
 		w.State, w.Since = WaitConnection, p.attemptAt
 	case p.state == peerIdle && p.retryAt > now:
-		w.State = WaitReconnect
+		if w.State = WaitReconnect; p.setupFailures > 0 {
+			w.Since = p.attemptAt
+		}
 	}
 	return w
 }
@@ -67,7 +71,7 @@ func (n *network) metadataWait(now clock.Instant) Wait {
 				return n.peerWait(now, p.id, p.id)
 			}
 		}
-		if p.state == peerDialing {
+		if p.state == peerDialing && p.id < coordinatorPeer(peersMax) {
 			dialing = Wait{State: WaitConnection, Broker: p.id, Since: p.attemptAt}
 		}
 	}
@@ -194,6 +198,9 @@ func (c *Consumer) PollsLate() bool {
 	return c.app == appProcessing && c.until.Sub(c.lastPoll) > millis(c.settings.MaxPollIntervalMillis)
 }
 
+// MemberID is the consumer's name in its group; "" if it has none.
+func (c *Consumer) MemberID() string { return c.group.memberID }
+
 // Joining reports whether the consumer is on its way into its group.
 func (c *Consumer) Joining() bool { return c.group.state != stable }
 
@@ -212,6 +219,8 @@ func (c *Consumer) PartitionWait(now clock.Instant, of TopicPartition) Wait {
 		return Wait{State: WaitGroup, Broker: noBroker}
 	case p.state == positionNone:
 		return Wait{State: WaitOffsets, Broker: noBroker}
+	case p.buffered:
+		return Wait{State: WaitPoll, Broker: noBroker}
 	}
 	from := c.meta.partition(int(p.topic), p.number).leader
 	if p.replica >= 0 && p.replicaUntil > now {

@@ -42,7 +42,7 @@ func (x *explainer) describe(p *recorder.Part) description {
 	case p.Via&recorder.ViaOffline != 0:
 		d = x.describeOffline(p, root)
 	case p.Via&recorder.ViaMinISR != 0:
-		d.kind, d.label, d.setting, d.with = reports.CauseMinISR, "too few in-sync replicas: "+root.label, x.minISR(p.Topic), nil
+		d.kind, d.label, d.setting, d.with = reports.CauseMinISR, "too few in-sync replicas: "+root.label, x.minISR(p.Topic, p.From.Add(p.Length()/2)), nil
 		d = d.after(fmt.Sprintf("Partitions of %s had too few in-sync replicas%s.", p.Topic, cite(d.setting)))
 	}
 	if root.kind == reports.CauseDiskFull {
@@ -107,7 +107,7 @@ func (x *explainer) describeOffline(p *recorder.Part, root description) descript
 	d := root
 	d.label = "no leader: " + root.label
 	factor, replicas := x.replicationFactor(p.Topic)
-	topic := x.Scenario.Topic(p.Topic)
+	topic := x.topicAt(p.Topic, p.From.Add(p.Length()/2))
 	var why string
 	switch {
 	case root.kind == reports.CauseLogRecovery || root.kind == reports.CauseQuorum || root.kind == reports.CauseFencing:
@@ -115,8 +115,7 @@ func (x *explainer) describeOffline(p *recorder.Part, root description) descript
 	case replicas == 1:
 		d.kind, d.setting, d.with, why = reports.CauseElection, factor, nil, "each has a single replica"+cite(factor)
 	case p.Via&recorder.ViaLiveReplica != 0 && topic != nil && !topic.Settings.UncleanLeaderElection:
-		const name = "unclean.leader.election.enable"
-		d.kind, d.with, d.setting = reports.CauseElection, nil, &reports.Setting{Name: name, Value: "false", Path: topicPath(topic) + "config." + name, Try: []string{"true"}}
+		d.kind, d.setting = reports.CauseElection, topic.uncleanElection()
 		why = "the replicas that ran were not in sync, and electing one would lose records" + cite(d.setting)
 		d.with = []reports.Setting{*x.uncleanInterval()}
 	case p.Via&recorder.ViaLiveReplica != 0 && topic != nil:
@@ -164,6 +163,8 @@ var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) descript
 	recorder.LeaderUnfenced:       (*explainer).describeLeaderUnfenced,
 	recorder.FollowerUnfenced:     (*explainer).describeFollower,
 	recorder.FollowerCut:          (*explainer).describeFollower,
+	recorder.ReadReplicaUnfenced:  (*explainer).describeReadReplica,
+	recorder.Rejected:             (*explainer).describeRejected,
 	recorder.NoQuorum:             (*explainer).describeNoQuorum,
 	recorder.ControllerElection:   (*explainer).describeControllerElection,
 	recorder.LeaderChanging:       (*explainer).describeLeaderChanging,

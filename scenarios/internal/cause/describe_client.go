@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 func (x *explainer) requestTimeout(client netsim.HostID, p *recorder.Part) *reports.Setting {
@@ -32,7 +33,7 @@ func (x *explainer) silentBroker(p *recorder.Part) string {
 func (x *explainer) describeRequestTimeout(p *recorder.Part) description {
 	client := x.name(p.Client)
 	return say(reports.CauseClientTimeout, client+" waiting for a response from "+x.nameOr(p.Node, "a broker"), x.requestTimeout(p.Client, p),
-		"The cluster could serve again, but until %s %s still waited for a response from %s", clockText(p.To), client, x.silentBroker(p))
+		"Although another broker could have served it, %s waited until %s for a response from %s", client, clockText(p.To), x.silentBroker(p))
 }
 
 func (x *explainer) connectTimeout(p *recorder.Part) *reports.Setting {
@@ -44,14 +45,14 @@ func (x *explainer) connectTimeout(p *recorder.Part) *reports.Setting {
 func (x *explainer) describeConnectTimeout(p *recorder.Part) description {
 	client := x.name(p.Client)
 	return say(reports.CauseClientTimeout, client+" connecting to "+x.name(p.Node), x.connectTimeout(p),
-		"The cluster could serve again, but until %s %s still tried to connect to %s", clockText(p.To), client, x.silentBroker(p))
+		"Although another broker could have served it, %s tried until %s to connect to %s", client, clockText(p.To), x.silentBroker(p))
 }
 
 func (x *explainer) describeUnreachable(p *recorder.Part) description {
 	client, broker := x.name(p.Client), x.nameOr(p.Node, "a broker")
 	moved := x.faultOn(p.Node, 0, p.To, func(e *scenarios.Event) bool { return e.ChangeIP })
 	if moved == nil {
-		return say(reports.CauseClientTimeout, client+" connecting to "+broker, x.connectTimeout(p), "%s waited for an attempt to connect to %s whose first packets had been lost", client, broker)
+		return say(reports.CauseClientTimeout, client+" connecting to "+broker, x.connectTimeout(p), "The attempts of %s to connect to %s got no response", client, broker)
 	}
 	cache := x.Scenario.Cluster.Network.DNSCache
 	s := newSetting("dns_cache", "cluster.network.dns_cache", int64(cache), 0, duration)
@@ -99,6 +100,21 @@ func (x *explainer) describeFetchWait(p *recorder.Part) description {
 
 func (x *explainer) describeThrottled(p *recorder.Part) description {
 	return say(reports.CauseThrottle, "throttling of "+x.name(p.Client), x.quota(p.Client), "%s was over its quota, so brokers throttled it", x.name(p.Client))
+}
+
+// describeRejected describes records that the leader refuses whatever the state of the cluster.
+func (x *explainer) describeRejected(p *recorder.Part) description {
+	const label = "records rejected"
+	topic := x.topicAt(p.Topic, p.To)
+	switch failed := func(e *kerr.Error) bool { return x.result.ClientErrors[producePrefix+e.Message] > 0 }; {
+	case failed(kerr.InvalidTimestamp):
+		s := &reports.Setting{Name: "message.timestamp.type", Value: "CreateTime", Path: topic.path("message.timestamp.type"), Try: []string{"LogAppendTime"}}
+		return say(reports.CauseRejected, label, s, "The leader rejected records for %s, because their timestamps were too far from its own clock", p.Topic)
+	case failed(kerr.MessageTooLarge):
+		limit := topic.Settings.MaxMessageBytes
+		return say(reports.CauseRejected, label, topic.setting("max.message.bytes", limit, 8*limit), "The leader rejected records for %s as too large", p.Topic)
+	}
+	return say(reports.CauseRejected, label, nil, "Sends to %s failed with an error that no retry can cure", p.Topic)
 }
 
 func (x *explainer) describeCrash(p *recorder.Part, crash recorder.Event) description {

@@ -112,6 +112,15 @@ func (x *explainer) describeLeaderUnfenced(p *recorder.Part) description {
 	return d
 }
 
+func (x *explainer) describeReadReplica(p *recorder.Part) description {
+	name := x.name(p.Node)
+	s, with := x.sessionTimeout(p.Length())
+	d := say(reports.CauseFencing, "waiting for the controller to fence the read replica "+name, s,
+		"%s read from the follower %s in its own rack. That broker %s, and consumers are sent to it until the controller fences it", x.name(p.Client), name, x.failureText(p, "its leader"))
+	d.with = with
+	return d
+}
+
 // describeFollower describes a follower that does not fetch. Whichever of two time-outs comes first takes it out of the ISR.
 func (x *explainer) describeFollower(p *recorder.Part) description {
 	name, failure := x.name(p.Node), x.failureText(p, x.name(p.Peer))

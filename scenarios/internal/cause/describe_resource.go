@@ -163,6 +163,11 @@ func (x *explainer) describeStuckConnection(p *recorder.Part) description {
 	if p.Reason == recorder.DeadConnection {
 		label, what = "dead connection", "The connection from %s to %s had been dropped silently, and only a time-out could show that"
 	}
+	for _, id := range []netsim.HostID{p.Peer, p.Node} {
+		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, func(e *scenarios.Event) bool { return e.ChangeIP }); f != nil && p.Reason == recorder.DeadConnection {
+			what = "The connection from %s to %s was dead since a change of address at " + clockText(f.From) + ", and only a time-out could show that"
+		}
+	}
 	if s := x.requestTimeout(p.Node, p); s != nil {
 		d := say(reports.CauseClientTimeout, label, s, what, x.name(p.Node), x.name(p.Peer))
 		if idle := x.Scenario.Cluster.Network.IdleTimeout; p.Reason == recorder.DeadConnection && idle > 0 {

@@ -8,6 +8,7 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -106,9 +107,13 @@ func explains(c *reports.Cause, kind reports.SymptomKind) bool {
 	return slices.ContainsFunc(c.Explains, func(s reports.Symptom) bool { return s.Kind == kind })
 }
 
+// pathOf identifies the setting of a cause. The lengths of all events count as one, so that a flapping link is one cause.
 func pathOf(c *reports.Cause) string {
 	if c.Setting == nil {
 		return ""
+	}
+	if c.Setting.Name == c.Setting.Path && strings.HasSuffix(c.Setting.Path, ".for") {
+		return "for"
 	}
 	return c.Setting.Path
 }

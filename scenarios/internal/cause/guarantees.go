@@ -4,13 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
@@ -93,8 +90,8 @@ func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Caus
 			}
 		}
 	}
-	if i := slices.IndexFunc(x.result.Anomalies, func(a reports.Anomaly) bool { return is(&a) }); i >= 0 && len(x.Scenario.KnownBugs) > 0 {
-		return []reports.Cause{x.bugCause(&x.result.Anomalies[i])}
+	if len(x.Scenario.KnownBugs) > 0 {
+		return []reports.Cause{x.bugCause()}
 	}
 	return nil
 }
@@ -103,30 +100,29 @@ func (x *explainer) knownBugs() *reports.Setting {
 	return &reports.Setting{Name: "known_bugs", Value: "[" + strings.Join(x.Scenario.KnownBugs, ",") + "]", Path: "known_bugs", Try: []string{"[]"}}
 }
 
-// bugCause explains a finding that a correct broker never causes, in a run whose brokers have a bug switched on.
-func (x *explainer) bugCause(a *reports.Anomaly) reports.Cause {
-	c := reports.Cause{Kind: reports.CauseBrokerBug, Partition: a.Partition, Setting: x.knownBugs(), ToSeconds: history.Seconds(x.History.Now())}
-	c.Text = "No fault explains the finding, and the brokers ran with a bug switched on" + cite(c.Setting) + "."
+// bugCause explains findings that a correct broker never causes, in a run whose brokers have a bug switched on.
+func (x *explainer) bugCause() reports.Cause {
+	c := reports.Cause{Kind: reports.CauseBrokerBug, Setting: x.knownBugs(), ToSeconds: history.Seconds(x.History.Now())}
+	c.Text = "No fault explains the findings, and the brokers ran with a bug switched on" + cite(c.Setting) + "."
 	for _, at := range x.worstPartitions() {
-		if x.History.Name(at) == a.Partition {
-			c.Text = x.disagreement(at, history.Origin.Add(time.Duration(a.AtSeconds*float64(time.Second)))) + c.Text
+		name := x.History.Name(at)
+		if text := x.disagreement(at); text != "" && slices.ContainsFunc(x.result.Anomalies, func(a reports.Anomaly) bool { return a.Partition == name }) {
+			c.Partition, c.Text = name, text+" "+c.Text
+			break
 		}
 	}
 	return c
 }
 
 // disagreement is a sentence about a leader whose own ISR lacked a replica that the controller's had; "" if none did.
-func (x *explainer) disagreement(at lin.Partition, from clock.Instant) string {
-	state, known := x.stateAt(at, from)
-	crash := x.milestone(at, history.Span{From: from, To: x.History.Now()}, func(m *recorder.Milestone) bool { return m.Crash && m.Broker == state.Leader })
-	if !known || crash == nil {
-		return ""
+func (x *explainer) disagreement(at lin.Partition) string {
+	for _, m := range x.Recording.Partition(at).Milestones {
+		if state, known := x.stateAt(at, m.At); m.Crash && known && state.Leader == m.Broker && len(m.ISR) < len(state.ISR) {
+			return fmt.Sprintf("Until it stopped at %s, %s led %s with an ISR of its own (%s), while the controller's was still %s.", clockText(m.At),
+				x.brokerName(m.Broker), x.History.Name(at), strings.Join(x.brokerNames(m.ISR), ", "), strings.Join(x.brokerNames(state.ISR), ", "))
+		}
 	}
-	if state, known = x.stateAt(at, crash.At); !known || state.Leader != crash.Broker || len(crash.ISR) >= len(state.ISR) {
-		return ""
-	}
-	return fmt.Sprintf("Until it stopped at %s, %s led %s with an ISR of its own (%s), while the controller's was still %s. ", clockText(crash.At),
-		x.brokerName(state.Leader), x.History.Name(at), strings.Join(x.brokerNames(crash.ISR), ", "), strings.Join(x.brokerNames(state.ISR), ", "))
+	return ""
 }
 
 // damageCause explains a finding by stored bytes that a fault had changed before it.

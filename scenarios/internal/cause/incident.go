@@ -56,7 +56,12 @@ func (in *incident) normalize() {
 
 // interchangeable reports whether it does not matter on which node a wait was.
 func interchangeable(r recorder.Reason) bool {
-	return r.Routine() || r == recorder.RetryBackoff || r == recorder.ReconnectBackoff || r == recorder.Rebalancing || r == recorder.GroupForming || r == recorder.Throttled
+	switch r {
+	case recorder.RetryBackoff, recorder.ReconnectBackoff, recorder.Throttled, recorder.Rebalancing, recorder.GroupForming, recorder.MemberBusy,
+		recorder.PacketLoss, recorder.Retransmission, recorder.DeadConnection, recorder.Unreachable:
+		return true
+	}
+	return r.Routine()
 }
 
 // causeOf describes an incident. Its kind and its setting are those of the largest part.

@@ -191,16 +191,18 @@ func (x *explainer) lagIncident(groups []*history.Group, phases []phase.Phase) *
 	return x.profileIncident(q)
 }
 
+// producePrefix begins the keys of Result.ClientErrors that count failed sends.
+const producePrefix = "produce: "
+
 // ofProduceErrors explains sends that ran out of time by what they waited for, and others by their error.
 func (x *explainer) ofProduceErrors(m *miss) []reports.Cause {
-	const prefix = "produce: "
 	counts := x.result.ClientErrors
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(name string) bool { return !strings.HasPrefix(name, prefix) })
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(name string) bool { return !strings.HasPrefix(name, producePrefix) })
 	if len(names) == 0 {
 		return nil
 	}
 	name := slices.MaxFunc(names, func(a, b string) int { return cmp.Compare(counts[a], counts[b]) })
-	headline := fmt.Sprintf("%s failed (%s).", plural(counts[name], "send"), strings.TrimPrefix(name, prefix))
+	headline := fmt.Sprintf("%s failed (%s).", plural(counts[name], "send"), strings.TrimPrefix(name, producePrefix))
 	causes := x.ofProfile(headline, profileQuery{is: func(r *recorder.Row) bool {
 		if r.Fetch || r.Entry < 0 || !inPeriod(m.period, r.Due) {
 			return false
@@ -215,36 +217,18 @@ func (x *explainer) ofProduceErrors(m *miss) []reports.Cause {
 	if len(causes) > 0 && causes[0].Kind != reports.CauseUnknown {
 		return causes
 	}
-	if counts[prefix+"MESSAGE_TOO_LARGE"] == 0 && counts[prefix+"INVALID_TIMESTAMP"] == 0 && counts[prefix+"RECORD_LIST_TOO_LARGE"] == 0 {
-		return nil
+	for t := range x.History.Topics {
+		if topic := &x.History.Topics[t]; slices.ContainsFunc(topic.Partitions, func(p history.Partition) bool { return p.Refusals > 0 }) {
+			c, d := x.unknown(), x.describeRejected(&recorder.Part{Wait: recorder.Wait{Topic: topic.Name}, Span: history.Span{To: x.History.Now()}})
+			c.Kind, c.Setting, c.Text = d.kind, d.setting, headline+" "+d.sentence
+			return []reports.Cause{c}
+		}
 	}
-	return x.ofRejections(headline, counts[prefix+"INVALID_TIMESTAMP"] > 0)
+	return nil
 }
 
 // fewRetries is the number of retries below which a brief failure uses them up.
 const fewRetries = 10
-
-// ofRejections explains records that brokers refuse whatever the state of the cluster.
-func (x *explainer) ofRejections(headline string, timestamps bool) []reports.Cause {
-	c := x.unknown()
-	c.Kind, c.Text = reports.CauseRejected, headline+" The leader rejected the records as too large."
-	if timestamps {
-		c.Text = headline + " The leader rejected the records, because their timestamps were too far from its clock."
-	}
-	for t := range x.History.Topics {
-		topic := x.Scenario.Topic(x.History.Topics[t].Name)
-		if topic == nil || !slices.ContainsFunc(x.History.Topics[t].Partitions, func(p history.Partition) bool { return p.Refusals > 0 }) {
-			continue
-		}
-		c.Setting = topicSetting(topic, "max.message.bytes", topic.Settings.MaxMessageBytes, 8*topic.Settings.MaxMessageBytes)
-		if timestamps {
-			c.Setting = &reports.Setting{Name: "message.timestamp.type", Value: "CreateTime", Path: topicPath(topic) + "config.message.timestamp.type", Try: []string{"LogAppendTime"}}
-		}
-		c.Text = strings.TrimSuffix(c.Text, ".") + cite(c.Setting) + "."
-		break
-	}
-	return []reports.Cause{c}
-}
 
 // clientsOf is the traffic of a client's entry in the workload.
 func (x *explainer) clientsOf(id netsim.HostID) *history.Clients {

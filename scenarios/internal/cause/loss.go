@@ -88,7 +88,7 @@ func (x *explainer) milestone(at lin.Partition, within history.Span, is func(*re
 // describeLoss says why the leader that an election made did not have the records: it had them and lost them, it was
 // elected although it was not in sync, or they had been acknowledged before it had them.
 func (x *explainer) describeLoss(l *simcluster.Loss) description {
-	e, topic := &l.Election, x.Scenario.Topic(x.History.Topics[l.Partition.Topic].Name)
+	e, topic := &l.Election, x.topicAt(x.History.Topics[l.Partition.Topic].Name, l.Election.At)
 	leader, _ := x.Broker(e.Leader)
 	name, since := x.name(leader), history.Span{From: l.Acked.From, To: e.At}
 	crash := x.milestone(l.Partition, since, func(m *recorder.Milestone) bool {
@@ -102,12 +102,13 @@ func (x *explainer) describeLoss(l *simcluster.Loss) description {
 	case election != nil && election.Unclean:
 		var s *reports.Setting
 		if topic.Settings.UncleanLeaderElection {
-			s = &reports.Setting{Name: "unclean.leader.election.enable", Value: "true", Path: topicPath(topic) + "config.unclean.leader.election.enable", Try: []string{"false"}}
+			s = topic.uncleanElection()
 		}
 		return say(reports.CauseUncleanElection, "", s, "No in-sync replica was available, and at %s the controller elected %s, which was not in sync and did not have them", clockText(election.At), name)
 	case weak >= 0:
-		return say(reports.CauseUnreplicated, "", x.acksSetting(x.Producers[weak]), "%s acknowledged them before its followers had them%s. %s took over at %s without them",
-			x.brokerName(l.AckedBy), x.fateOf(l.AckedBy, history.Span{From: l.Acked.From, To: max(e.At, l.Acked.To)}), name, clockText(e.At))
+		acks := x.acksSetting(x.Producers[weak])
+		return description{kind: reports.CauseUnreplicated, setting: acks, sentence: fmt.Sprintf("%s acknowledged them before its followers had them%s%s. %s took over at %s without them.",
+			x.brokerName(l.AckedBy), cite(acks), x.fateOf(l.AckedBy, history.Span{From: l.Acked.From, To: max(e.At, l.Acked.To)}), name, clockText(e.At))}
 	case election != nil && l.AckedBy != e.Leader && len(x.Scenario.KnownBugs) > 0:
 		return say(reports.CauseBrokerBug, "", x.knownBugs(), "%s acknowledged them with acks=all%s, although %s did not have them. The controller still counted %s as in sync, and elected it at %s",
 			x.brokerName(l.AckedBy), x.ownISR(l, since), name, name, clockText(election.At))
@@ -148,10 +149,10 @@ func (x *explainer) brokerNames(ids []int32) (names []string) {
 }
 
 // describeLostTail describes a leader that had the records before its process ended.
-func (x *explainer) describeLostTail(l *simcluster.Loss, topic *scenarios.Topic, leader netsim.HostID, crash *recorder.Milestone) description {
+func (x *explainer) describeLostTail(l *simcluster.Loss, topic *topic, leader netsim.HostID, crash *recorder.Milestone) description {
 	name, elected := x.name(leader), l.Election.At
 	alone := len(crash.ISR) == 1 && topic.ReplicationFactor > 1 && topic.Settings.MinInsyncReplicas == 1
-	minISR := topicSetting(topic, "min.insync.replicas", 1, 2)
+	minISR := topic.setting("min.insync.replicas", 1, 2)
 	if f := x.faultOn(leader, l.Acked.From, elected, func(e *scenarios.Event) bool { return e.ReplacesDisk() || e.Damages() || e.Error > 0 }); f != nil {
 		s, _ := x.replicationFactor(topic.Name)
 		if alone {
@@ -205,11 +206,11 @@ func (x *explainer) skippedCause(g *history.Group) (reports.Cause, bool) {
 	if overtaken == nil || skipped.Records == 0 {
 		return reports.Cause{}, false
 	}
-	topic := x.Scenario.Topic(x.History.Topics[overtaken.Partition.Topic].Name)
+	topic := x.topicAt(x.History.Topics[overtaken.Partition.Topic].Name, overtaken.At)
 	settings := &topic.Settings
-	s := topicSetting(topic, "retention.ms", settings.RetentionMillis, 10*settings.RetentionMillis)
+	s := topic.setting("retention.ms", settings.RetentionMillis, 10*settings.RetentionMillis)
 	if settings.RetentionBytes >= 0 && (settings.RetentionMillis < 0 || overtaken.Behind < millis(settings.RetentionMillis)*3/4) {
-		s = topicSetting(topic, "retention.bytes", settings.RetentionBytes, 10*settings.RetentionBytes)
+		s = topic.setting("retention.bytes", settings.RetentionBytes, 10*settings.RetentionBytes)
 	}
 	c := reports.Cause{
 		Kind: reports.CauseRetention, Group: g.Name, Partition: x.History.Name(overtaken.Partition), Setting: s, Count: 1,
@@ -252,7 +253,7 @@ func (x *explainer) describeFullDisk(id netsim.HostID) description {
 	capacity := int64(x.Hosts[id].Machine().Disks.Capacity)
 	s := x.diskSetting(id, "capacity", capacity, 10*capacity, size, func(o *scenarios.DiskOverride) bool { return o.Capacity != nil })
 	head := fmt.Sprintf("The disk of %s (%s) was full at %s, and the node halted.", name, reports.BytesText(capacity), clockText(full.At))
-	topic := x.Scenario.Topic(full.Topic)
+	topic := x.topicAt(full.Topic, full.At)
 	if full.Topic != "" {
 		head += fmt.Sprintf(" The topic %s took %s of it.", full.Topic, reports.BytesText(full.TopicBytes))
 	}
@@ -261,8 +262,8 @@ func (x *explainer) describeFullDisk(id netsim.HostID) description {
 	}
 	settings, interval := &topic.Settings, x.settingsOf(id).LogRetentionCheckIntervalMillis
 	fitting := max(int64(float64(full.ReplicaBytes)/4/(1<<20))<<20, 1<<20) // a quarter of what one replica could take
-	limit := topicSetting(topic, "retention.bytes", settings.RetentionBytes, fitting)
-	segment := topicSetting(topic, "segment.bytes", settings.SegmentBytes, min(settings.SegmentBytes, max(fitting/2, 1<<20)))
+	limit := topic.setting("retention.bytes", settings.RetentionBytes, fitting)
+	segment := topic.setting("segment.bytes", settings.SegmentBytes, min(settings.SegmentBytes, max(fitting/2, 1<<20)))
 	check := x.brokerSetting(id, "log.retention.check.interval.ms", interval, min(interval, quickRetentionCheck))
 	var d description
 	switch exceeded := settings.RetentionBytes >= 0 && full.ReplicaBytes > settings.RetentionBytes; {
@@ -275,7 +276,7 @@ func (x *explainer) describeFullDisk(id netsim.HostID) description {
 		d = say(reports.CauseDiskFull, label, check, "%s One replica had %s, more than retention.bytes (%d), but retention runs only periodically", head, reports.BytesText(full.ReplicaBytes), settings.RetentionBytes)
 	}
 	// Space is freed only if segments close, retention wants them gone and looks in time, and their files are deleted.
-	delay := topicSetting(topic, "file.delete.delay.ms", settings.FileDeleteDelayMillis, min(settings.FileDeleteDelayMillis, 1000))
+	delay := topic.setting("file.delete.delay.ms", settings.FileDeleteDelayMillis, min(settings.FileDeleteDelayMillis, 1000))
 	for _, other := range []*reports.Setting{segment, limit, check, delay} {
 		if other != d.setting && len(other.Try) > 0 && (other != limit || settings.RetentionBytes > fitting) {
 			d.with = append(d.with, *other)

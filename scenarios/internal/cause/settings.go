@@ -56,6 +56,8 @@ func shorter(value int64, waited time.Duration, least int64) int64 {
 	try := min(value, waited.Milliseconds()*5/4) / 2
 	if try > 1000 {
 		try -= try % 500
+	} else {
+		try -= try % 100
 	}
 	return min(value, max(try, least))
 }
@@ -110,10 +112,43 @@ func (x *explainer) diskSetting(id netsim.HostID, key string, value, try int64, 
 	return newSetting("disks."+key, path, value, try, spell)
 }
 
-func topicPath(t *scenarios.Topic) string { return "topics." + t.Name + "." }
+// topic is a topic of the scenario, with the properties that it had at some time of the run.
+type topic struct {
+	scenarios.Topic
+	altered map[string]string // the paths of the properties that operators had changed by then
+}
 
-func topicSetting(t *scenarios.Topic, name string, value, try int64) *reports.Setting {
-	return newSetting(name, topicPath(t)+"config."+name, value, try, integer)
+// topicAt returns nil for an internal topic.
+func (x *explainer) topicAt(name string, at clock.Instant) *topic {
+	declared := x.Scenario.Topic(name)
+	if declared == nil {
+		return nil
+	}
+	t := &topic{Topic: *declared, altered: map[string]string{}}
+	for _, f := range x.Faults {
+		if e := f.Event; e.Operator == "alter_config" && e.Topic == name && f.From <= at {
+			t.Settings = e.Settings
+			for _, kv := range e.Config {
+				t.altered[kv.Name] = x.faultPath(f) + "config." + kv.Name
+			}
+		}
+	}
+	return t
+}
+
+func (t *topic) path(name string) string {
+	return cmp.Or(t.altered[name], "topics."+t.Name+".config."+name)
+}
+
+func (t *topic) setting(name string, value, try int64) *reports.Setting {
+	return newSetting(name, t.path(name), value, try, integer)
+}
+
+// uncleanElection is that property, with its opposite to try.
+func (t *topic) uncleanElection() *reports.Setting {
+	const name = "unclean.leader.election.enable"
+	on := t.Settings.UncleanLeaderElection
+	return &reports.Setting{Name: name, Value: strconv.FormatBool(on), Path: t.path(name), Try: []string{strconv.FormatBool(!on)}}
 }
 
 // replicationFactor is that of a topic, or of an internal one.
@@ -123,7 +158,7 @@ func (x *explainer) replicationFactor(topic string) (s *reports.Setting, value i
 		return max(n, min(max(3, n+1), int64(len(x.Scenario.Cluster.Nodes())-len(x.Controllers))))
 	}
 	if t := x.Scenario.Topic(topic); t != nil {
-		return newSetting("replication.factor", topicPath(t)+"replication.factor", t.ReplicationFactor, more(t.ReplicationFactor), integer), t.ReplicationFactor
+		return newSetting("replication.factor", "topics."+t.Name+".replication.factor", t.ReplicationFactor, more(t.ReplicationFactor), integer), t.ReplicationFactor
 	}
 	name, value := "offsets.topic.replication.factor", settings.OffsetsTopicReplicationFactor
 	if topic == recorder.TransactionsTopic {
@@ -132,10 +167,10 @@ func (x *explainer) replicationFactor(topic string) (s *reports.Setting, value i
 	return x.brokerSetting(recorder.NoHost, name, value, more(value)), value
 }
 
-func (x *explainer) minISR(topic string) *reports.Setting {
+func (x *explainer) minISR(topic string, at clock.Instant) *reports.Setting {
 	settings := x.settingsOf(recorder.NoHost)
-	if t := x.Scenario.Topic(topic); t != nil {
-		return topicSetting(t, "min.insync.replicas", t.Settings.MinInsyncReplicas, max(1, t.Settings.MinInsyncReplicas-1))
+	if t := x.topicAt(topic, at); t != nil {
+		return t.setting("min.insync.replicas", t.Settings.MinInsyncReplicas, max(1, t.Settings.MinInsyncReplicas-1))
 	}
 	name, value := "min.insync.replicas", settings.TopicDefaults.MinInsyncReplicas
 	if topic == recorder.TransactionsTopic {

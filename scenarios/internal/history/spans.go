@@ -47,6 +47,9 @@ func (s *Stall) note(span Span, in time.Duration, recovery bool) {
 // Since is when the current stall began.
 func (s *Stall) Since() clock.Instant { return max(s.last, s.since) }
 
+// Refused reports whether the last record that was given up had been refused whatever the state of the cluster.
+func (a *availability) Refused() bool { return a.refused }
+
 // Position is where the group continues to read.
 func (x *GroupPartition) Position() int64 { return x.position() }
 

@@ -39,9 +39,8 @@ type brokerWait struct {
 }
 
 func (d *diagnosis) beginProducer(id netsim.HostID, p *client.Producer) {
-	x, host := &d.producer, &d.cluster.Hosts[id]
-	x.Producer, x.host, x.atBroker = p, id, x.atBroker[:0]
-	x.acksAll = host.Role != simcluster.RoleProducer || d.cluster.Scenario.Workload.Producers[host.Entry].Settings.Acks == clientconfig.AcksAll
+	x := &d.producer
+	x.Producer, x.host, x.acksAll, x.atBroker = p, id, d.waitsForReplicas(id), x.atBroker[:0]
 	if x.seen == nil {
 		x.seen = map[lin.Partition]struct{}{}
 	}
@@ -139,6 +138,9 @@ func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
 	case client.WaitBackoff:
 		return waitOn(RetryBackoff, broker)
 	case client.WaitReconnect:
+		if d.refused(id, broker, w.Since) {
+			return first(d.lookup(id), waitOn(Unreachable, broker))
+		}
 		return first(d.lookup(id), waitOn(ReconnectBackoff, broker))
 	case client.WaitThrottle:
 		return waitOn(Throttled, broker)
@@ -147,9 +149,9 @@ func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
 		case broker != NoHost && (d.Hosts[broker].state == sim.Off || d.cut(id, broker).found()):
 			return waitOn(ConnectTimeout, broker)
 		case d.now.Sub(w.Since) < connectMin && broker != NoHost:
-			return waitBetween(Latency, id, broker)
+			return d.latencyBetween(id, broker)
 		case broker != NoHost && d.net.Loses(id, broker):
-			return waitBetween(PacketLoss, id, broker)
+			return d.lossBetween(id, broker)
 		case d.now.Sub(w.Since) >= connectMin:
 			return first(d.lookup(id), waitOn(Unreachable, broker))
 		}
@@ -164,6 +166,15 @@ func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
 		return first(found, d.ofProcessor(broker))
 	}
 	return Unexplained
+}
+
+// refused reports whether a dial that ended at an instant failed although its broker had been up for long.
+func (d *diagnosis) refused(id, broker netsim.HostID, ended clock.Instant) bool {
+	if ended == 0 || !d.runs(broker) || d.net.Loses(id, broker) {
+		return false
+	}
+	started, found := d.Hosts[broker].Last(d.now, Started, Resumed)
+	return found && ended.Sub(started.At) > connectMin
 }
 
 // ofProduceRequest returns what the current producer's oldest request waits for at a broker.
@@ -224,7 +235,7 @@ func (d *diagnosis) ofTransactionCoordinator(from netsim.HostID, id string) Wait
 	}
 	l, w := d.failure(key, true)
 	if !w.found() && l.Partition != nil && d.Hosts[l.host].process.Transactions().IsLoading() {
-		w = waitOn(CoordinatorLoading, l.host)
+		w = d.ofLoading(l)
 	}
 	return first(w, d.unreachable(from, l), d.delay(l, true)).via(ViaTxnCoordinator)
 }
@@ -314,22 +325,46 @@ func (d *diagnosis) ofBootstrap(id netsim.HostID) Wait {
 	return best
 }
 
+// writersMax bounds the producers that are looked at for a partition that none of them waits for.
+const writersMax = 32
+
 // ofUntried returns why a partition is still stalled although no producer has a batch for it.
 func (d *diagnosis) ofUntried(at lin.Partition) sample {
-	d.work++
-	key := d.keyOf(at.Topic, at.Index)
-	for _, id := range d.cluster.Producers {
-		if !d.Writes(id, key.Topic) {
-			continue
-		}
-		acks := d.cluster.Scenario.Workload.Producers[d.cluster.Hosts[id].Entry].Settings.Acks
-		l, w := d.failure(key, acks == clientconfig.AcksAll)
-		w = first(w, d.unreachable(id, l), d.stopped(id))
-		if blocked := &d.Hosts[id].Blocked; !w.found() && blocked.episodes != nil && blocked.open.To == d.now {
-			w = blocked.open.Parts[slices.IndexFunc(blocked.open.Parts, func(p Part) bool { return p.To == d.now })].Wait
-		}
-		return sample{Wait: w, client: id}
+	key, writers := d.keyOf(at.Topic, at.Index), 0
+	if d.cluster.History.Partition(at).Refused() {
+		return sample{Wait: waitOn(Rejected, NoHost).in(key.Topic), client: NoHost}
 	}
-	_, w := d.failure(key, true)
-	return sample{Wait: w, client: NoHost}
+	for _, hosts := range [][]netsim.HostID{d.cluster.Producers, d.cluster.Consumers} {
+		d.sampler.scans += len(hosts)
+		for _, id := range hosts {
+			if writers == writersMax || !d.Writes(id, key.Topic) {
+				continue
+			}
+			writers, d.work = writers+1, d.work+1
+			if s := d.ofIdleWriter(id, key); s.found() {
+				return s
+			}
+		}
+	}
+	return sample{Wait: Unexplained, client: NoHost}
+}
+
+// ofIdleWriter returns why a producer, or a consumer that copies, has no batch for a partition or would get nowhere with one.
+func (d *diagnosis) ofIdleWriter(id netsim.HostID, key log.Partition) sample {
+	l, w := d.failure(key, d.waitsForReplicas(id))
+	s := sample{Wait: first(w, d.unreachable(id, l)), client: id}
+	if host := &d.cluster.Hosts[id]; !s.found() && host.Role == simcluster.RoleConsumer {
+		if g := d.cluster.History.GroupOf(host.Number); g.Unowned > 0 {
+			return d.ofGroup(g)
+		}
+	}
+	if s.Wait = first(s.Wait, d.stopped(id)); !s.found() {
+		s.Wait = d.Hosts[id].Blocked.waitAt(d.now)
+	}
+	return s
+}
+
+func (d *diagnosis) waitsForReplicas(id netsim.HostID) bool {
+	host := &d.cluster.Hosts[id]
+	return host.Role != simcluster.RoleProducer || d.cluster.Scenario.Workload.Producers[host.Entry].Settings.Acks == clientconfig.AcksAll
 }

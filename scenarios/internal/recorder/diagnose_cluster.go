@@ -197,7 +197,7 @@ func (d *diagnosis) ofOffline(p *meta.Partition) Wait {
 				best = w
 			}
 		}
-		if slices.ContainsFunc(p.Replicas, func(id int32) bool {
+		if progressOf(best) <= NodeDown && slices.ContainsFunc(p.Replicas, func(id int32) bool {
 			return !slices.Contains(candidates, id) && d.image.Active(id) && d.runs(d.hostOf(id))
 		}) {
 			best = best.via(ViaLiveReplica)
@@ -295,6 +295,8 @@ func (d *diagnosis) ofFollower(id netsim.HostID, l leader) Wait {
 		return waitBetween(ReplicaFetchWait, id, l.host)
 	case d.cluster.World.Disk(id).Busy():
 		return d.ofDisk(id) // the fetcher waits for its other partitions
+	case d.net.Loses(id, l.host):
+		return d.lossBetween(id, l.host) // it is connecting
 	}
 	return d.lookup(id)
 }
@@ -348,19 +350,13 @@ func (d *diagnosis) ofConnection(from, to netsim.HostID, conn edge.ConnID) (Wait
 	if state.Stage == netsim.StageIdle || state.Stage == netsim.StageServer {
 		return Unexplained, state.Stage
 	}
-	w := waitBetween(Latency, from, to)
-	degraded := func(is func(*netsim.Degradation) bool) {
-		if id, found := d.net.DegradationBetween(from, to, is); found {
-			w.Fault = faultOfDegradation(id)
-		}
-	}
+	w := waitBetween(Unknown, from, to)
 	switch state.Obstacle {
 	case netsim.BlackHole:
 		w.Reason = DeadConnection
 	case netsim.Retransmitting:
 		if w.Reason = Retransmission; d.net.Loses(from, to) {
-			w.Reason = PacketLoss
-			degraded(func(g *netsim.Degradation) bool { return g.LossPPM > 0 })
+			w = d.lossBetween(from, to)
 		}
 	case netsim.Held:
 		w.Reason, w.Fault = Held, int32(state.Hold)
@@ -374,9 +370,25 @@ func (d *diagnosis) ofConnection(from, to netsim.HostID, conn edge.ConnID) (Wait
 	case netsim.ThreadBlocked:
 		w = waitOn(DiskCold, to)
 	default:
-		degraded(func(g *netsim.Degradation) bool { return g.Latency+g.Jitter > 0 })
+		w = d.latencyBetween(from, to)
 	}
 	return w, state.Stage
+}
+
+func (d *diagnosis) lossBetween(a, b netsim.HostID) Wait {
+	return d.degraded(waitBetween(PacketLoss, a, b), func(g *netsim.Degradation) bool { return g.LossPPM > 0 })
+}
+
+func (d *diagnosis) latencyBetween(a, b netsim.HostID) Wait {
+	return d.degraded(waitBetween(Latency, a, b), func(g *netsim.Degradation) bool { return g.Latency+g.Jitter > 0 })
+}
+
+// degraded adds the link fault of some kind that lies between the hosts of a wait.
+func (d *diagnosis) degraded(w Wait, is func(*netsim.Degradation) bool) Wait {
+	if id, found := d.net.DegradationBetween(w.Node, w.Peer, is); found {
+		w.Fault = faultOfDegradation(id)
+	}
+	return w
 }
 
 // faultOfDegradation is the index in the timeline of a link fault, which has one degradation for each direction.

@@ -4,32 +4,48 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/group"
 	"github.com/windtunnel/windtunnel/broker/log"
-	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // coordinatorOf returns a group's coordinator, and the failure that keeps it from working.
-func (d *diagnosis) coordinatorOf(group string) (leader, Wait) {
-	key, exists := d.coordinatorKey(OffsetsTopic, group)
+func (d *diagnosis) coordinatorOf(name string) (leader, Wait) {
+	key, exists := d.coordinatorKey(OffsetsTopic, name)
 	if !exists {
 		return leader{host: NoHost}, first(d.quorum, waitOn(NoOffsetsTopic, NoHost)).via(ViaCoordinator)
 	}
 	l, w := d.failure(key, true)
-	if !w.found() && l.Partition != nil && d.Hosts[l.host].process.Groups().IsLoading() {
-		w = waitOn(CoordinatorLoading, l.host)
+	if !w.found() && d.loads(l) {
+		w = d.ofLoading(l)
 	}
 	return l, w.via(ViaCoordinator)
 }
 
-func (d *diagnosis) coordinatorMissing(group string) bool {
-	l, w := d.coordinatorOf(group)
-	return l.Partition == nil || w.Reason == CoordinatorLoading
+// loads reports whether the leader of a partition of __consumer_offsets is still loading its groups.
+func (d *diagnosis) loads(l leader) bool {
+	if l.Partition == nil {
+		return false
+	}
+	groups := d.Hosts[l.host].process.Groups()
+	return groups.IsLoading() && slices.Contains(groups.Shards(), group.Shard{Partition: l.Key().Index, State: coordinator.Loading})
+}
+
+// ofLoading returns what a new coordinator waits for. It can load only what its followers have confirmed.
+func (d *diagnosis) ofLoading(l leader) Wait {
+	return first(d.delay(l, true), waitOn(CoordinatorLoading, l.host))
+}
+
+func (d *diagnosis) coordinatorMissing(name string) bool {
+	l, _ := d.coordinatorOf(name)
+	return l.Partition == nil || d.loads(l)
 }
 
 // ofCoordinatorCall returns what a member's request to its coordinator waits for.
@@ -77,15 +93,34 @@ func (d *diagnosis) diagnoseGroup(g *history.Group) sample {
 	}
 	if _, w := d.coordinatorOf(g.Name); w.found() && rank != rankDown {
 		best.Wait = w
+	} else if rank >= rankUnaware {
+		best.Wait = first(d.ofCrash(g), best.Wait)
 	}
 	return best
+}
+
+// crashAftermath is how long after its restart a member's return still makes its group rebalance.
+const crashAftermath = simcluster.RestartAfterExit + 10*time.Second
+
+// ofCrash returns the member whose application has just crashed, which is why its group rebalances.
+func (d *diagnosis) ofCrash(g *history.Group) Wait {
+	for _, reader := range g.Members {
+		id := d.cluster.Consumers[reader]
+		if e, found := d.Hosts[id].Last(d.now, Halted, Killed, Stopped); found && e.Kind == Halted && d.now.Sub(e.At) < crashAftermath {
+			return waitOn(ClientDown, id)
+		}
+	}
+	return Unexplained
 }
 
 // ofMember returns how a member holds up its group.
 func (d *diagnosis) ofMember(g *history.Group, reader int32) (Wait, int) {
 	id, c := d.cluster.Consumers[reader], d.cluster.Consumer(reader)
+	if h := &d.Hosts[id]; h.formerMember != "" && !d.isMember(g, h.formerMember) {
+		h.formerMember = ""
+	}
 	switch {
-	case d.cluster.KeptAfterKill(reader) > d.now && (c == nil || !d.cluster.History.Readers[reader].Consumer.InstanceIDs):
+	case d.Hosts[id].formerMember != "":
 		return waitOn(MemberLost, id), rankLost
 	case c == nil:
 		return waitOn(ClientDown, id), rankDown
@@ -122,15 +157,25 @@ func (d *diagnosis) ofMember(g *history.Group, reader int32) (Wait, int) {
 
 // ofSilentMember is the wait for a member whose heartbeats do not arrive. Once its session is over it holds up no other.
 func (d *diagnosis) ofSilentMember(g *history.Group, reader int32, why Wait) (Wait, int) {
-	l, _ := d.coordinatorOf(g.Name)
-	broker := int32(-1)
-	if l.host != NoHost {
-		broker = d.cluster.Hosts[l.host].NodeID
-	}
-	if len(g.Members) > 1 && d.cluster.Consumer(reader).KeptUntil(broker, clock.Never) > d.now {
+	if len(g.Members) > 1 && d.isMember(g, d.cluster.Consumer(reader).MemberID()) {
 		return waitBetween(MemberLost, d.cluster.Consumers[reader], why.Peer).because(why.Fault), rankLost
 	}
 	return why, rankDown
+}
+
+// isMember reports whether a group's coordinator has a member. While there is no coordinator, it may.
+func (d *diagnosis) isMember(g *history.Group, id string) bool {
+	if d.coordinatorMissing(g.Name) {
+		return true
+	}
+	rec := &d.Groups[g.Number]
+	if rec.listed != d.now {
+		l, _ := d.coordinatorOf(g.Name)
+		view, _ := d.Hosts[l.host].process.Groups().Group(g.Name)
+		rec.listed, rec.members = d.now, view.Members
+		d.work += len(view.Members)
+	}
+	return slices.ContainsFunc(rec.members, func(m group.MemberView) bool { return m.ID == id })
 }
 
 // ofProducer returns what a transactional producer waits for: its oldest batch, or its coordinator.
@@ -159,16 +204,29 @@ func (d *diagnosis) ofFetch(g *history.Group, at lin.Partition) sample {
 	}
 	id, c := d.cluster.Consumers[reader], d.cluster.Consumer(reader)
 	s := sample{client: id}
-	if s.Wait = d.ofApplicationOf(g, reader); !s.found() || s.Reason == Processing || s.Reason.Routine() {
-		if l.Partition != nil && !g.Share {
-			failure = d.ofUnreadable(g, l, seen.Position())
-		}
-		s.Wait = first(failure, s.Wait)
+	if s.Wait = d.ofApplicationOf(g, reader); s.found() && s.Reason != Processing && !s.Reason.Routine() {
+		return s
 	}
-	if !s.found() {
-		s.Wait = d.ofConsumer(g, id, c, at, l)
+	// An application that works on other partitions is to blame only if this one could have been delivered.
+	own := c.PartitionWait(d.now, client.TopicPartition{Topic: at.Topic, Partition: at.Index})
+	if own.State == client.WaitPoll {
+		if !s.found() { // a poll returns nothing while partitions are being revoked
+			s.Wait = d.ofGroup(g).Wait
+		}
+		return s
+	}
+	if l.Partition != nil && !g.Share {
+		failure = d.ofUnreadable(g, l, seen.Position())
+	}
+	if w := first(failure, d.ofConsumer(g, id, c, own, l)); !s.found() || blocks(w) {
+		s.Wait = w
 	}
 	return s
+}
+
+// blocks reports whether a wait lasts however fast the application is.
+func blocks(w Wait) bool {
+	return w.found() && !w.Reason.Routine() && w.Reason != SocketBuffer && w.Reason != MemberBusy
 }
 
 // ofApplicationOf returns what keeps a member's application from polling.
@@ -271,8 +329,7 @@ func (d *diagnosis) transactionAt(l leader, offset int64) openTransaction {
 const parkedMin = time.Millisecond
 
 // ofConsumer returns what a member that polls waits for, although the leader has records for it.
-func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Consumer, at lin.Partition, l leader) Wait {
-	own := c.PartitionWait(d.now, client.TopicPartition{Topic: at.Topic, Partition: at.Index})
+func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Consumer, own client.Wait, l leader) Wait {
 	switch own.State {
 	case client.WaitGroup:
 		return d.ofGroup(g).Wait
@@ -283,6 +340,9 @@ func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Con
 		return d.ofCoordinatorCall(g, id, c)
 	}
 	from := d.hostOf(own.Broker)
+	if from != l.host && from != NoHost && d.failed(from) && d.image.Active(own.Broker) && d.cluster.Scenario.Workload.Consumers[d.cluster.Hosts[id].Entry].Racks {
+		return first(d.quorum, waitOn(ReadReplicaUnfenced, from))
+	}
 	if w := d.unreachable(id, l); w.found() && (from == l.host || from == NoHost || d.replica(from, l.key()) == nil || d.heartbeats(from).found()) {
 		if silent, rank := d.ofMember(g, d.cluster.Hosts[id].Number); rank == rankLost {
 			return silent

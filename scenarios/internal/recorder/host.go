@@ -1,6 +1,7 @@
 package recorder
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 // Host is the recording of a node or a client.
@@ -29,8 +31,11 @@ type Host struct {
 	FullDisk *FullDisk
 	Usage    Usage
 
-	process *broker.Node                    // the newest, which stays readable when it has ended
-	conns   map[netsim.HostID][]edge.ConnID // that a broker has dialed
+	process  *broker.Node     // the newest, which stays readable when it has ended
+	consumer *client.Consumer // the same of a consumer
+	// formerMember is the member id of a consumer's last process, while the coordinator may still have it.
+	formerMember string
+	conns        map[netsim.HostID][]edge.ConnID // that a broker has dialed
 }
 
 // Event is a change of a host's state.
@@ -133,7 +138,10 @@ func (r *Recorder) processEnded(now clock.Instant, id netsim.HostID) {
 			r.noteCrash(now, id, replica)
 		}
 	}
-	h.process, h.watch, h.ready = nil, false, false
+	if h.consumer != nil && !h.consumer.Closed() {
+		h.formerMember = cmp.Or(h.consumer.MemberID(), h.formerMember)
+	}
+	h.process, h.consumer, h.watch, h.ready = nil, nil, false, false
 	clear(h.conns)
 }
 

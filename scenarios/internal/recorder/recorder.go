@@ -16,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 // The mean time between two samples.
@@ -56,13 +57,14 @@ type Recorder struct {
 // New returns a recorder that must be one of the cluster's observers. Call Start once the cluster has been started.
 func New(c *simcluster.Cluster) *Recorder {
 	r := &Recorder{cluster: c, Hosts: make([]Host, len(c.Hosts)), image: meta.Empty(), active: NoHost, term: -1, Changes: Changes{}, Users: Users{}}
-	r.sampler.next, r.sampler.last = history.Origin, history.Origin
+	r.sampler.next = clock.Never
 	return r
 }
 
 // Start prepares the recording of the history's topics and groups.
 func (r *Recorder) Start() {
 	h := r.cluster.History
+	r.sampler.next, r.sampler.last = history.Origin, history.Origin
 	r.waits, r.Profile = newDiagnosis(r), newProfile(h.Scenario)
 	total := 0
 	for t := range h.Topics {
@@ -129,7 +131,7 @@ func (r *Recorder) Changed(now clock.Instant, id netsim.HostID, state sim.State,
 	case state == sim.Running:
 		h.add(Event{At: now, Kind: Started})
 		h.process, h.ready, h.registered, h.exit = r.cluster.Node(id), false, false, Event{Kind: Killed}
-		h.watch = h.process != nil
+		h.watch, h.consumer = h.process != nil, client.ConsumerOf(r.cluster.World.Machine(id))
 	case state == sim.Paused:
 		h.add(Event{At: now, Kind: Paused})
 	case state == sim.Off:

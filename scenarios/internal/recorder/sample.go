@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/group"
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -39,6 +40,8 @@ type Group struct {
 
 	sampled clock.Instant
 	wait    sample // of its partitions without an owner, when it was sampled
+	listed  clock.Instant
+	members []group.MemberView // that its coordinator had when they were listed
 }
 
 // GroupPartition is the recording of a group's reads from one partition.

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	episodesMax = 12 // of one track
+	episodesMax = 16 // of one track
 	partsMax    = 16 // of one episode; the time of further waits stays unexplained
 	// episodeMin is the length below which an episode is kept only if it is one of its stall's records.
 	episodeMin = 250 * time.Millisecond
@@ -89,6 +89,16 @@ func (t *Track) continuing(now, since clock.Instant) clock.Instant {
 	return since
 }
 
+// waitAt returns the wait that was observed at an instant, if that was the last sample.
+func (t *Track) waitAt(now clock.Instant) Wait {
+	if t.episodes != nil {
+		if i := slices.IndexFunc(t.open.Parts, func(p Part) bool { return p.To == now }); i >= 0 {
+			return t.open.Parts[i].Wait
+		}
+	}
+	return Unexplained
+}
+
 func (t *Track) close() {
 	if t.episodes == nil || len(t.open.Parts) == 0 {
 		return
@@ -112,13 +122,14 @@ func (t *Track) close() {
 	t.closed = slices.Delete(t.closed, shortest, shortest+1)
 }
 
-// isRecord reports whether an episode belongs to a stall that a threshold may be about.
+// isRecord reports whether an episode belongs to a stall that the report may have to explain.
 func (t *episodes) isRecord(e *Episode) bool {
 	if t.stall == nil || t.stall.Spans == nil {
 		return false
 	}
 	s := t.stall.Spans
-	return overlap(e.Span, s.InFault) > 0 || overlap(e.Span, s.Outside) > 0 || overlap(e.Span, s.Recovery) > 0
+	return overlap(e.Span, s.InFault) > 0 || overlap(e.Span, s.Outside) > 0 || overlap(e.Span, s.Recovery) > 0 ||
+		slices.ContainsFunc(s.Long, func(long history.Span) bool { return overlap(e.Span, long) > 0 })
 }
 
 func overlap(a, b history.Span) time.Duration {

@@ -83,14 +83,15 @@ const (
 	ReplicationThrottle
 	CatchingUp
 
-	LeaderUnfenced     // Node has failed, and the metadata still names it as the leader
-	FollowerUnfenced   // Node has failed, and is still in the ISR of the leader Peer
-	FollowerCut        // the fetches of Node do not get to its leader Peer, and it is still in the ISR
-	NoQuorum           // Node is one of the controllers that are missing
-	ControllerElection // Node is the controller that was active last
-	LeaderChanging     // Node has not acted on the newest metadata yet
-	ReplicaBackoff     // Node waits for replica.fetch.backoff.ms
-	ReplicaFetchWait   // the fetch of Node waits at Peer without the partition
+	LeaderUnfenced      // Node has failed, and the metadata still names it as the leader
+	FollowerUnfenced    // Node has failed, and is still in the ISR of the leader Peer
+	FollowerCut         // the fetches of Node do not get to its leader Peer, and it is still in the ISR
+	ReadReplicaUnfenced // Node has failed, and consumers in its rack are still sent to it (KIP-392)
+	NoQuorum            // Node is one of the controllers that are missing
+	ControllerElection  // Node is the controller that was active last
+	LeaderChanging      // Node has not acted on the newest metadata yet
+	ReplicaBackoff      // Node waits for replica.fetch.backoff.ms
+	ReplicaFetchWait    // the fetch of Node waits at Peer without the partition
 
 	// The resources of Node.
 	DiskSlow       // a fault adds latency to every operation
@@ -124,6 +125,7 @@ const (
 	Linger
 	FetchWait
 	Throttled
+	Rejected // the leader refuses the records whatever the state of the cluster
 
 	// Applications and groups. Node is the client.
 	ClientDown

@@ -3,7 +3,6 @@ package simcluster
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -56,9 +55,6 @@ func (p *predicted) appendLosses(list []Loss, at lin.Partition) []Loss {
 	}
 	return list
 }
-
-// KeptAfterKill is until when the coordinator keeps the member that a reader's killed process was; 0 if none was killed.
-func (c *Cluster) KeptAfterKill(reader int32) clock.Instant { return c.Observer.keptAfterKill[reader] }
 
 // MinISR is a topic's current min.insync.replicas.
 func (c *Cluster) MinISR(topic string) int { return c.minISROf(topic) }

@@ -137,7 +137,7 @@ func toyEngine(s *scenarios.Scenario, o Options) (*Outcome, error) {
 			_, _ = fmt.Fprintf(o.TraceTo, "%d.%09d broker-1 %s\n", at/time.Second, at%time.Second, what)
 		}
 		if event%20 == 0 && event <= events {
-			out.Checkpoints = append(out.Checkpoints, sim.Checkpoint{Events: event, Time: clock.Instant(at), Hash: hash})
+			out.Checkpoints = append(out.Checkpoints, sim.Checkpoint{Events: event, Time: clock.Instant(at + scenarios.WarmUp), Hash: hash})
 		}
 		r.Events, r.VirtualSeconds = event, at.Seconds()
 		if !o.Progress(Progress{Events: event, Virtual: at, Total: events * between, Acked: int64(event)}) && behaviour != "deaf" {

@@ -1,0 +1,228 @@
+package cause_test
+
+// Goal: every cause is true. Method: for each kind a small scenario shows a symptom, and its cause names a setting.
+// The scenario then runs again with the value that the cause suggests, and the symptom must be gone.
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+// base is a healthy cluster. broker-1 leads the only partition.
+const base = `
+name: experiment
+duration: 20s
+cluster:
+  zones: [a]
+  controllers: { count: 1 }
+  brokers: { count: 3, start_time: 100ms, config: { offsets.topic.num.partitions: 1, transaction.state.log.num.partitions: 1 } }
+topics:
+  orders: { partitions: 1, replication.factor: 3, replicas: [[broker-1, broker-2, broker-3]], config: { min.insync.replicas: 2 } }
+workload:
+  producers: [{ name: shop, topic: orders, executor: constant-arrival-rate, rate: 10/s, message_size: 100B }]
+`
+
+// The paths that the experiments change most.
+const (
+	brokers  = "cluster.brokers.config."
+	topic    = "topics.orders."
+	producer = "workload.producers.shop."
+	consumer = "workload.consumers.reader."
+	during   = "expect.during_fault."
+	always   = "expect.thresholds."
+
+	reader  = "workload.consumers=[{ name: reader, group: readers, topic: orders, config: { auto.offset.reset: earliest } }]"
+	single  = "topics.orders={ partitions: 1, replication.factor: 1 }"
+	heavy   = producer + "message_size=100kB"
+	noStall = during + "produce_unavailability=max<=6s"
+)
+
+type experiment struct {
+	name    string
+	kind    reports.CauseKind
+	setting string   // that the cause must name
+	says    []string // in its text
+	changes []string // to base, as for --set
+}
+
+var experiments = []experiment{
+	{"killed leader", reports.CauseFencing, "broker.session.timeout.ms", []string{"The leader broker-1 was killed at 0m02s", "fenced it at"},
+		[]string{"timeline=[{ at: 2s, for: 15s, fault: kill, target: { node: broker-1 } }]", noStall}},
+	{"brief pause of a follower", reports.CauseFencing, "broker.session.timeout.ms", []string{"The follower broker-2 was paused", "had not expired"},
+		[]string{"timeline=[{ at: 2s, for: 4s, fault: pause, target: { node: broker-2 } }]", during + "produce_unavailability=max<=3500ms"}},
+	{"follower cut from its leader", reports.CauseISRShrink, "replica.lag.time.max.ms", []string{"broker-3 was cut off from broker-1", "until broker-1 removed it"},
+		[]string{"timeline=[{ at: 2s, for: 17s, fault: partition, between: [[broker-1], [broker-3]] }]", brokers + "replica.lag.time.max.ms=8000", during + "produce_unavailability=max<=7500ms"}},
+	{"single replica", reports.CauseElection, "replication.factor", []string{"had no leader", "single replica"},
+		[]string{single, brokers + "broker.session.timeout.ms=3000", "timeline=[{ at: 2s, for: 15s, fault: kill, target: { leader_of: orders/0 } }]", noStall}},
+	{"only replicas that are behind", reports.CauseElection, "unclean.leader.election.enable", []string{"were not in sync"},
+		[]string{topic + "config.min.insync.replicas=1", brokers + "broker.session.timeout.ms=3000", "expect.loss=predicted", "duration=30s", noStall,
+			"timeline=[{ at: 1s, for: 7s, fault: kill, target: { nodes: [broker-2, broker-3] } }, { at: 7s, for: 20s, fault: kill, target: { node: broker-1 } }]"}},
+	{"no controller", reports.CauseQuorum, "timeline.0.for", []string{"No majority", "controller-1 was killed"},
+		[]string{"duration=30s", "cluster.controllers.start_time=100ms", brokers + "broker.session.timeout.ms=3000", during + "produce_unavailability=max<=12s",
+			"timeline=[{ at: 1s, for: 16s, fault: kill, target: { node: controller-1 } }, { at: 2s, for: 25s, fault: kill, target: { node: broker-1 } }]"}},
+	{"min.insync.replicas is all", reports.CauseMinISR, "min.insync.replicas", []string{"too few in-sync replicas", "broker-2 was shut down"},
+		[]string{topic + "config.min.insync.replicas=3", "timeline=[{ at: 2s, operator: restart, target: { node: broker-2 }, down_for: 10s }]", noStall}},
+	{"leader without power", reports.CauseClientTimeout, "request.timeout.ms", []string{"for a response from broker-1, which lost power"},
+		[]string{"duration=40s", brokers + "broker.session.timeout.ms=3000", "timeline=[{ at: 2s, for: 35s, fault: power_loss, target: { node: broker-1 } }]", during + "produce_unavailability=max<=15s"}},
+	{"long back-off", reports.CauseClientBackoff, "reconnect.backoff.max.ms", []string{"shop-1 backed off"},
+		[]string{producer + "config={ reconnect.backoff.ms: 8000, reconnect.backoff.max.ms: 8000 }", "timeline=[{ at: 2s, fault: reset_connections, target: { clients: shop } }]", "expect.recovery=15s", noStall}},
+	{"small buffer", reports.CauseProducerBuffer, "buffer.memory", []string{"shop-1 was blocked in send", "for orders-0, which broker-1 led", "disk of broker-1"},
+		[]string{producer + "config={ acks: 1, buffer.memory: 100000 }", producer + "message_size=16kB", "timeline=[{ at: 2s, for: 8s, fault: disk, target: { node: broker-1 }, latency: 400ms }]"}},
+	{"slow volume", reports.CauseDiskSaturated, "disks.bandwidth", []string{"could not write as fast", "writes to orders"},
+		[]string{"duration=4s", producer + "message_size=200kB", "cluster.disks={ bandwidth: 1MB, dirty_limit: 1MB }", always + "produce_latency=p90<500ms"}},
+	{"slow fsync", reports.CauseDiskSaturated, "disks.sync_latency", nil,
+		[]string{"cluster.disks={ flush: before_ack, sync_latency: 30ms }", always + "produce_latency=p50<30ms"}},
+	{"narrow interface", reports.CauseLinkSaturated, "interface", []string{"outbound side of the network interface of broker-1", "replication to"},
+		[]string{"duration=8s", heavy, "cluster.network.interface=12Mbit", always + "produce_latency=p90<500ms"}},
+	{"slow processor", reports.CauseProcessorSaturated, "timeline.0.cpu", []string{"processor of broker-1"},
+		[]string{"duration=6s", producer + "rate=100/s", producer + "config.linger.ms=0", "timeline=[{ at: 1s, for: 4s, fault: stress, target: { node: broker-1 }, cpu: 99.9% }]", during + "produce_latency=p90<20ms"}},
+	{"segment that never closes", reports.CauseDiskFull, "segment.bytes", []string{"The topic orders took", "only closed segments"},
+		[]string{single, heavy, "duration=20s", "cluster.disks.capacity=16MB", topic + "config.retention.bytes=2000000", brokers + "log.initial.task.delay.ms=1000", producer + "config={ delivery.timeout.ms: 2000, request.timeout.ms: 1000 }"}},
+	{"killed coordinator", reports.CauseCoordinator, "offsets.topic.replication.factor", []string{"group coordinator was not available"},
+		[]string{reader, consumer + "config.enable.auto.commit=false", brokers + "offsets.topic.replication.factor=1", brokers + "broker.session.timeout.ms=3000", during + "fetch_unavailability=max<=8s",
+			"timeline=[{ at: 2s, for: 15s, fault: kill, target: { coordinator_of: readers } }]"}},
+	{"killed member", reports.CauseRebalance, "session.timeout.ms", []string{"Group readers", "reader-1 was killed at 0m02s"},
+		[]string{reader, consumer + "count=2", consumer + "config.session.timeout.ms=16000", topic + "replicas=null", topic + "partitions=2", "duration=25s",
+			"timeline=[{ at: 2s, fault: kill, target: { clients: reader-1 } }]", during + "group_unavailability=max<=12s"}},
+	{"poll loop", reports.CauseRebalance, "max.poll.interval.ms", []string{"removed from its group"},
+		[]string{reader, consumer + "processing_time=50ms", consumer + "start_at=10s", consumer + "config.max.poll.interval.ms=2000", consumer + "config.max.poll.records=100", always + "rebalances=\"==0\""}},
+	{"job killed in a transaction", reports.CauseOpenTransaction, "transaction.timeout.ms", []string{"shop-1 was killed at 0m03s inside a transaction"},
+		[]string{reader, consumer + "config.isolation.level=read_committed", producer + "transaction.every=2s", producer + "config.transaction.timeout.ms=30000", "duration=45s",
+			"timeline=[{ at: 3s, fault: kill, target: { clients: shop } }]", during + "fetch_unavailability=max<=25s"}},
+	{"quota", reports.CauseThrottle, "producer_byte_rate", []string{"shop-1 was over its quota"},
+		[]string{producer + "message_size=10kB", "quotas=[{ client: shop, producer_byte_rate: 30kB }]", always + "produce_latency=p90<1s"}},
+	{"many logs on a slow disk", reports.CauseLogRecovery, "num.recovery.threads.per.data.dir", []string{"broker-1 had to load and recover its logs"},
+		[]string{"topics.idle={ partitions: 24, replication.factor: 3 }", brokers + "broker.session.timeout.ms=3000", brokers + "num.recovery.threads.per.data.dir=1", "duration=30s", always + "broker_start_time=max<=8s",
+			"timeline=[{ at: 2s, for: 4s, fault: kill, target: { node: broker-1 } }, { at: 3s, for: 25s, fault: disk, target: { node: broker-1 }, latency: 50ms }]"}},
+	{"power loss everywhere", reports.CauseUnsyncedData, "disks.flush", []string{"broker-1, broker-2, broker-3 lost power at 0m10s"},
+		[]string{"timeline=[{ at: 10s, for: 1s, fault: power_loss, target: brokers }]", always + "lost_records=\"==0\""}},
+	{"unclean election", reports.CauseUncleanElection, "unclean.leader.election.enable", []string{"which was not in sync"},
+		[]string{topic + "config={ min.insync.replicas: 1, unclean.leader.election.enable: true }", brokers + "broker.session.timeout.ms=3000", always + "lost_records=\"==0\"",
+			"timeline=[{ at: 1s, for: 7s, fault: kill, target: { nodes: [broker-2, broker-3] } }, { at: 7800ms, for: 10s, fault: kill, target: { node: broker-1 } }]"}},
+	{"reader away", reports.CauseRetention, "retention.ms", []string{"Group readers never received", "No consumer of group readers ran"},
+		[]string{reader, consumer + "pauses=[{ at: 2s, for: 15s }]", topic + "config={ retention.ms: 4000, segment.ms: 1000 }", brokers + "log.retention.check.interval.ms=1000", brokers + "log.initial.task.delay.ms=1000", "expect.safety=[all_read]"}},
+	{"broker away", reports.CauseDowntime, "timeline.0.for", []string{"broker-3 was killed at 0m01s and did not run until 0m17"},
+		[]string{brokers + "broker.session.timeout.ms=3000", "timeline=[{ at: 1s, for: 16s, fault: kill, target: { node: broker-3 } }]", during + "under_replicated_time=max<=6s"}},
+	{"small fetches", reports.CauseCatchUp, "replica.fetch.max.bytes", []string{"broker-3 had to copy"},
+		[]string{producer + "message_size=1kB", producer + "for=10s", producer + "rate=20/s", "duration=12s", "settle=20s", "cluster.network.same_zone.latency=20ms", brokers + "replica.fetch.max.bytes=1024", brokers + "broker.session.timeout.ms=3000",
+			"timeline=[{ at: 1s, for: 10s, fault: kill, target: { node: broker-3 } }]", "expect.after_heal.in_sync_replicas={ reach: 100%, within: 4s }"}},
+	{"producer cut off", reports.CauseNetworkFault, "timeline.0.for", []string{"shop-1 was cut off from broker-1 from 0m02s to 0m14s"},
+		[]string{"timeline=[{ at: 2s, for: 12s, fault: partition, shape: isolate, target: { clients: shop } }]", noStall}},
+	{"far brokers", reports.CauseNetworkLatency, "latency", nil,
+		[]string{"cluster.network.same_zone.latency=20ms", always + "produce_latency=p50<40ms"}},
+	{"far replicas", reports.CauseSocketBuffer, "replica.socket.receive.buffer.bytes", []string{"one socket buffer of data in each round trip"},
+		[]string{"duration=4s", producer + "message_size=400kB", producer + "rate=2/s", producer + "config.send.buffer.bytes=-1", brokers + "socket.receive.buffer.bytes=-1", "cluster.network.same_zone.latency=50ms", always + "produce_latency=p90<400ms"}},
+	{"linger", reports.CauseBatching, "linger.ms", nil,
+		[]string{producer + "config.linger.ms=200", always + "produce_latency=p90<100ms"}},
+	{"slow application", reports.CauseApplication, "processing_time", []string{"Group readers fell"},
+		[]string{reader, consumer + "processing_time=200ms", always + "consumer_lag=max<=30"}},
+	{"acks=1", reports.CauseUnreplicated, "acks", []string{"broker-1 acknowledged them before its followers had them (acks = 1)"},
+		[]string{producer + "config.acks=1", always + "lost_records=\"==0\"", "timeline=[{ at: 2s, for: 15s, fault: partition, between: [[broker-1], [broker-2, broker-3, controller-1]] }]"}},
+	{"only disk lost", reports.CauseDiskDamage, "replication.factor", []string{"its disk lost data"},
+		[]string{single, always + "lost_records=\"==0\"", "timeline=[{ at: 4s, for: 12s, fault: kill, target: { node: broker-3 } }, { at: 5s, fault: disk, target: { node: broker-3 }, lose: true }]"}},
+	{"retries without idempotence", reports.CauseRetry, "enable.idempotence", []string{"shop-1 sent"},
+		[]string{producer + "config={ enable.idempotence: false, request.timeout.ms: 1000 }", always + "broker_duplicates=\"==0\"", "timeline=[{ at: 2s, for: 3s, fault: pause, target: { node: broker-2 } }]"}},
+	{"records above the limit", reports.CauseRejected, "max.message.bytes", []string{"too large"},
+		[]string{"duration=6s", producer + "message_size=5kB", "timeline=[{ at: 2s, operator: alter_config, topic: orders, config: { max.message.bytes: 2000 } }]", "expect.recovery=10s", during + "produce_errors=\"==0\""}},
+	{"bug switch", reports.CauseBrokerBug, "known_bugs", []string{"with an ISR of its own (broker-1, broker-2)"},
+		[]string{"known_bugs=[isr-shrink-optimistic]", brokers + "replica.lag.time.max.ms=2000",
+			"timeline=[{ at: 1s, for: 10s, fault: hold_rpc, api: AlterPartition, from: { node: broker-1 }, to: active_controller }," +
+				"{ at: 1s, for: 8s, fault: partition, between: [[broker-1], [broker-3]] }, { at: 7s, for: 10s, fault: kill, target: { node: broker-1 } }]"}},
+}
+
+// apply returns the text of a scenario with some changes.
+func apply(tb testing.TB, text string, changes ...string) string {
+	tb.Helper()
+	var settings []scenarios.Setting
+	for _, change := range changes {
+		path, value, _ := strings.Cut(change, "=")
+		settings = append(settings, scenarios.Setting{Path: path, Value: value})
+	}
+	changed, err := scenarios.Apply([]byte(text), "experiment.yaml", settings)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return string(changed)
+}
+
+func simulate(tb testing.TB, s *scenarios.Scenario) *reports.Result {
+	tb.Helper()
+	out, err := runner.Run(s, runner.Options{Seed: 1})
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return out.Result
+}
+
+// cure returns the changes that a cause suggests.
+func cure(c *reports.Cause) (changes []string) {
+	for _, s := range append(slices.Clip(c.With), *c.Setting) {
+		changes = append(changes, s.Path+"="+s.Try[0])
+	}
+	return changes
+}
+
+// checkParts checks that the parts of every cause explain at least 90 % of its time.
+func checkParts(t *testing.T, r *reports.Result) {
+	t.Helper()
+	for _, c := range r.Causes {
+		total, unknown := 0.0, 0.0
+		for _, p := range c.Parts {
+			if total += p.Seconds; p.Kind == reports.CauseUnknown {
+				unknown += p.Seconds
+			}
+		}
+		if c.Kind == reports.CauseUnknown || unknown > total/10 {
+			t.Errorf("%.3f of %.3f s have no cause: %s", unknown, total, c.Text)
+		}
+		if length := c.ToSeconds - c.FromSeconds; strings.Contains(c.Text, "took no writes") && (total < 0.95*length || total > 1.01*length) {
+			t.Errorf("the parts add up to %.3f of %.3f s: %s", total, length, c.Text)
+		}
+	}
+}
+
+func TestChangingTheSettingOfACauseEndsItsSymptom(t *testing.T) {
+	for _, e := range experiments {
+		t.Run(e.name, func(t *testing.T) {
+			t.Parallel()
+			text := apply(t, base, e.changes...)
+			sick := simulate(t, scenariotest.Parse(t, text))
+			i := slices.IndexFunc(sick.Causes, func(c reports.Cause) bool { return c.Kind == e.kind })
+			if i < 0 || sick.Causes[0].Fails() && i > 0 {
+				t.Fatalf("want the cause %s first:\n%s", e.kind, reports.Text(sick, false))
+			}
+			c := &sick.Causes[i]
+			if c.Setting == nil || c.Setting.Name != e.setting || !strings.Contains(c.Sweep, c.Setting.Path) {
+				t.Fatalf("want a sweep of %s: %+v", e.setting, c)
+			}
+			for _, want := range e.says {
+				if !strings.Contains(c.Text, want) {
+					t.Errorf("%q is missing in %q", want, c.Text)
+				}
+			}
+			checkParts(t, sick)
+			cured := simulate(t, scenariotest.Parse(t, apply(t, text, cure(c)...)))
+			if cured.Verdict == reports.Fail || slices.ContainsFunc(cured.Causes, func(other reports.Cause) bool { return slices.Contains(other.Explains, c.Explains[0]) }) {
+				t.Errorf("%v does not end the symptom %v:\n%s", cure(c), c.Explains[0], reports.Text(cured, false))
+			}
+		})
+	}
+}
+
+func TestEveryKindHasAnExperiment(t *testing.T) {
+	page := readPage(t)
+	for _, kind := range reports.CauseKinds() {
+		if !slices.ContainsFunc(experiments, func(e experiment) bool { return e.kind == kind }) {
+			t.Errorf("no experiment proves the kind %s", kind)
+		}
+		if !strings.Contains(page, "| `"+string(kind)+"` |") {
+			t.Errorf("docs/read-a-failure.md does not list the kind %s", kind)
+		}
+	}
+}

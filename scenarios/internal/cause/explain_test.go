@@ -1,0 +1,130 @@
+package cause_test
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+func readPage(t *testing.T) string {
+	t.Helper()
+	page, err := os.ReadFile("../../../docs/read-a-failure.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.ReplaceAll(string(page), "\r\n", "\n")
+}
+
+// Goal: the example of the manual fails as it says, and its cure works. Times are masked: they move with the broker.
+func TestExampleOfTheManual(t *testing.T) {
+	t.Parallel()
+	blocks := regexp.MustCompile("(?s)```(?:yaml|text)\n(.*?)```").FindAllStringSubmatch(readPage(t), 2)
+	s := scenariotest.Parse(t, blocks[0][1])
+	s.File = "failover.yaml"
+	r := simulate(t, s)
+	mask := func(text string) string {
+		return regexp.MustCompile(`\d+(\.\d)?s\b|orders-\d|broker-\d|leader|follower|in the ISR|the leader`).ReplaceAllString(strings.Join(strings.Fields(text), " "), "_")
+	}
+	if text := reports.Text(r, false); r.Verdict != reports.Fail || !strings.Contains(mask(text), mask(blocks[1][1])) {
+		t.Fatalf("the page shows\n%s\nand the run prints\n%s", blocks[1][1], text)
+	}
+	if cured := simulate(t, scenariotest.Parse(t, apply(t, blocks[0][1], cure(&r.Causes[0])...))); cured.Verdict != reports.Pass {
+		t.Error(reports.Text(cured, false))
+	}
+}
+
+// Goal: incidents as users wrote them get the right cause.
+func TestIncidents(t *testing.T) {
+	for name, want := range map[string]struct {
+		kind reports.CauseKind
+		says []string
+	}{
+		"killed-follower":       {reports.CauseFencing, []string{"broker-3 was killed at 0m20s", "broker.session.timeout.ms = 9000"}},
+		"disk-fills":            {reports.CauseDiskFull, []string{"The topic events took ", "segment.bytes = 1073741824"}},
+		"slow-broker":           {reports.CauseDiskSaturated, []string{"which broker-5 led, filled its buffer (buffer.memory = 500000)"}},
+		"optimistic-isr-shrink": {reports.CauseBrokerBug, []string{"an ISR of its own (broker-1, broker-2)"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := simulate(t, scenariotest.Open(t, "testdata/"+name+".yaml"))
+			if len(r.Causes) == 0 || r.Causes[0].Kind != want.kind || slices.ContainsFunc(want.says, func(s string) bool { return !strings.Contains(r.Causes[0].Text, s) }) {
+				t.Errorf("want %s with %q:\n%s", want.kind, want.says, reports.Text(r, false))
+			}
+			checkParts(t, r)
+		})
+	}
+}
+
+func TestAHealthyRunHasNoCause(t *testing.T) {
+	t.Parallel()
+	if r := simulate(t, scenariotest.Parse(t, apply(t, base, reader))); len(r.Causes) > 0 || r.Verdict != reports.Pass {
+		t.Error(reports.Text(r, false))
+	}
+}
+
+// Goal: a threshold that no wait explains is not blamed on a stall that happens to be there.
+func TestNoCauseIsInvented(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Parse(t, apply(t, base, "timeline=[{ at: 2s, for: 15s, fault: kill, target: { node: broker-1 } }]", during+"produce_unavailability=max>=15s")))
+	if c := r.Causes; len(c) != 2 || c[0].Kind != reports.CauseUnknown || !c[0].Fails() || c[1].Kind != reports.CauseFencing || c[1].Fails() {
+		t.Error(reports.Text(r, false))
+	}
+}
+
+func TestTimelineShowsWhatHappened(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Parse(t, apply(t, base, reader, "duration=40s", "cluster.network.interface=1Mbit",
+		"timeline=[{ at: 2s, for: 12s, fault: kill, target: { node: broker-1 } }, { at: 22s, for: 12s, fault: pause, target: { node: broker-3 } }]")))
+	got := map[string]string{}
+	for _, lane := range r.Timeline.Lanes {
+		var states []string
+		end := lane.Spans[0].FromSeconds
+		for _, s := range lane.Spans {
+			if s.FromSeconds != end || s.ToSeconds <= s.FromSeconds {
+				t.Errorf("the spans of %s do not follow each other: %+v", lane.Name, lane.Spans)
+			}
+			end, states = s.ToSeconds, append(states, string(s.State))
+		}
+		for _, m := range lane.Marks {
+			states = append(states, "+"+string(m.State))
+		}
+		got[lane.Name] = strings.Join(slices.Compact(states), " ")
+	}
+	delete(got, "readers") // whose coordinator is the controller's choice
+	want := map[string]string{
+		"kill broker-1": "fault", "pause broker-3": "fault", "controller-1": "up +active_controller",
+		"broker-1": "up down recovering up", "broker-2": "up", "broker-3": "up paused fenced up",
+		"orders-0": "in_sync under_replicated in_sync under_replicated in_sync +produce_stall",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+	if !slices.ContainsFunc(r.Timeline.Utilisation, func(u reports.Utilisation) bool {
+		return u.Node == "broker-2" && u.Resource == reports.ResourceNetworkOut && u.Percent[18] > 0 && u.Percent[18] < 50
+	}) {
+		t.Errorf("the new leader's interface has no load: %+v", r.Timeline.Utilisation)
+	}
+}
+
+// Goal: findings name groups and members as the scenario does.
+func TestFindingsUseTheScenariosNames(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Open(t, "../../museum/group-assign-unreleased.yaml"))
+	if len(r.Anomalies) == 0 {
+		t.Fatal("the bug was not found")
+	}
+	for _, a := range r.Anomalies {
+		if regexp.MustCompile(`member \d|group g\d|reader c\d|p\d+#`).MatchString(a.Text) {
+			t.Error(a.Text)
+		}
+	}
+	if text := r.Anomalies[0].Text; !regexp.MustCompile(`group readers .* (reader|another)-\d`).MatchString(text) {
+		t.Error(text)
+	}
+}
