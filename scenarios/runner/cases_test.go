@@ -31,6 +31,7 @@ func TestVerdictCases(t *testing.T) {
 			t.Parallel()
 			res := runSeed(t, scenariotest.Open(t, "../testdata/verdicts/"+name+".yaml"), 1)
 			res.Scenario, res.Replay = "", "" // the file's name is not what the summary says
+			res.SetSweeps("FILE")
 			text := strings.Join(strings.Fields(reports.Text(res, false)), " ")
 			wrong := res.Verdict != c.verdict
 			for _, want := range c.says {

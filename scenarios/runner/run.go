@@ -66,7 +66,7 @@ func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
 	if err := s.NeedsProgram(); err != nil {
 		return nil, err
 	}
-	r, err := newRun(s.Model(), o)
+	r, err := newRun(s, o)
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +91,7 @@ func RefusedAcknowledgement(code int16) bool { return simcluster.RefusedAcknowle
 type run struct {
 	*simcluster.Cluster
 	options    Options
+	written    *scenarios.Scenario // Cluster.Scenario is its model
 	resources  resources
 	faults     *simfault.Injector
 	sampler    *metric.Sampler
@@ -100,7 +101,7 @@ type run struct {
 }
 
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
-	r := &run{Cluster: simcluster.New(s), options: o, nextSample: history.Origin}
+	r := &run{Cluster: simcluster.New(s.Model()), written: s, options: o, nextSample: history.Origin}
 	r.faults, r.recorder = simfault.New(r.Cluster, o.Seed), recorder.New(r.Cluster)
 	var observers []sim.Observer
 	if !o.unrecorded {
@@ -168,7 +169,7 @@ func (r *run) outcome() *Outcome {
 	res.TempFileBytes = r.resources.temp.Size()
 	if !r.options.unrecorded {
 		r.recorder.Finish()
-		cause.Explain(cause.Run{Cluster: r.Cluster, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
+		cause.Explain(cause.Run{Cluster: r.Cluster, Scenario: r.written, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
 	}
 	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

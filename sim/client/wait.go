@@ -204,14 +204,26 @@ func (c *Consumer) MemberID() string { return c.group.memberID }
 // Joining reports whether the consumer is on its way into its group.
 func (c *Consumer) Joining() bool { return c.group.state != stable }
 
-// PartitionWait is what a consumer that polls waits for before it gets records of a partition.
-func (c *Consumer) PartitionWait(now clock.Instant, of TopicPartition) Wait {
-	var p *readPartition
+// ReadPosition is the offset of the next record that the consumer will fetch from a partition; -1 if it has none.
+func (c *Consumer) ReadPosition(of TopicPartition) int64 {
+	if p := c.find(of); p != nil && p.assigned && p.state == positionValid {
+		return p.position
+	}
+	return -1
+}
+
+func (c *Consumer) find(of TopicPartition) *readPartition {
 	for t := range c.cfg.Topics {
 		if c.cfg.Topics[t].Index == of.Topic {
-			p = c.partition(t, of.Partition)
+			return c.partition(t, of.Partition)
 		}
 	}
+	return nil
+}
+
+// PartitionWait is what a consumer that polls waits for before it gets records of a partition.
+func (c *Consumer) PartitionWait(now clock.Instant, of TopicPartition) Wait {
+	p := c.find(of)
 	switch {
 	case p == nil:
 		return Wait{State: WaitMetadata, Broker: noBroker}

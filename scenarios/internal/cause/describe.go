@@ -48,7 +48,7 @@ func (x *explainer) describe(p *recorder.Part) description {
 	if root.kind == reports.CauseDiskFull {
 		d.kind, d.setting, d.with = root.kind, root.setting, root.with
 	}
-	if p.Via&(recorder.ViaCoordinator|recorder.ViaTxnCoordinator) != 0 {
+	if p.Via&(recorder.ViaCoordinator|recorder.ViaTxnCoordinator|recorder.ViaShareCoordinator) != 0 {
 		d = x.describeCoordinator(p, d)
 	}
 	if p.Via&recorder.ViaTransaction != 0 {
@@ -135,8 +135,10 @@ func (x *explainer) uncleanInterval() *reports.Setting {
 
 func (x *explainer) describeCoordinator(p *recorder.Part, d description) description {
 	which := "group coordinator"
-	if p.Via&recorder.ViaCoordinator == 0 {
+	if p.Via&recorder.ViaTxnCoordinator != 0 {
 		which = "transaction coordinator"
+	} else if p.Via&recorder.ViaShareCoordinator != 0 {
+		which = "share coordinator"
 	}
 	d.label = which + ": " + d.label
 	switch d.kind {

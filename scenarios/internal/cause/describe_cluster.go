@@ -32,7 +32,7 @@ func (x *explainer) describeDown(p *recorder.Part) description {
 }
 
 func (x *explainer) describeStarting(p *recorder.Part) description {
-	start := x.Hosts[p.Node].Machine().StartTime
+	start := x.machine(p.Node).StartTime
 	path := x.machinePath(p.Node, "start_time", "cluster.brokers.start_time", func(o *scenarios.Override) bool { return o.StartTime != nil })
 	s := &reports.Setting{Name: "start_time", Value: start.String(), Path: path, Try: []string{duration(int64(start.Min / 4))}}
 	return say(reports.CauseDowntime, "process start of "+x.name(p.Node), s, "The process of %s needed time to start", x.name(p.Node))

@@ -30,7 +30,7 @@ func (x *explainer) describeSlowDisk(p *recorder.Part) description {
 func (x *explainer) describeDiskLatency(p *recorder.Part) description {
 	disks := &x.Scenario.Cluster.Disks
 	if p.Node != recorder.NoHost {
-		disks = &x.Hosts[p.Node].Machine().Disks
+		disks = &x.machine(p.Node).Disks
 	}
 	name := x.nameOr(p.Node, "the brokers")
 	if p.Reason == recorder.DiskSync {
@@ -43,7 +43,7 @@ func (x *explainer) describeDiskLatency(p *recorder.Part) description {
 
 // diskLimit is the setting that limited a disk: a fault's, or the lower of its bandwidth and what its IOPS can move.
 func (x *explainer) diskLimit(p *recorder.Part) *reports.Setting {
-	disks := &x.Hosts[p.Node].Machine().Disks
+	disks := &x.machine(p.Node).Disks
 	f := x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.Fault == "disk" && (e.Bandwidth > 0 || e.IOPS > 0) })
 	const operationBytes = 256 << 10
 	switch {
@@ -77,7 +77,7 @@ func (x *explainer) describeProcessor(p *recorder.Part) description {
 		return x.saturated(p, say(reports.CauseProcessorSaturated, "processor of "+name, x.faultSetting(f, "cpu", int64(f.Event.CPU), max(int64(f.Event.CPU)/2, 10_000), percent),
 			"Requests queued for the processor of %s, of which other work took %s from %s on", name, percent(int64(f.Event.CPU)), clockText(f.From)))
 	}
-	speed := int64(x.Hosts[p.Node].Machine().CPUSpeed)
+	speed := int64(x.machine(p.Node).CPUSpeed)
 	path := x.machinePath(p.Node, "cpu_speed", "cluster.brokers.cpu_speed", func(o *scenarios.Override) bool { return o.CPUSpeed != 0 })
 	s := newSetting("cpu_speed", path, speed, 4*speed, func(n int64) string { return strconv.FormatFloat(float64(n)/100, 'f', -1, 64) })
 	return x.saturated(p, say(reports.CauseProcessorSaturated, "processor of "+name, s,
@@ -91,7 +91,7 @@ func (x *explainer) describeInterface(p *recorder.Part) description {
 	}
 	busy := ""
 	if x.Hosts[p.Node].Role.IsNode() {
-		limit, busy = x.Hosts[p.Node].Machine().Interface, fmt.Sprintf(", which was %.0f%% busy", 100*usage.Mean(p.Span))
+		limit, busy = x.machine(p.Node).Interface, fmt.Sprintf(", which was %.0f%% busy", 100*usage.Mean(p.Span))
 	}
 	path := x.machinePath(p.Node, "interface", "cluster.network.interface", func(o *scenarios.Override) bool { return o.Interface != nil })
 	return x.saturated(p, say(reports.CauseLinkSaturated, direction+" network of "+name, newSetting("interface", path, int64(limit), 10*int64(limit), bandwidth),

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
@@ -21,6 +22,8 @@ import (
 // Run is a simulation whose verdict has been decided.
 type Run struct {
 	*simcluster.Cluster
+	// Scenario is as the user wrote it. Of a scale model it has the values that a sweep must change, not the cluster's.
+	Scenario  *scenarios.Scenario
 	Recording *recorder.Recorder
 	Sampler   *metric.Sampler
 	Faults    []*simfault.Fault // those that have begun
@@ -46,6 +49,7 @@ func Explain(run Run, result *reports.Result) {
 		return // the scenario has not begun
 	}
 	x := &explainer{Run: run, result: result}
+	x.Faults = asWritten(&run)
 	x.explainLosses()
 	x.explainFullDisks()
 	x.explainGuarantees()
@@ -62,6 +66,21 @@ func Explain(run Run, result *reports.Result) {
 	}
 	result.Causes, result.Timeline = x.causes[:min(len(x.causes), max(causesMax, failing))], x.timeline()
 	result.SetSweeps(reports.ShellWord(result.File))
+}
+
+// asWritten returns the faults of a run with the events of its Scenario.
+func asWritten(run *Run) (faults []*simfault.Fault) {
+	simulated := run.Cluster.Scenario.Timeline
+	for _, f := range run.Faults {
+		written := *f
+		for i := range simulated {
+			if f.Event == &simulated[i] {
+				written.Event = &run.Scenario.Timeline[i]
+			}
+		}
+		faults = append(faults, &written)
+	}
+	return faults
 }
 
 // rank orders causes: those that fail the run, then losses and halts, then stalls. Unknown ones come last of each.

@@ -245,12 +245,13 @@ const quickRetentionCheck = 5000
 
 // describeFullDisk names the topic that filled a disk, and why retention did not prevent that.
 func (x *explainer) describeFullDisk(id netsim.HostID) description {
-	name, full := x.name(id), x.Recording.Hosts[id].FullDisk
+	name, full, scale := x.name(id), *x.Recording.Hosts[id].FullDisk, max(int64(x.Scenario.Scale), 1)
+	full.TopicBytes, full.ReplicaBytes, full.ActiveBytes = scale*full.TopicBytes, scale*full.ReplicaBytes, scale*full.ActiveBytes
 	label := "full disk of " + name
 	if f := x.faultOn(id, full.At, full.At, func(e *scenarios.Event) bool { return e.Full }); f != nil {
 		return say(reports.CauseDiskFull, label, x.faultLength(f), "A fault filled the disk of %s at %s, and the node halts whenever a write fails", name, clockText(f.From))
 	}
-	capacity := int64(x.Hosts[id].Machine().Disks.Capacity)
+	capacity := int64(x.machine(id).Disks.Capacity)
 	s := x.diskSetting(id, "capacity", capacity, 10*capacity, size, func(o *scenarios.DiskOverride) bool { return o.Capacity != nil })
 	head := fmt.Sprintf("The disk of %s (%s) was full at %s, and the node halted.", name, reports.BytesText(capacity), clockText(full.At))
 	topic := x.topicAt(full.Topic, full.At)

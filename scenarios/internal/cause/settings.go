@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
@@ -62,10 +63,15 @@ func shorter(value int64, waited time.Duration, least int64) int64 {
 	return min(value, max(try, least))
 }
 
+// machine is the hardware and the settings of a node, as the scenario has them. The nodes are the first hosts.
+func (x *explainer) machine(id netsim.HostID) *scenarios.Machine {
+	return new(x.Scenario.Cluster.Machine(x.Scenario.Cluster.Nodes()[id]))
+}
+
 // settingsOf is the configuration of a node; that of all brokers for any other host.
 func (x *explainer) settingsOf(id netsim.HostID) *config.Broker {
 	if id != recorder.NoHost && x.Hosts[id].Role.IsNode() {
-		return &x.Hosts[id].Machine().Settings
+		return &x.machine(id).Settings
 	}
 	return &x.Scenario.Cluster.Brokers.Settings
 }
@@ -161,8 +167,11 @@ func (x *explainer) replicationFactor(topic string) (s *reports.Setting, value i
 		return newSetting("replication.factor", "topics."+t.Name+".replication.factor", t.ReplicationFactor, more(t.ReplicationFactor), integer), t.ReplicationFactor
 	}
 	name, value := "offsets.topic.replication.factor", settings.OffsetsTopicReplicationFactor
-	if topic == recorder.TransactionsTopic {
+	switch topic {
+	case meta.TransactionsTopic:
 		name, value = "transaction.state.log.replication.factor", settings.TransactionStateReplicationFactor
+	case meta.ShareStateTopic:
+		name, value = "share.coordinator.state.topic.replication.factor", settings.ShareCoordinator.TopicReplicationFactor
 	}
 	return x.brokerSetting(recorder.NoHost, name, value, more(value)), value
 }
@@ -173,8 +182,11 @@ func (x *explainer) minISR(topic string, at clock.Instant) *reports.Setting {
 		return t.setting("min.insync.replicas", t.Settings.MinInsyncReplicas, max(1, t.Settings.MinInsyncReplicas-1))
 	}
 	name, value := "min.insync.replicas", settings.TopicDefaults.MinInsyncReplicas
-	if topic == recorder.TransactionsTopic {
+	switch topic {
+	case meta.TransactionsTopic:
 		name, value = "transaction.state.log.min.isr", settings.TransactionStateMinISR
+	case meta.ShareStateTopic:
+		name, value = "share.coordinator.state.topic.min.isr", settings.ShareCoordinator.TopicMinISR
 	}
 	return x.brokerSetting(recorder.NoHost, name, value, max(1, value-1))
 }

@@ -68,7 +68,7 @@ var methods = []method{
 }
 
 func (x *explainer) explainThresholds() {
-	expect, explained := &x.Scenario.Expect, make([]bool, len(x.result.Thresholds))
+	expect, explained := &x.Cluster.Scenario.Expect, make([]bool, len(x.result.Thresholds))
 	add := func(i int, causes []reports.Cause) {
 		t := &x.result.Thresholds[i]
 		for _, c := range causes {

@@ -15,12 +15,6 @@ import (
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
-// The internal topics of the coordinators.
-const (
-	OffsetsTopic      = "__consumer_offsets"
-	TransactionsTopic = "__transaction_state"
-)
-
 // producerDiagnosis is the state of the diagnosis of one producer.
 type producerDiagnosis struct {
 	*client.Producer
@@ -229,7 +223,7 @@ func (d *diagnosis) coordinatorKey(topic, id string) (log.Partition, bool) {
 
 // ofTransactionCoordinator returns what a request from a host to the coordinator of a transactional id waits for.
 func (d *diagnosis) ofTransactionCoordinator(from netsim.HostID, id string) Wait {
-	key, exists := d.coordinatorKey(TransactionsTopic, id)
+	key, exists := d.coordinatorKey(meta.TransactionsTopic, id)
 	if !exists {
 		return d.quorum.via(ViaTxnCoordinator)
 	}

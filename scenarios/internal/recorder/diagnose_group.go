@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/group"
 	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -18,7 +19,7 @@ import (
 
 // coordinatorOf returns a group's coordinator, and the failure that keeps it from working.
 func (d *diagnosis) coordinatorOf(name string) (leader, Wait) {
-	key, exists := d.coordinatorKey(OffsetsTopic, name)
+	key, exists := d.coordinatorKey(meta.OffsetsTopic, name)
 	if !exists {
 		return leader{host: NoHost}, first(d.quorum, waitOn(NoOffsetsTopic, NoHost)).via(ViaCoordinator)
 	}
@@ -208,7 +209,8 @@ func (d *diagnosis) ofFetch(g *history.Group, at lin.Partition) sample {
 		return s
 	}
 	// An application that works on other partitions is to blame only if this one could have been delivered.
-	own := c.PartitionWait(d.now, client.TopicPartition{Topic: at.Topic, Partition: at.Index})
+	partition := client.TopicPartition{Topic: at.Topic, Partition: at.Index}
+	own := c.PartitionWait(d.now, partition)
 	if own.State == client.WaitPoll {
 		if !s.found() { // a poll returns nothing while partitions are being revoked
 			s.Wait = d.ofGroup(g).Wait
@@ -216,7 +218,7 @@ func (d *diagnosis) ofFetch(g *history.Group, at lin.Partition) sample {
 		return s
 	}
 	if l.Partition != nil && !g.Share {
-		failure = d.ofUnreadable(g, l, seen.Position())
+		failure = d.ofUnreadable(g, l, max(seen.Position(), c.ReadPosition(partition))) // it may have passed markers
 	}
 	if w := first(failure, d.ofConsumer(g, id, c, own, l)); !s.found() || blocks(w) {
 		s.Wait = w
@@ -330,10 +332,11 @@ const parkedMin = time.Millisecond
 
 // ofConsumer returns what a member that polls waits for, although the leader has records for it.
 func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Consumer, own client.Wait, l leader) Wait {
-	switch own.State {
-	case client.WaitGroup:
+	switch {
+	case own.State == client.WaitGroup:
 		return d.ofGroup(g).Wait
-	case client.WaitOffsets:
+	case own.State == client.WaitOffsets, own.State == client.WaitNothing && c.CoordinatorWait(d.now).State == client.WaitMetadata:
+		// Without its coordinator a member neither finds nor validates positions.
 		if c.Joining() {
 			return d.ofGroup(g).Wait
 		}
@@ -355,10 +358,27 @@ func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Con
 	if from != l.host && l.Partition != nil { // a follower in the consumer's rack (KIP-392), or a leader that does not know of its successor
 		return first(d.unsent(from, l.host, kmsg.Fetch), d.ofFollower(from, l))
 	}
-	if w := d.overloaded(from); w.found() || g.Share || d.now.Sub(own.Since) < parkedMin {
+	if g.Share {
+		return first(d.ofShareState(), d.overloaded(from))
+	}
+	if w := d.overloaded(from); w.found() || d.now.Sub(own.Since) < parkedMin {
 		return w
 	}
 	return waitOn(FetchWait, from)
+}
+
+// ofShareState returns the failure of a share coordinator. A share fetch carries acknowledgements for any of the
+// member's partitions, and gets its response when their coordinators have stored them.
+func (d *diagnosis) ofShareState() Wait {
+	if t := d.image.Topic(meta.ShareStateTopic); t != nil {
+		d.sampler.scans += 4 * len(t.Partitions)
+		for i := range t.Partitions {
+			if l, w := d.failure(log.Partition{Topic: meta.ShareStateTopic, Index: int32(i)}, true); w.found() && (l.Partition == nil || l.EndOffset() > 0) {
+				return w.via(ViaShareCoordinator)
+			}
+		}
+	}
+	return Unexplained
 }
 
 func (l leader) key() log.Partition {

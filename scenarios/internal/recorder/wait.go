@@ -57,13 +57,14 @@ type Via uint8
 
 // The detours.
 const (
-	ViaOffline        Via = 1 << iota // the partition has no leader
-	ViaLiveReplica                    // and a replica outside its ISR serves
-	ViaMinISR                         // the partition has too few in-sync replicas
-	ViaBuffer                         // the delayed batches fill buffer.memory, which blocks send
-	ViaCoordinator                    // the group's coordinator is affected
-	ViaTxnCoordinator                 // the transaction's coordinator is affected
-	ViaTransaction                    // a delayed transaction holds back readers of committed records
+	ViaOffline          Via = 1 << iota // the partition has no leader
+	ViaLiveReplica                      // and a replica outside its ISR serves
+	ViaMinISR                           // the partition has too few in-sync replicas
+	ViaBuffer                           // the delayed batches fill buffer.memory, which blocks send
+	ViaCoordinator                      // the group's coordinator is affected
+	ViaTxnCoordinator                   // the transaction's coordinator is affected
+	ViaShareCoordinator                 // the coordinator of a share group's state is affected
+	ViaTransaction                      // a delayed transaction holds back readers of committed records
 )
 
 // Reason is the root of a Wait.
