@@ -3,7 +3,7 @@
 import { check } from "k6";
 import { Producer, Consumer, AdminClient, latencies } from "k6/x/kafka";
 
-export const brokers = (__ENV.K6_BROKERS || "127.0.0.1:9092").split(",");
+export const brokers = __ENV.KAFKA_URL && !__ENV.K6_BROKERS ? [] : (__ENV.K6_BROKERS || "127.0.0.1:9092").split(",");
 export const replicationFactor = Number(__ENV.K6_REPLICATION_FACTOR || 1);
 
 // security reads TLS and SASL from the environment, for init contexts:

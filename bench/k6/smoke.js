@@ -5,7 +5,7 @@
 import { check } from "k6";
 import { Producer, Consumer, AdminClient, DEFAULT_THRESHOLDS, latencies } from "k6/x/kafka";
 
-const brokers = (__ENV.K6_BROKERS || "127.0.0.1:9092").split(",");
+const brokers = __ENV.KAFKA_URL && !__ENV.K6_BROKERS ? [] : (__ENV.K6_BROKERS || "127.0.0.1:9092").split(",");
 const topic = __ENV.K6_TOPIC || "k6-smoke";
 const replicationFactor = Number(__ENV.K6_REPLICATION_FACTOR || 1);
 const seconds = Number(__ENV.K6_SECONDS || 10);

@@ -34,7 +34,7 @@ func (i *instance) newAdmin(call sobek.ConstructorCall) *AdminClient {
 	if cfg.Address != "" {
 		cfg.Brokers = append(cfg.Brokers, cfg.Address)
 	}
-	opts, err := cfg.options("AdminClient")
+	opts, err := cfg.options("AdminClient", i.env)
 	if err != nil {
 		i.throw(err)
 	}

@@ -23,10 +23,11 @@ const (
 // that the init context of a thousand VUs costs nothing, and lives until the
 // test ends, since a VU cannot know whether another one still needs it.
 type clients struct {
-	mu     sync.Mutex
-	shared map[string]*client
-	all    map[*client]bool
-	exit   sync.Once
+	mu      sync.Mutex
+	shared  map[string]*client
+	all     map[*client]bool
+	exit    sync.Once
+	traffic traffic
 }
 
 func newClients() *clients { return &clients{shared: map[string]*client{}, all: map[*client]bool{}} }
@@ -46,7 +47,7 @@ func (c *clients) share(key string, brokers []string, opts []kgo.Opt) *client {
 	defer c.mu.Unlock()
 	cl := c.shared[key]
 	if cl == nil {
-		cl = &client{brokers: brokers, opts: opts}
+		cl = &client{brokers: brokers, opts: append(opts, kgo.WithHooks(&c.traffic))}
 		c.shared[key] = cl
 		c.all[cl] = true
 	}
@@ -55,7 +56,7 @@ func (c *clients) share(key string, brokers []string, opts []kgo.Opt) *client {
 
 // own returns a client that nobody else has.
 func (c *clients) own(brokers []string, opts []kgo.Opt) *client {
-	cl := &client{brokers: brokers, opts: opts}
+	cl := &client{brokers: brokers, opts: append(opts, kgo.WithHooks(&c.traffic))}
 	c.mu.Lock()
 	c.all[cl] = true
 	c.mu.Unlock()

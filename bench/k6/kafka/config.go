@@ -76,6 +76,8 @@ type connection struct {
 	ClientID string     `json:"clientId"`
 	SASL     saslConfig `json:"sasl"`
 	TLS      tlsConfig  `json:"tls"`
+
+	variablesTLS *tls.Config // of a kafka+ssl:// in KAFKA_URL
 }
 
 // decode reads the only argument of a constructor or method. A key that is not
@@ -96,9 +98,12 @@ func decode(call []sobek.Value, what string, into any) error {
 	return nil
 }
 
-func (c *connection) options(what string) ([]kgo.Opt, error) {
+func (c *connection) options(what string, env variables) ([]kgo.Opt, error) {
+	if err := env.apply(c); err != nil {
+		return nil, fmt.Errorf("%s: %w", what, err)
+	}
 	if len(c.Brokers) == 0 {
-		return nil, fmt.Errorf("%s: brokers is empty; give [\"host:port\"]", what)
+		return nil, fmt.Errorf("%s: brokers is empty; give [\"host:port\"], or set KAFKA_URL", what)
 	}
 	id := c.ClientID
 	if id == "" {
@@ -112,7 +117,9 @@ func (c *connection) options(what string) ([]kgo.Opt, error) {
 	if mechanism != nil {
 		opts = append(opts, kgo.SASL(mechanism))
 	}
-	if c.TLS.EnableTLS || secure {
+	if c.variablesTLS != nil && !c.TLS.EnableTLS {
+		opts = append(opts, kgo.DialTLSConfig(c.variablesTLS))
+	} else if c.TLS.EnableTLS || secure {
 		t, err := c.TLS.config()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", what, err)

@@ -70,7 +70,7 @@ func (c *Consumer) options() ([]kgo.Opt, error) {
 	if len(topics) == 0 {
 		return nil, errors.New("Consumer: names no topic")
 	}
-	opts, err := cfg.connection.options("Consumer")
+	opts, err := cfg.connection.options("Consumer", c.i.env)
 	if err != nil {
 		return nil, err
 	}

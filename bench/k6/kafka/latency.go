@@ -92,9 +92,16 @@ func (l *latencies) writeLog(path string, h *histogram) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	h.h.SetStartTimeMs(l.begin.UnixMilli())
-	h.h.SetEndTimeMs(time.Now().UnixMilli())
+	// HistogramLogProcessor assumes nanoseconds.
+	nanos := hdrhistogram.New(1, 2000*h.h.HighestTrackableValue(), int(h.h.SignificantFigures()))
+	for _, bar := range h.h.Distribution() {
+		if bar.Count > 0 {
+			_ = nanos.RecordValues((bar.From+bar.To)*1000/2, bar.Count) // within the bounds, it cannot fail
+		}
+	}
+	nanos.SetStartTimeMs(l.begin.UnixMilli())
+	nanos.SetEndTimeMs(time.Now().UnixMilli())
 	w := hdrhistogram.NewHistogramLogWriter(f)
-	return errors.Join(w.OutputComment("[microseconds from the intended send]"), w.OutputLogFormatVersion(),
-		w.OutputStartTime(l.begin.UnixMilli()), w.OutputLegend(), w.OutputIntervalHistogram(h.h))
+	return errors.Join(w.OutputComment("[nanoseconds from the intended send]"), w.OutputLogFormatVersion(),
+		w.OutputStartTime(l.begin.UnixMilli()), w.OutputLegend(), w.OutputIntervalHistogram(nanos))
 }

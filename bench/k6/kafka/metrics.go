@@ -70,6 +70,9 @@ func (i *instance) push(topic string, values ...value) {
 	if state == nil {
 		return
 	}
+	traffic := &i.root.clients.traffic
+	values = append(values, value{state.BuiltinMetrics.DataSent, float64(traffic.sent.Swap(0))},
+		value{state.BuiltinMetrics.DataReceived, float64(traffic.received.Swap(0))})
 	now := time.Now()
 	tags := state.Tags.GetCurrentValues().Tags.With("topic", topic)
 	samples := metrics.ConnectedSamples{Time: now, Tags: tags}

@@ -35,6 +35,7 @@ type instance struct {
 	root    *Root
 	vu      modules.VU
 	metrics *kafkaMetrics
+	env     variables
 }
 
 // NewModuleInstance implements modules.Module.
@@ -44,7 +45,7 @@ func (r *Root) NewModuleInstance(vu modules.VU) modules.Instance {
 		common.Throw(vu.Runtime(), err)
 	}
 	r.clients.closeAtExit(vu, r.latencies)
-	return &instance{root: r, vu: vu, metrics: m}
+	return &instance{root: r, vu: vu, metrics: m, env: vu.InitEnv().RuntimeOptions.Env}
 }
 
 // Exports implements modules.Instance.

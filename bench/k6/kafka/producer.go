@@ -46,7 +46,7 @@ func (i *instance) newProducer(call sobek.ConstructorCall) *sobek.Object {
 	if err := decode(call.Arguments, "Producer", &p.cfg); err != nil {
 		i.throw(err)
 	}
-	opts, err := p.cfg.options()
+	opts, err := p.cfg.options(i.env)
 	if err != nil {
 		i.throw(err)
 	}
@@ -65,8 +65,8 @@ func (i *instance) newProducer(call sobek.ConstructorCall) *sobek.Object {
 	return i.object(call, p)
 }
 
-func (c *producerConfig) options() ([]kgo.Opt, error) {
-	opts, err := c.connection.options("Producer")
+func (c *producerConfig) options(env variables) ([]kgo.Opt, error) {
+	opts, err := c.connection.options("Producer", env)
 	if err != nil {
 		return nil, err
 	}
