@@ -98,3 +98,24 @@ func TestJavaDriver(t *testing.T) {
 		t.Errorf("error %v, %d commits\n%s", err, commits.Load(), stderr.String())
 	}
 }
+
+// A workload file with producerRate 10,000,000 succeeds and reports the rate that it has reached.
+func TestFlatOutWorkloadFile(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	workload := filepath.Join(t.TempDir(), "flat-out.yaml")
+	if err := os.WriteFile(workload, []byte("name: flat out\nmessageSize: 100\nproducerRate: 10000000\ntestDurationMinutes: 1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := Command(nil)
+	var out strings.Builder
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(&out)
+	cmd.SetArgs([]string{"--duration", "100ms", "--warmup", "0s", "--bootstrap-server", cluster.ListenAddrs()[0], workload})
+	if err := cmd.ExecuteContext(t.Context()); err != nil || !strings.Contains(out.String(), "Every acknowledged record was received") {
+		t.Errorf("error %v\n%s", err, &out)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/properties"
@@ -40,7 +41,7 @@ func (p Parser) Parse(sources ...[]Given) (*Parsed, error) {
 	problems = append(problems, unresolved...)
 	all := make([]config.KV, len(given))
 	for i, g := range given {
-		all[i] = g.KV
+		all[i] = withAssignorNames(g.KV)
 	}
 	applied, ignored := config.SplitSettings(all)
 	if p.Strict {
@@ -55,6 +56,16 @@ func (p Parser) Parse(sources ...[]Given) (*Parsed, error) {
 	}
 	s.Broker.Strict = p.Strict
 	return &Parsed{Settings: s, Ignored: ignored, Repeated: repeated, Given: given}, nil
+}
+
+// withAssignorNames replaces the class names of Kafka's built-in assignors, which Kafka 3.9 has
+// as its default, with the short names that Kafka 4 takes too.
+func withAssignorNames(kv config.KV) config.KV {
+	const classes = "org.apache.kafka.coordinator.group.assignor."
+	if kv.Name == "group.consumer.assignors" {
+		kv.Value = strings.NewReplacer(classes+"UniformAssignor", "uniform", classes+"RangeAssignor", "range").Replace(kv.Value)
+	}
+	return kv
 }
 
 // merge keeps the last value of each property.

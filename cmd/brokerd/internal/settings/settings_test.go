@@ -215,3 +215,45 @@ func FuzzYAML(f *testing.F) {
 		}
 	})
 }
+
+// Goal: tuning lines, features that are switched off and empty values are accepted, and listed as ignored.
+func TestHarmlessLinesOfRealFiles(t *testing.T) {
+	ignored := []string{
+		"broker.id=1", "authorizer.class.name=", "sasl.enabled.mechanisms=", "num.network.threads=2", "num.io.threads=4",
+		"socket.send.buffer.bytes=65536", "socket.receive.buffer.bytes=65536", "num.recovery.threads.per.data.dir=2",
+		"log.cleaner.enable=true", "remote.log.storage.system.enable=false",
+	}
+	given, err := File(written(t, "a.properties", "node.id=1\nssl.endpoint.identification.algorithm=HTTPS\n"+strings.Join(ignored, "\n")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Parser{}.Parse(given)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, line := range ignored {
+		ignored[i], _, _ = strings.Cut(line, "=")
+	}
+	if diff := cmp.Diff(ignored, s.Ignored); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// Goal: the built-in assignors can be named by their classes, as in Kafka 3.9, and other classes cannot.
+func TestAssignorClasses(t *testing.T) {
+	parse := func(classes string) (*Parsed, error) {
+		given, err := File(written(t, "a.properties", "group.consumer.assignors="+classes))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return Parser{}.Parse(given)
+	}
+	const builtIn = "org.apache.kafka.coordinator.group.assignor."
+	byClass, err := parse(builtIn + "RangeAssignor, " + builtIn + "UniformAssignor")
+	if byName, _ := parse("range,uniform"); err != nil || !slices.Equal(byClass.Broker.ConsumerGroups.Assignors, byName.Broker.ConsumerGroups.Assignors) {
+		t.Errorf("the built-in classes: %v", err)
+	}
+	if _, err := parse("com.example.RangeAssignor"); err == nil || !strings.Contains(err.Error(), "uniform, range") {
+		t.Errorf("a plugin: %v", err)
+	}
+}
