@@ -159,6 +159,9 @@ func (o *options) measure(ctx context.Context, c *cluster, w workload) (sample, 
 	if r.Missing > 0 || r.Failed > 0 {
 		return sample{}, fmt.Errorf("%d records are missing and %d failed %s", r.Missing, r.Failed, r.FirstError)
 	}
+	if m.records == 0 {
+		return sample{}, errors.New("no record was acknowledged in the measured time: give it a longer --duration, or a quieter machine")
+	}
 	s := sample{rate: r.PublishRate(), cpuMicros: m.used.cpuSeconds * 1e6 / float64(m.records), rssMiB: m.used.rssMiB,
 		calls: float64(m.used.calls) / float64(m.records), bytesRead: float64(m.used.bytesRead) / float64(m.records),
 		p50: r.PublishMillis(50), p99: r.PublishMillis(99), endToEnd: r.EndToEndMillis(99)}
