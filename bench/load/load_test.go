@@ -289,7 +289,7 @@ func TestBadInput(t *testing.T) {
 		{"messageSise: 100\n", `unknown field "messageSise"`},
 		{"messageSize: 8\ntestDurationMinutes: 1\n", "messageSize: 8 is not in 16..16777216"},
 		{"messageSize: 100\n", "testDurationMinutes: must be more than 0"},
-		{"messageSize: 100\ntestDurationMinutes: 1\nkeyDistributor: ZIPF\n", `keyDistributor: "ZIPF" is none of NO_KEY`},
+		{"messageSize: 100\ntestDurationMinutes: 1\nkeyDistributor: ZIPF\n", `keyDistributor: "ZIPF" is not one of NO_KEY`},
 		{"messageSize: 100\ntestDurationMinutes: 1\nconsumerBacklogSizeGB: 1\n", "consumerBacklogSizeGB: a backlog needs consumers, and a producerRate above 0"},
 	} {
 		file := filepath.Join(t.TempDir(), "w.yaml")
@@ -305,9 +305,9 @@ func TestBadInput(t *testing.T) {
 		want   string
 	}{
 		{Driver{ProducerConfig: "lingerms=1"}, "producerConfig: lingerms is not known; did you mean linger.ms?"},
-		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: is none of all, -1, 1, 0"},
+		{Driver{ProducerConfig: "acks=2"}, "producerConfig: acks=2: must be one of all, -1, 1, 0"},
 		{Driver{ConsumerConfig: "fetch.min.bytes=0"}, "consumerConfig: fetch.min.bytes=0: is not a whole number in 1..1073741824"},
-		{Driver{CommonConfig: "security.protocol=TLS"}, "security.protocol=TLS is none of PLAINTEXT"},
+		{Driver{CommonConfig: "security.protocol=TLS"}, "security.protocol=TLS is not one of PLAINTEXT"},
 		{Driver{TopicConfig: `a=\user`}, `topicConfig: line 1: \u needs four hexadecimal digits; write a backslash as \\`},
 	} {
 		if _, err := NewKafka("x", nil, &c.driver); err == nil || !strings.Contains(err.Error(), c.want) {

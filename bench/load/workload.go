@@ -95,7 +95,7 @@ func (w *Workload) check() error {
 		return fmt.Errorf("randomBytesRatio: %v is not in 0..1", w.RandomBytesRatio)
 	}
 	if !slices.Contains(keyDistributors, w.KeyDistributor) {
-		return fmt.Errorf("keyDistributor: %q is none of %s", w.KeyDistributor, strings.Join(keyDistributors, ", "))
+		return fmt.Errorf("keyDistributor: %q is not one of %s", w.KeyDistributor, strings.Join(keyDistributors, ", "))
 	}
 	return nil
 }

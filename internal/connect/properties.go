@@ -113,7 +113,7 @@ func (v Values) applyProtocol() error {
 	protocol := v[securityProtocol]
 	name := strings.ToUpper(protocol.Text)
 	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, name) {
-		return fmt.Errorf("%s=%s is none of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol.Place, protocol.Text)
+		return fmt.Errorf("%s=%s is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL", protocol.Place, protocol.Text)
 	}
 	secure, login := strings.HasSuffix(name, "SSL"), strings.HasPrefix(name, "SASL_")
 	maps.DeleteFunc(v, func(key string, _ Value) bool {

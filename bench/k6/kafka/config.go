@@ -144,7 +144,7 @@ func (s *saslConfig) mechanism() (m sasl.Mechanism, secure bool, err error) {
 	case "sasl_scram_sha512":
 		return scram.Auth{User: s.Username, Pass: s.Password}.AsSha512Mechanism(), false, nil
 	}
-	return nil, false, fmt.Errorf("sasl.algorithm %q is none of SASL_PLAIN, SASL_SSL, SASL_SCRAM_SHA256, SASL_SCRAM_SHA512", s.Algorithm)
+	return nil, false, fmt.Errorf("sasl.algorithm %q is not one of SASL_PLAIN, SASL_SSL, SASL_SCRAM_SHA256, SASL_SCRAM_SHA512", s.Algorithm)
 }
 
 func (t *tlsConfig) config() (*tls.Config, error) {
@@ -154,7 +154,7 @@ func (t *tlsConfig) config() (*tls.Config, error) {
 	case "tlsv1.3":
 		c.MinVersion = tls.VersionTLS13
 	default:
-		return nil, fmt.Errorf("tls.minVersion %q is none of TLS_1_2, TLS_1_3", t.MinVersion)
+		return nil, fmt.Errorf("tls.minVersion %q is not one of TLS_1_2, TLS_1_3", t.MinVersion)
 	}
 	if t.ServerCaPem != "" {
 		if c.RootCAs = x509.NewCertPool(); !c.RootCAs.AppendCertsFromPEM([]byte(t.ServerCaPem)) {

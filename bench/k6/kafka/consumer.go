@@ -80,7 +80,7 @@ func (c *Consumer) options() ([]kgo.Opt, error) {
 	case "start_offsets_last_offset":
 		start = kgo.NewOffset().AtEnd()
 	default:
-		return nil, fmt.Errorf("Consumer: startOffset %q is none of START_OFFSETS_FIRST_OFFSET, START_OFFSETS_LAST_OFFSET", cfg.StartOffset)
+		return nil, fmt.Errorf("Consumer: startOffset %q is not one of START_OFFSETS_FIRST_OFFSET, START_OFFSETS_LAST_OFFSET", cfg.StartOffset)
 	}
 	opts = append(opts, kgo.ConsumeResetOffset(start))
 	switch cfg.IsolationLevel {
@@ -88,7 +88,7 @@ func (c *Consumer) options() ([]kgo.Opt, error) {
 	case "isolation_level_read_committed":
 		opts = append(opts, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	default:
-		return nil, fmt.Errorf("Consumer: isolationLevel %q is none of ISOLATION_LEVEL_READ_UNCOMMITTED, ISOLATION_LEVEL_READ_COMMITTED", cfg.IsolationLevel)
+		return nil, fmt.Errorf("Consumer: isolationLevel %q is not one of ISOLATION_LEVEL_READ_UNCOMMITTED, ISOLATION_LEVEL_READ_COMMITTED", cfg.IsolationLevel)
 	}
 	if cfg.MinBytes > 0 {
 		opts = append(opts, kgo.FetchMinBytes(cfg.MinBytes))
@@ -143,7 +143,7 @@ func (c *Consumer) inGroup(opts []kgo.Opt, topics []string) ([]kgo.Opt, error) {
 		b, ok := map[string]kgo.GroupBalancer{"group_balancer_range": kgo.RangeBalancer(),
 			"group_balancer_round_robin": kgo.RoundRobinBalancer(), "group_balancer_cooperative_sticky": kgo.CooperativeStickyBalancer()}[name]
 		if !ok {
-			return nil, fmt.Errorf("Consumer: groupBalancers: %q is none of GROUP_BALANCER_RANGE, GROUP_BALANCER_ROUND_ROBIN, GROUP_BALANCER_COOPERATIVE_STICKY", name)
+			return nil, fmt.Errorf("Consumer: groupBalancers: %q is not one of GROUP_BALANCER_RANGE, GROUP_BALANCER_ROUND_ROBIN, GROUP_BALANCER_COOPERATIVE_STICKY", name)
 		}
 		balancers = append(balancers, b)
 	}

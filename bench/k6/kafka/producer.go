@@ -93,12 +93,12 @@ func (c *producerConfig) options(env variables) ([]kgo.Opt, error) {
 		}
 		opts = append(opts, kgo.RequiredAcks(level), kgo.DisableIdempotentWrite())
 	default:
-		return nil, fmt.Errorf("Producer: requiredAcks %d is none of -1, 0, 1", acks)
+		return nil, fmt.Errorf("Producer: requiredAcks %d is not one of -1, 0, 1", acks)
 	}
 	codec, ok := map[string]kgo.CompressionCodec{"": kgo.NoCompression(), "gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(),
 		"lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression()}[c.Compression]
 	if !ok {
-		return nil, fmt.Errorf("Producer: compression %q is none of CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD", c.Compression)
+		return nil, fmt.Errorf("Producer: compression %q is not one of CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD", c.Compression)
 	}
 	opts = append(opts, kgo.ProducerBatchCompression(codec))
 	partitioner, err := c.partitioner()
@@ -131,7 +131,7 @@ func (c *producerConfig) partitioner() (kgo.Partitioner, error) {
 	case "balancer_roundrobin":
 		otherwise = kgo.RoundRobinPartitioner()
 	default:
-		return nil, fmt.Errorf("Producer: balancer %q is none of BALANCER_MURMUR2, BALANCER_ROUND_ROBIN", c.Balancer)
+		return nil, fmt.Errorf("Producer: balancer %q is not one of BALANCER_MURMUR2, BALANCER_ROUND_ROBIN", c.Balancer)
 	}
 	return &explicitPartitioner{otherwise}, nil
 }

@@ -87,11 +87,11 @@ export default async function () {
 
   check(null, {
     "no argument is an error": () => thrown(() => reader.consume()).includes("consume takes an object") && thrown(() => admin.createTopic()).includes("createTopic takes an object"),
-    "constants of what is not there are refused": () => thrown(() => new Producer({ brokers, balancer: BALANCER_CRC32 })).includes('balancer "balancer_crc32" is none of'),
+    "constants of what is not there are refused": () => thrown(() => new Producer({ brokers, balancer: BALANCER_CRC32 })).includes('balancer "balancer_crc32" is not one of'),
     "an algorithm may be named as its constant": () => thrown(() => new AdminClient({ brokers, sasl: { algorithm: "SASL_PLAIN", username: "u" } })) === "",
     "unknown keys are errors": () => thrown(() => new Producer({ brokers, topik: "x" })).includes('unknown field "topik"'),
     "functions are errors": () => thrown(() => new Producer({ brokers, balancer: () => 0 })).includes("functions cannot be configured"),
-    "acks are checked": () => thrown(() => new Producer({ brokers, requiredAcks: 2 })).includes("requiredAcks 2 is none of -1, 0, 1"),
+    "acks are checked": () => thrown(() => new Producer({ brokers, requiredAcks: 2 })).includes("requiredAcks 2 is not one of -1, 0, 1"),
     "brokers are needed": () => thrown(() => new Consumer({ topic: "x", brokers: [] })).includes("brokers is empty"),
     "messages need a topic": () => thrown(() => new Producer({ brokers }).produce({ messages: [{ value: "x" }] })).includes("names no topic"),
     "sizes are checked": () => thrown(() => producer.generate({ n: 1, size: 3 })).includes("size 3 is not in"),

@@ -61,17 +61,17 @@ var commonInert = [][2]string{
 	{"the scenario decides it", `
 		bootstrap.resolve.timeout.ms
 		bootstrap.servers`},
-	{"nothing reads it yet", `
+	{"it is not simulated", `
 		config.providers
 		interceptor.classes
 		metadata.cluster.check.enable`},
-	{"the simulator measures by itself", `
+	{"the simulator takes its own measurements", `
 		enable.metrics.push
 		metric.reporters
 		metrics.num.samples
 		metrics.recording.level
 		metrics.sample.window.ms`},
-	{"authentication is not spoken yet", `
+	{"authentication is not simulated", `
 		sasl.client.callback.handler.class
 		sasl.jaas.config
 		sasl.kerberos.kinit.cmd
@@ -121,7 +121,7 @@ var commonInert = [][2]string{
 		sasl.oauthbearer.token.endpoint.url
 		security.protocol
 		security.providers`},
-	{"TLS is not spoken yet", `
+	{"TLS is not simulated", `
 		ssl.cipher.suites
 		ssl.enabled.protocols
 		ssl.endpoint.identification.algorithm

@@ -77,7 +77,7 @@ var consumerTable = config.NewTable("consumer property", []config.Row[Consumer]{
 		allow.auto.create.topics`},
 	{"every checksum is checked", `
 		check.crcs`},
-	{"nothing reads it yet", `
+	{"it is not simulated", `
 		exclude.internal.topics
 		internal.throw.on.fetch.stable.offset.unsupported`},
 	{"the scenario makes keys and values", `

@@ -57,7 +57,7 @@ func TestProducerRules(t *testing.T) {
 		{"transactional.id=a", ""},
 		{"transactional.id=a enable.idempotence=false", `producer property enable.idempotence="false" must be true when transactional.id is set`},
 		{"transaction.two.phase.commit.enable=true",
-			`producer property "transaction.two.phase.commit.enable" is known to Kafka but without effect here: nobody else takes part in a transaction (KIP-939)`},
+			`producer property "transaction.two.phase.commit.enable" is known to Kafka but without effect here: two-phase commit (KIP-939) is not simulated`},
 		{"retries=1 retries=2", `producer property "retries" is given twice`},
 	} {
 		_, err := ParseProducer(overrides(test.overrides))

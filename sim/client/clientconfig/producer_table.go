@@ -64,14 +64,14 @@ var producerTable = config.NewTable("producer property", []config.Row[Producer]{
 		Doc: "The id that identifies a transactional producer across restarts; the scenario's transaction key gives each producer its own."},
 		Field: func(c *Producer) any { return &c.TransactionalID }},
 }, config.LevelRows(func(p *Producer) *record.Levels { return &p.CompressionLevels }), commonRows(func(p *Producer) *Common { return &p.Common }), config.InertRows[Producer]([][2]string{
-	{"a producer writes one topic and never forgets it", `
+	{"a simulated producer keeps the metadata of all its topics", `
 		metadata.max.idle.ms`},
-	{"nothing reads it yet", `
+	{"it is not simulated", `
 		buffer.memory.allocation.strategy
 		partitioner.rack.aware`},
 	{"the scenario makes keys and values", `
 		key.serializer
 		value.serializer`},
-	{"nobody else takes part in a transaction (KIP-939)", `
+	{"two-phase commit (KIP-939) is not simulated", `
 		transaction.two.phase.commit.enable`},
 }))
