@@ -76,7 +76,8 @@ func (c *Checker) Acked(name Partition, id BatchID, base int64, event uint64) {
 		b.listed, b.laterMin = true, maxOffset
 		p.ackedUnplaced = append(p.ackedUnplaced, i)
 	case !b.acksAll:
-		b.told = base
+		// DeleteRecords or retention may have passed it while its response was in flight.
+		b.told, b.expired = base, b.expired || base >= 0 && base+int64(b.count) <= p.logStart
 	}
 }
 
