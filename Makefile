@@ -14,6 +14,7 @@ RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 .PHONY: windtunnel-thresholds dist dist-test cross bench-cluster at-size
 .PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-console bench-packages bench-peers bench-kafka \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
+.PHONY: bench-release bench-growth bench-memory
 .PHONY: lint-nested apidiff compat compat-record upgrade
 
 help: ## this list
@@ -76,7 +77,7 @@ $(RELEASE_DIR)/brokerd:
 	$(GO) build -C $(RELEASE_DIR)/src -buildvcs=false -o .. ./cmd/...
 
 sim: build ## every shipped scenario, SEEDS seeds each
-	bin/simrun --runs $(SEEDS) --jobs 2 --quiet $(filter-out scenarios/billion.yaml scenarios/ten-million-singles.yaml,$(wildcard scenarios/*.yaml))
+	bin/simrun --runs $(SEEDS) --jobs 2 --quiet $(filter-out scenarios/billion%.yaml scenarios/ten-million-singles.yaml,$(wildcard scenarios/*.yaml))
 
 verify: build ## SCENARIO in two processes: do they do the same?
 	bin/simrun --verify --quiet $(SCENARIO)
@@ -113,6 +114,15 @@ bench-scale: ## 1/20 scale models beside the full runs of three capacity-bound s
 .PHONY: bench-recording
 bench-recording: ## CPU time with and without the recorder of causes, as a ratio, and the memory that it holds
 	$(GO) test -run '^$$' -bench Recording -benchtime 1x ./scenarios/runner
+
+bench-release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, twenty minutes; needs git history
+	$(GO) test -run '^$$' -bench '^BenchmarkAgainstRelease$$' -benchtime 1x -timeout 0 ./bench -release $(RELEASE_DIR)
+
+bench-growth: ## what ten times the partitions, brokers or topics add, and the cost of a scale model, two minutes
+	$(GO) test -run '^$$' -bench '^Benchmark(Growth|ScaleModel)$$' -benchtime 1x -timeout 0 ./bench
+
+bench-memory: ## peak memory of the longest runs against their limits, an hour
+	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 0 ./bench
 
 bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
 	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console

@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 }
 
 // simrun runs a scenario in a process of its own; it must pass.
-func simrun(b *testing.B, file string) *reports.Result {
+func simrun(b *testing.B, args ...string) *reports.Result {
 	b.Helper()
 	built.Do(func() {
 		dir, err := os.MkdirTemp("", "bench-")
@@ -51,7 +51,13 @@ func simrun(b *testing.B, file string) *reports.Result {
 	if built.err != nil {
 		b.Fatal(built.err)
 	}
-	cmd := exec.CommandContext(b.Context(), built.path, "--format", "json", file)
+	return runProgram(b, built.path, args...)
+}
+
+// runProgram runs one scenario with a build of simrun; it must pass.
+func runProgram(b *testing.B, program string, args ...string) *reports.Result {
+	b.Helper()
+	cmd := exec.CommandContext(b.Context(), program, append(args, "--format", "json")...)
 	cmd.Stderr = os.Stderr
 	line, err := cmd.Output()
 	var r reports.Result
@@ -76,8 +82,13 @@ func with(b *testing.B, name string, replace ...string) string {
 			b.Fatalf("%s.yaml does not say %q any more", name, replace[i])
 		}
 	}
-	file := filepath.Join(b.TempDir(), name+".yaml")
-	if err := os.WriteFile(file, []byte(strings.NewReplacer(replace...).Replace(string(text))), 0o644); err != nil {
+	return scenarioFile(b, strings.NewReplacer(replace...).Replace(string(text)))
+}
+
+func scenarioFile(b *testing.B, text string) string {
+	b.Helper()
+	file := filepath.Join(b.TempDir(), "scenario.yaml")
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		b.Fatal(err)
 	}
 	return file

@@ -48,11 +48,7 @@ func (l *loader) check(s *Scenario) {
 	l.step("program", func() *Error { return l.checkProgram(s) }, "topics", "workload")
 	l.step("expect", func() *Error { return l.checkExpect(s) }, "program", "cluster", "topics", "workload", "timeline", "duration")
 	if s.Settle == 0 {
-		longest := s.Cluster.Brokers.Settings.ReplicaLagTimeMaxMillis
-		for i := range s.Workload.Consumers {
-			longest = max(longest, s.Workload.Consumers[i].Settings.SessionTimeoutMillis)
-		}
-		s.Settle = 2 * time.Duration(longest) * time.Millisecond
+		s.Settle = s.DefaultSettle()
 	}
 	l.step("scale", func() *Error { return l.checkScale(s) }, "workload")
 	l.step("", func() *Error { return l.checkClaims(s) })

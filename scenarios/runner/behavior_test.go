@@ -122,7 +122,7 @@ func TestReportNamesWhatIsNotModelled(t *testing.T) {
 func TestWindtunnelKeepsItsThresholds(t *testing.T) {
 	names := []string{"smoke", "rolling-upgrade"}
 	if *allShipped {
-		names = slices.DeleteFunc(scenarios.Shipped(), func(name string) bool { return name == "billion" })
+		names = slices.DeleteFunc(scenarios.Shipped(), func(name string) bool { return strings.HasPrefix(name, "billion") })
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {

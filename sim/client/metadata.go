@@ -79,6 +79,9 @@ type metadata struct {
 	restUntil   clock.Instant // nothing is due before, unless wanted
 	updates     int64
 	version     int64 // rises with each change of leaders or brokers
+
+	placeOfID map[[16]byte]int // where topicByID has found topics
+	lastNamed int              // and topicByName the last one
 }
 
 func newMetadata(n *network, bootstrap []Address, topics []string) metadata {
@@ -129,18 +132,32 @@ func (m *metadata) find(id int32) int {
 
 // topicByID returns the place of the topic with that id, or -1.
 func (m *metadata) topicByID(id [16]byte) int {
+	if i, known := m.placeOfID[id]; known && m.topics[i].id == id {
+		return i
+	}
 	for i := range m.topics {
-		if m.topics[i].id == id {
-			return i
+		if m.topics[i].id != id {
+			continue
 		}
+		if len(m.topics) > fewTopics {
+			if m.placeOfID == nil {
+				m.placeOfID = map[[16]byte]int{}
+			}
+			m.placeOfID[id] = i
+		}
+		return i
 	}
 	return -1
 }
 
+// fewTopics are found faster one by one than in a map.
+const fewTopics = 8
+
 // topicByName returns the place of the topic with that name, or -1.
 func (m *metadata) topicByName(name string) int {
-	for i := range m.topics {
-		if m.topics[i].name == name {
+	for k := range m.topics { // responses name topics in the order of the requests
+		if i := (m.lastNamed + k) % len(m.topics); m.topics[i].name == name {
+			m.lastNamed = i
 			return i
 		}
 	}

@@ -206,10 +206,8 @@ func (n *network) byConn(c edge.ConnID) *peer {
 
 // find returns the peer with that id, or nil.
 func (n *network) find(id int32) *peer {
-	for i, known := range slices.Backward(n.ids) {
-		if known == id {
-			return n.peers[i]
-		}
+	if i := slices.Index(n.ids, id); i >= 0 {
+		return n.peers[i]
 	}
 	return nil
 }

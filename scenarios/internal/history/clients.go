@@ -144,13 +144,7 @@ func (h *History) addGroup(name string) *Group {
 	s := h.Scenario
 	g := &Group{Name: name, Number: int32(len(h.Groups)), Subscribed: make([]bool, len(h.Topics)), Presence: NewPresence(s, name, Origin)}
 	g.Earliest = true
-	for t := range h.Topics {
-		partitions := make([]GroupPartition, len(h.Topics[t].Partitions))
-		for p := range partitions {
-			partitions[p].owner.reader = noOwner
-		}
-		g.Partitions = append(g.Partitions, partitions)
-	}
+	g.Partitions = make([][]GroupPartition, len(h.Topics))
 	if !h.Real {
 		g.Unstable.Wait(Origin)
 	}
@@ -178,6 +172,7 @@ func (h *History) subscribe(g *Group, c *scenarios.Consumer) {
 	for t := range h.Topics {
 		if !g.Subscribed[t] && slices.Contains(c.Topics, h.Topics[t].Name) {
 			g.Subscribed[t] = true
+			g.extend(int32(t), len(h.Topics[t].Partitions))
 			g.Unowned += h.Topics[t].Existing
 		}
 	}

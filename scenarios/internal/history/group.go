@@ -76,7 +76,23 @@ type owner struct {
 }
 
 // Partition is the group's progress in a partition.
-func (g *Group) Partition(p lin.Partition) *GroupPartition { return &g.Partitions[p.Topic][p.Index] }
+func (g *Group) Partition(p lin.Partition) *GroupPartition {
+	if int(p.Index) >= len(g.Partitions[p.Topic]) {
+		g.extend(p.Topic, int(p.Index)+1)
+	}
+	return &g.Partitions[p.Topic][p.Index]
+}
+
+// extend makes room for partitions of a topic. A group has none for the topics that it does not touch: there may be
+// thousands of both.
+func (g *Group) extend(topic int32, count int) {
+	list := slices.Grow(g.Partitions[topic], max(0, count-len(g.Partitions[topic])))
+	for len(list) < count {
+		list = append(list, GroupPartition{})
+		list[len(list)-1].owner.reader = noOwner
+	}
+	g.Partitions[topic] = list
+}
 
 // Key is the checkers' name for the group's state in a partition.
 func (g *Group) Key(p lin.Partition) lin.OffsetKey {

@@ -71,6 +71,8 @@ type History struct {
 	commits      commits
 	producerIDs  []int64 // the last one seen, by producer number
 	times        eventTimes
+
+	topicsByName map[string][]int32 // see TopicIndex
 }
 
 // Checkers are the checkers that a History feeds.

@@ -124,6 +124,9 @@ func (h *History) Diverged(at lin.Partition, offset int64) {
 	h.Checkers.Transactions.Truncated(at, offset)
 	h.Checkers.Shares.Truncated(at, offset)
 	for _, g := range h.Groups {
+		if len(g.Partitions[at.Topic]) == 0 {
+			continue
+		}
 		x := g.Partition(at)
 		lost := Offsets{max(offset, p.Preloaded.End), x.Frontier}
 		x.fates.truncate(lost, x.skips.within(lost))

@@ -48,9 +48,15 @@ func (h *History) linkRecreated(count int) {
 
 // TopicIndex is the index of the topic with a name and an id; -1 if it is none of the scenario's.
 func (h *History) TopicIndex(name string, id TopicID) int32 {
-	for t := range h.Topics {
-		if x := &h.Topics[t]; x.Name == name && (!x.Recreated() || x.ID == id) {
-			return int32(t)
+	if h.topicsByName == nil {
+		h.topicsByName = make(map[string][]int32, len(h.Topics))
+		for t := range h.Topics {
+			h.topicsByName[h.Topics[t].Name] = append(h.topicsByName[h.Topics[t].Name], int32(t))
+		}
+	}
+	for _, t := range h.topicsByName[name] {
+		if x := &h.Topics[t]; !x.Recreated() || x.ID == id {
+			return t
 		}
 	}
 	return -1

@@ -18,7 +18,9 @@ func (d *decision) reportAftermath() {
 		for p := range h.Topics[t].Partitions {
 			produce = max(produce, h.Topics[t].Partitions[p].Produce.Aftermath)
 			for _, g := range h.Groups {
-				fetch = max(fetch, g.Partitions[t][p].Fetch.Aftermath)
+				if g.Subscribed[t] {
+					fetch = max(fetch, g.Partitions[t][p].Fetch.Aftermath)
+				}
 			}
 		}
 	}

@@ -127,7 +127,8 @@ func (d *decision) reportPartition(t, p int) {
 	u.LongestSeconds, u.FromSeconds = longest(produce)
 	d.extendRTO(produce)
 	for _, g := range h.Groups {
-		if fetch := &g.Partitions[t][p].Fetch; g.Subscribed[t] {
+		if g.Subscribed[t] {
+			fetch := &g.Partitions[t][p].Fetch
 			d.extendRTO(fetch)
 			if length, from := longest(fetch); length > u.FetchLongestSeconds {
 				u.FetchLongestSeconds, u.FetchFromSeconds = length, from

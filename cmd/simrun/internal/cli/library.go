@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"text/tabwriter"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
+	"github.com/windtunnel/windtunnel/internal/memory"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
 )
@@ -13,7 +15,7 @@ func (a *App) validateCommand() *cobra.Command {
 	var quiet bool
 	cmd := &cobra.Command{
 		Use:   "validate FILE...",
-		Short: "Check scenario files without running them",
+		Short: "Check scenario files and estimate their CPU time and memory, without running them",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return errors.New("no scenario given; name files or built-in scenarios (simrun list)")
@@ -28,8 +30,9 @@ func (a *App) validateCommand() *cobra.Command {
 					a.status = exitInput
 					continue
 				}
-				if a.warnOfOverloads(one); !quiet {
-					a.print("%s: valid\n", name)
+				a.warnOfOverloads(one)
+				if a.warnOfMemory(one, memory.DefaultLimit()); !quiet {
+					a.print("%s: valid\n  %s\n", name, costText(estimate.Of(one.scenario)))
 				}
 			}
 			return nil

@@ -3,8 +3,13 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"math"
+	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
 	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/units"
 	"github.com/spf13/pflag"
 )
@@ -55,4 +60,53 @@ func (f *runFlags) limitMemory(jobs []job) {
 	for i := range jobs {
 		jobs[i].MaxMemory = limit
 	}
+}
+
+// warnOfMemory says before a run that it will probably be stopped at a limit; 0 is none.
+func (a *App) warnOfMemory(one loaded, limit int64) {
+	cost := estimate.Of(one.scenario)
+	if limit == 0 || cost.Memory <= limit {
+		return
+	}
+	cure := "use fewer partitions or clients"
+	if 2*cost.InFlight > cost.Memory {
+		cure = "most of it is records in flight, so lower the producers' count, vus, message_size or buffer.memory"
+	}
+	a.warn("%s: warning: a run needs about %s of memory and will stop at %s (--max-memory); %s\n",
+		one.name, roughBytes(cost.Memory), reports.BytesText(limit), cure)
+}
+
+// costText is the line that validate prints about a scenario.
+func costText(c estimate.Cost) string {
+	text := fmt.Sprintf("one run needs about %s of CPU time and %s of memory", roughTime(c.CPU), roughBytes(c.Memory))
+	if c.TempBytes >= 50e6 {
+		text += fmt.Sprintf(", and %s in a temporary file", roughBytes(c.TempBytes))
+	}
+	return text
+}
+
+// roughly keeps one digit of a positive number, or two if the first is a 1.
+func roughly(x float64) float64 {
+	unit := math.Pow(10, math.Floor(math.Log10(x/2)))
+	return math.Round(x/unit) * unit
+}
+
+func roughBytes(bytes int64) string {
+	value, unit := float64(bytes)/1e6, "MB"
+	if bytes >= 950e9 {
+		value, unit = value/1e6, "TB"
+	} else if bytes >= 950e6 {
+		value, unit = value/1e3, "GB"
+	}
+	return fmt.Sprintf("%.4g %s", roughly(value), unit)
+}
+
+func roughTime(d time.Duration) string {
+	value, unit := max(d.Seconds(), 1), "s"
+	if d >= 2*time.Hour {
+		value, unit = d.Hours(), "h"
+	} else if d >= 2*time.Minute {
+		value, unit = d.Minutes(), "min"
+	}
+	return fmt.Sprintf("%.0f %s", roughly(value), unit)
 }

@@ -24,6 +24,9 @@ func (a *App) run(files []string, f *runFlags) error {
 	case f.brokerd != "":
 		return errors.New("--brokerd needs --real")
 	}
+	for _, one := range all {
+		a.warnOfMemory(one, f.maxMemory.each(1))
+	}
 	jobs, err := jobsOf(all, f)
 	if err != nil {
 		return err

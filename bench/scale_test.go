@@ -1,0 +1,149 @@
+package bench
+
+import (
+	"flag"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+var release = flag.String("release", "", "the directory of the release's simrun, for BenchmarkAgainstRelease")
+
+const megabyte = 1e6
+
+const clusterOf = `cluster:
+  zones: [a, b, c]
+  controllers: { per_zone: 1 }
+  brokers: { count: %d, config: { min.insync.replicas: 2 } }
+`
+
+// production is 30 brokers, 3,000 partitions in 200 topics, 100 producers of 500 records of 1 kB a second each, and
+// 50 groups of three. It spells everything out, so that the release reads it too.
+func production(duration, timeline string) string {
+	var s strings.Builder
+	fmt.Fprintf(&s, "name: production\nduration: %s\n"+clusterOf+"topics:\n", duration, 30)
+	for t := range 200 {
+		fmt.Fprintf(&s, "  t%d: { partitions: 15, replication.factor: 3, config: { min.insync.replicas: 2 } }\n", t)
+	}
+	s.WriteString("workload:\n  producers:\n")
+	for p := range 100 {
+		fmt.Fprintf(&s, "    - { name: p%d, zone: %c, topic: t%d, executor: constant-arrival-rate, rate: 500/s, message_size: 1000B, "+
+			"keys: { distribution: uniform, cardinality: 10000 } }\n", p, 'a'+p%3, 2*p)
+	}
+	s.WriteString("  consumers:\n")
+	for g := range 50 {
+		fmt.Fprintf(&s, "    - { name: c%d, group: g%[1]d, count: 3, topic: [t%d, t%d, t%d, t%d], config: { auto.offset.reset: earliest } }\n",
+			g, 4*g, 4*g+1, 4*g+2, 4*g+3)
+	}
+	return s.String() + timeline
+}
+
+const productionOutage = "timeline: [{ at: 15s, for: 20s, fault: zone_outage, target: { zone: b } }]\n"
+
+// size is a cluster under a small, constant load on its first topic. Its other topics have one partition each.
+type size struct{ brokers, partitions, topics int }
+
+func (z size) scenario() string {
+	var s strings.Builder
+	fmt.Fprintf(&s, "name: growth\nduration: 60s\nsettle: 30s\n"+clusterOf, z.brokers)
+	fmt.Fprintf(&s, "topics:\n  t0: { partitions: %d, replication.factor: 3 }\n", z.partitions)
+	for t := 1; t < z.topics; t++ {
+		fmt.Fprintf(&s, "  t%d: { partitions: 1, replication.factor: 3 }\n", t)
+	}
+	return s.String() + `workload:
+  producers:
+    - name: p
+      count: 6
+      topic: t0
+      executor: constant-arrival-rate
+      rate: 200/s
+      message_size: 256B
+      keys: { distribution: uniform, cardinality: 100000 }
+      config: { max.in.flight.requests.per.connection: 1 }
+  consumers:
+    - { name: c, group: g, count: 6, topic: t0, config: { auto.offset.reset: earliest } }
+timeline: [{ at: 20s, for: 20s, fault: zone_outage, target: { zone: b } }]
+`
+}
+
+func reportCost(b *testing.B, r *reports.Result) {
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(r.CPUSeconds, "cpu-s")
+	b.ReportMetric(float64(r.PeakRSSBytes)/megabyte, "peak-MB")
+	b.ReportMetric(float64(r.TempFileBytes)/megabyte, "temp-MB")
+}
+
+// BenchmarkAgainstRelease runs a scenario with the release and then with this tree. Each has its own shipped scenarios.
+func BenchmarkAgainstRelease(b *testing.B) {
+	if *release == "" {
+		b.Skip("run make bench-release")
+	}
+	for _, c := range [][2]string{{"production-10s", scenarioFile(b, production("10s", ""))}, {"zone-failure", "zone-failure"}, {"billion", "billion"}} {
+		b.Run(c[0], func(b *testing.B) {
+			for b.Loop() {
+				before, now := runProgram(b, filepath.Join(*release, "simrun"), c[1]), simrun(b, c[1])
+				reportCost(b, now)
+				b.ReportMetric(now.CPUSeconds/before.CPUSeconds, "cpu/release")
+				b.ReportMetric(float64(now.PeakRSSBytes)/float64(before.PeakRSSBytes), "peak/release")
+			}
+		})
+	}
+}
+
+// BenchmarkGrowth adds partitions, brokers or topics to a small cluster, and then ten times as many. A ratio of 10
+// means that cost grows in proportion.
+func BenchmarkGrowth(b *testing.B) {
+	small := size{brokers: 6, partitions: 24, topics: 1}
+	base := simrun(b, scenarioFile(b, small.scenario()))
+	for _, c := range []struct {
+		name string
+		add  size
+	}{{"partitions", size{partitions: 997}}, {"brokers", size{brokers: 27}}, {"topics", size{topics: 900}}} {
+		b.Run(c.name, func(b *testing.B) {
+			grown := func(times int) *reports.Result {
+				z := size{small.brokers + times*c.add.brokers, small.partitions + times*c.add.partitions, small.topics + times*c.add.topics}
+				return simrun(b, scenarioFile(b, z.scenario()))
+			}
+			for b.Loop() {
+				once, tenfold := grown(1), grown(10)
+				reportCost(b, tenfold)
+				b.ReportMetric((tenfold.CPUSeconds-base.CPUSeconds)/(once.CPUSeconds-base.CPUSeconds), "added-cpu-ratio")
+				b.ReportMetric(float64(tenfold.PeakRSSBytes-base.PeakRSSBytes)/float64(once.PeakRSSBytes-base.PeakRSSBytes), "added-peak-ratio")
+			}
+		})
+	}
+}
+
+// BenchmarkScaleModel is a minute of the production shape through a zone outage, at a fiftieth of its load.
+func BenchmarkScaleModel(b *testing.B) {
+	for b.Loop() {
+		reportCost(b, simrun(b, scenarioFile(b, production("60s", productionOutage)), "--scale", "1/50"))
+	}
+}
+
+// BenchmarkPeak fails if a long run takes more memory or temporary space than its limit.
+func BenchmarkPeak(b *testing.B) {
+	measure := func(name string, peakMax, tempMax float64, args ...string) (peak float64) {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				r := simrun(b, args...)
+				reportCost(b, r)
+				if peak = float64(r.PeakRSSBytes); peak > peakMax || float64(r.TempFileBytes) > tempMax {
+					b.Errorf("the limits are %.0f MB of memory and %.0f MB of temporary files", peakMax/megabyte, tempMax/megabyte)
+				}
+			}
+		})
+		return peak
+	}
+	const tempMax = 8000 * megabyte
+	once := measure("zone-failure", 400*megabyte, tempMax, "zone-failure")
+	if once == 0 { // not selected
+		once = 400 * megabyte
+	}
+	measure("zone-failure-2h", 1.25*once, tempMax, "zone-failure", "--set", "duration=2h")
+	measure("production-5m", 1500*megabyte, tempMax, scenarioFile(b, production("5m", "")))
+	measure("billion-zone-outage", 1000*megabyte, tempMax, "billion-zone-outage")
+}
