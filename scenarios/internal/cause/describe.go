@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
@@ -134,16 +135,18 @@ func (x *explainer) uncleanInterval() *reports.Setting {
 }
 
 func (x *explainer) describeCoordinator(p *recorder.Part, d description) description {
-	which := "group coordinator"
+	which, topic := "group coordinator", meta.OffsetsTopic
 	if p.Via&recorder.ViaTxnCoordinator != 0 {
-		which = "transaction coordinator"
+		which, topic = "transaction coordinator", meta.TransactionsTopic
 	} else if p.Via&recorder.ViaShareCoordinator != 0 {
-		which = "share coordinator"
+		which, topic = "share coordinator", meta.ShareStateTopic
 	}
 	d.label = which + ": " + d.label
 	switch d.kind {
-	case reports.CauseFencing, reports.CauseElection, reports.CauseISRShrink, reports.CauseMinISR, reports.CauseLogRecovery, reports.CauseCoordinator:
+	case reports.CauseFencing, reports.CauseElection, reports.CauseISRShrink, reports.CauseMinISR, reports.CauseLogRecovery:
 		d.kind = reports.CauseCoordinator
+		return d.after("The " + which + " was not available, because its partition of " + topic + " could not take writes.")
+	case reports.CauseCoordinator:
 		return d.after("The " + which + " was not available.")
 	}
 	return d.after("The application waited for its " + which + ".")
@@ -296,10 +299,12 @@ func (x *explainer) usersText(w recorder.Wait) string {
 	if shares == nil || len(shares.Amounts) == 0 {
 		return ""
 	}
-	amounts, total := map[string]int64{}, int64(0)
+	amounts, total, replicated := map[string]int64{}, int64(0), int64(0)
 	for user, amount := range shares.Amounts {
 		amounts[x.userName(user, w)] += amount
-		total += amount
+		if total += amount; user.Topic == "" && x.Hosts[user.From].Role.IsNode() && x.Hosts[user.To].Role.IsNode() {
+			replicated += amount
+		}
 	}
 	names := slices.SortedFunc(maps.Keys(amounts), func(a, b string) int { return cmp.Or(cmp.Compare(amounts[b], amounts[a]), cmp.Compare(a, b)) })
 	var list []string
@@ -308,7 +313,24 @@ func (x *explainer) usersText(w recorder.Wait) string {
 			list = append(list, fmt.Sprintf("%s (%.0f%%)", name, 100*share))
 		}
 	}
-	return " The load came from " + strings.Join(list, " and ") + "."
+	text := " The load came from " + strings.Join(list, " and ") + "."
+	if resource.Kind == recorder.LinkFull && 2*replicated > total {
+		text += x.largestProducerText()
+	}
+	return text
+}
+
+// largestProducerText names whose records most of the replication carried; "" if all came from one producer.
+func (x *explainer) largestProducerText() string {
+	producers, total := x.History.ProducersNamed(""), int64(0)
+	for _, p := range producers {
+		total += p.Bytes.Total()
+	}
+	if len(producers) < 2 || total == 0 {
+		return ""
+	}
+	largest := slices.MaxFunc(producers, func(a, b *history.Clients) int { return cmp.Compare(a.Bytes.Total(), b.Bytes.Total()) })
+	return fmt.Sprintf(" Producer %s wrote %.0f%% of all bytes in the run.", largest.Name, 100*float64(largest.Bytes.Total())/float64(total))
 }
 
 func (x *explainer) userName(u recorder.User, w recorder.Wait) string {

@@ -99,13 +99,17 @@ func (x *explainer) rank(c *reports.Cause) int {
 }
 
 // add records the cause of some symptoms. It is folded into an earlier cause of the same kind and setting, unless
-// each explains a failure of its own at another time.
+// it happened at another time and explains a failure of its own or a longer stall.
 func (x *explainer) add(c reports.Cause, symptoms ...reports.Symptom) {
 	c.Explains = symptoms
 	for i := range x.causes {
 		old := &x.causes[i]
 		apart := c.FromSeconds > old.ToSeconds || old.FromSeconds > c.ToSeconds
-		if old.Kind != c.Kind || pathOf(old) != pathOf(&c) || c.Fails() && apart || c.Kind == reports.CauseUnknown && c.Text != old.Text && (c.Fails() || old.Fails()) {
+		longer := symptoms[0].Kind == reports.SymptomStall && c.ToSeconds-c.FromSeconds > old.ToSeconds-old.FromSeconds
+		if old.Kind != c.Kind || pathOf(old) != pathOf(&c) || apart && (c.Fails() || longer) {
+			continue
+		}
+		if c.Kind == reports.CauseUnknown && c.Text != old.Text && (c.Fails() || old.Fails()) {
 			continue
 		}
 		if symptoms[0].Kind != reports.SymptomStall || !explains(old, reports.SymptomHalt) { // a halt is not counted again for its stalls

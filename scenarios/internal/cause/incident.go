@@ -229,7 +229,11 @@ func (x *explainer) explainStalls() {
 			c = &class{worst: in}
 			byWait[key], classes = c, append(classes, c)
 		}
-		if c.count++; in.length > c.worst.length+c.worst.length/10 { // a produce stall says more than the fetch stall behind it
+		margin := time.Duration(0)
+		if in.group != "" && c.worst.group == "" { // a produce stall says more than the fetch stall behind it
+			margin = c.worst.length / 10
+		}
+		if c.count++; in.length > c.worst.length+margin {
 			c.worst = in
 		}
 		if len(c.symptoms) < symptomsMax {

@@ -172,11 +172,32 @@ func (x *explainer) ofEndToEndLatency(m *miss) []reports.Cause {
 // ofLag explains why a group, or any group, fell behind: by what its oldest unread records waited for.
 func (x *explainer) ofLag(group string, phases []phase.Phase) []reports.Cause {
 	in := x.lagIncident(x.groups(group), phases)
+	if in == nil || in.length < history.StallMin {
+		if burst := x.ofBurst(phases); len(burst) > 0 {
+			return burst
+		}
+	}
 	if in == nil {
 		return nil
 	}
 	in.headline = fmt.Sprintf("Group %s fell %s behind.", in.group, lengthText(in.length))
 	return []reports.Cause{x.causeOf(in)}
+}
+
+// ofBurst explains a lag that lasted a moment by the produce stall whose records all arrived at once.
+func (x *explainer) ofBurst(phases []phase.Phase) []reports.Cause {
+	causes := x.ofLongest(x.produceStalls(), func(s *stall) (history.Span, time.Duration) {
+		for _, span := range s.Spans.Long {
+			if slices.Contains(phases, x.History.Faults.PhaseOf(span.To)) {
+				return span, span.Length()
+			}
+		}
+		return history.Span{}, 0
+	})
+	for i := range causes {
+		causes[i].Text += " The records that had piled up then arrived all at once."
+	}
+	return causes
 }
 
 func (x *explainer) lagIncident(groups []*history.Group, phases []phase.Phase) *incident {

@@ -223,6 +223,9 @@ func (d *diagnosis) ofFetch(g *history.Group, at lin.Partition) sample {
 	if w := first(failure, d.ofConsumer(g, id, c, own, l)); !s.found() || blocks(w) {
 		s.Wait = w
 	}
+	if s.Via&ViaTransaction != 0 && d.transactions[key].host != NoHost {
+		s.client = d.transactions[key].host // the wait is that of the transaction's producer
+	}
 	return s
 }
 
