@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,8 @@ type node struct {
 }
 
 // newCluster configures nodes and formats Kafka's directories. Both systems get the same
-// properties: their defaults, but for two delays that would only lengthen the benchmark.
+// properties: their defaults, but for two delays that would only lengthen the benchmark, and
+// for the time to register, which three JVMs that start together on two cores can exceed.
 func newCluster(s system, dir string, size int) (*cluster, error) {
 	addresses, err := freeAddresses(3 * size)
 	if err != nil {
@@ -80,6 +82,7 @@ log.dirs=%s
 offsets.topic.replication.factor=%d
 group.initial.rebalance.delay.ms=0
 log.segment.delete.delay.ms=100
+initial.broker.registration.timeout.ms=600000
 `, i+1, strings.Join(voters, ","), addresses[i], addresses[size+i], base, size)
 		if err := os.WriteFile(n.properties, []byte(text), 0o644); err != nil {
 			return nil, err
@@ -161,11 +164,20 @@ func (c *cluster) checkRunning() error {
 		select {
 		case <-n.exited:
 			log, err := os.ReadFile(n.properties + ".log")
-			return errors.Join(err, fmt.Errorf("a node has exited; its log ends with\n%s", log[max(0, len(log)-logTailBytes):]))
+			return errors.Join(err, fmt.Errorf("a node has exited; its log has\n%s", failureIn(log)))
 		default:
 		}
 	}
 	return nil
+}
+
+// failureIn returns a log's last error, or its end. Kafka logs pages of shutdown after the cause.
+func failureIn(log []byte) []byte {
+	from := bytes.LastIndex(log, []byte(" ERROR "))
+	if from < 0 {
+		from = max(0, len(log)-logTailBytes)
+	}
+	return log[from:min(len(log), from+logTailBytes)]
 }
 
 func (c *cluster) client(more ...kgo.Opt) (*kgo.Client, error) {
