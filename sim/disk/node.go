@@ -230,7 +230,8 @@ func (d *Disk) syncDir(dir *node, upTo uint64) {
 	dir.refs++
 	// From the newest change back. The other directories' changes are looked at only behind such a rename.
 	needed, need := d.needed[:0], d.need[:0]
-	own := len(dir.unstable) - 1
+	own, _ := slices.BinarySearch(dir.unstable, upTo+1)
+	own-- // the newest that the sync covers
 	for i := len(d.journal) - 1; i >= d.journalHead && (own >= 0 || len(need) > 0); i-- {
 		if len(need) == 0 {
 			i, _ = slices.BinarySearchFunc(d.journal, dir.unstable[own], func(op metaOp, seq uint64) int { return cmp.Compare(op.seq, seq) })
