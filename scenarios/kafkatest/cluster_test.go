@@ -247,7 +247,7 @@ func TestMistakes(t *testing.T) {
 		`did you mean "orders"`:              use(func(c *kafkatest.Cluster) { c.KillLeader("order", 0) }),
 		"0 to 2":                             use(func(c *kafkatest.Cluster) { c.KillLeader("orders", 3) }),
 		"broker-4":                           use(func(c *kafkatest.Cluster) { c.Pause(kafkatest.Broker(4)) }),
-		"aimed at nodes":                     use(func(c *kafkatest.Cluster) { c.Kill(kafkatest.Clients) }),
+		"only clients":                       use(func(c *kafkatest.Cluster) { c.Kill(kafkatest.Clients) }),
 		"coordinator_of nobody":              use(func(c *kafkatest.Cluster) { c.Kill(kafkatest.CoordinatorOf("nobody")) }),
 		`no topic "order"`:                   use(func(c *kafkatest.Cluster) { c.Records("order") }),
 		"no partition orders/-1":             use(func(c *kafkatest.Cluster) { c.Leader("orders", -1) }),
