@@ -107,7 +107,7 @@ func (h *History) ReaderName(reader int32) string {
 	if int(reader) < len(h.Readers) {
 		return h.Readers[reader].Name
 	}
-	return "the auditor"
+	return "the final read"
 }
 
 // Group is the group of a name; nil if the scenario has none.
