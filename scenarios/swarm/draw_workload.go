@@ -300,6 +300,8 @@ func (d *drawer) share(c scenarios.Consumer) {
 	} else {
 		set(kv, "share.acquire.mode", "record_limit")
 		set(kv, "fetch.max.wait.ms", "50") // one leader at a time is waited for
+		// While the member waits on a connection that a NAT has dropped, the NAT would drop the other one, for ever.
+		d.s.Cluster.Network.IdleTimeout = 0
 	}
 	property(d, kv, "max.poll.records", "20", "200")
 	property(d, kv, "max.partition.fetch.bytes", "10000", "60000")
