@@ -26,7 +26,7 @@ const (
 type Archive struct {
 	packer Packer
 	spill  spillFile
-	disks  int64 // that share it
+	disks  int64 // that have a share of plainBytesMax
 
 	// The limits, which tests lower.
 	plainBytesMax    int64

@@ -119,6 +119,7 @@ type Disk struct {
 	needed     []int         // of syncDir: which changes of the journal
 	need       []entryChange // and what they change
 	generators func(path string) Generator
+	hasShare   bool // it counts among the disks of its archive
 }
 
 // New returns an empty disk. Everything it ever chooses follows from the seed.
@@ -139,7 +140,6 @@ func New(cfg Config, seed uint64) *Disk {
 // use too: what lies idle in it is then bounded once, not once for each disk.
 func (d *Disk) Share(a *Archive, pool *edge.Pool) {
 	d.archive, d.pool = a, pool
-	a.disks++
 }
 
 // Stats returns the counters.

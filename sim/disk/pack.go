@@ -25,6 +25,8 @@ const (
 	// plainBytesMax is how much the disks of a simulation hold before they pack, counting what
 	// replicas share once for each. A small simulation is not worth the time.
 	plainBytesMax = 128 << 20
+	// shareFromBytes is the size from which a disk gets a share of that. A controller's usually stays below.
+	shareFromBytes = 512 << 10
 	// A block has about smallBlockBytes of packed items in the first largeFileBytes of a file and
 	// largeBlockBytes behind them: every file has an open block in memory, and every block an extent.
 	smallBlockBytes = 8 << 10
@@ -39,6 +41,10 @@ const (
 // packs reports whether a write of a length at an offset is packed. Checkpoints and other small
 // files are not.
 func (d *Disk) packs(off int64, length int) bool {
+	if !d.hasShare && d.used >= shareFromBytes {
+		d.hasShare = true
+		d.archive.disks++
+	}
 	return d.used*d.archive.disks >= d.archive.plainBytesMax && (off > 0 || length > largeWrite)
 }
 
