@@ -38,6 +38,7 @@ func TestAFailureIsReplayedFromItsFile(t *testing.T) {
 	got, status := simrun(t, command[1:])
 	for _, r := range []*reports.Result{&got, j.Result} { // what tells the runs apart
 		r.File, r.Replay, r.Build, r.CPUSeconds, r.PeakRSSBytes = "", "", "", 0, 0
+		r.SetSweeps("FILE")
 	}
 	if diff := cmp.Diff(decoded(t, encoded(t, j.Result)), got, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("the replay differs (-swarm +simrun):\n%s", diff)
