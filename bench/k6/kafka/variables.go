@@ -22,7 +22,7 @@ func (v variables) apply(c *connection) (err error) {
 		scheme, address, hasScheme := strings.Cut(url, "://")
 		switch scheme = strings.ToLower(scheme); {
 		case strings.Contains(url, "@"), hasScheme && scheme != "kafka" && scheme != "kafka+ssl":
-			return errors.New("KAFKA_URL must be kafka+ssl://host:port,... or, without TLS, kafka://host:port,...")
+			return errors.New("KAFKA_URL must be a comma-separated list of kafka+ssl://host:port or, without TLS, of kafka://host:port")
 		case !hasScheme:
 			address = url
 		case i > 0 && secure != (scheme == "kafka+ssl"):
