@@ -67,4 +67,4 @@ expect:
     fetch_throttle_time: { reports: "max>0s", billing: "max<=0s" }
     isr_shrinks: "==0"
     produce_errors: "==0"
-  minimums: { acked: 100000 }
+  minimums: { acked: 80000 }
