@@ -91,7 +91,8 @@ func BenchmarkAllocations(b *testing.B) {
 func TestSteadyStateAllocatesNothing(t *testing.T) {
 	for _, shape := range shapes {
 		t.Run(shape.name, func(t *testing.T) {
-			if n := allocationsPerEvent(t, shape.scenario, shape.allocations/5); n > 0.03 {
+			n := allocationsPerEvent(t, shape.scenario, shape.allocations/5)
+			if t.Logf("%.4f allocations for an event", n); n > 0.03 {
 				t.Errorf("%.3f allocations for an event; go test -memprofilerate 1 -memprofile says whose", n)
 			}
 		})

@@ -210,7 +210,7 @@ func (d *Disk) makeStable(op *metaOp) {
 func (d *Disk) forgetMeta(op *metaOp) {
 	for _, c := range op.changes[:op.n] {
 		switch i, found := slices.BinarySearch(c.dir.unstable, op.seq); {
-		case found && i == 0 && len(c.dir.unstable) > 1:
+		case found && i == 0 && len(c.dir.unstable) > 256: // a short list is moved instead, and keeps its capacity
 			c.dir.unstable = c.dir.unstable[1:]
 		case found:
 			c.dir.unstable = slices.Delete(c.dir.unstable, i, i+1)
