@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -224,14 +225,18 @@ func simrun(t *testing.T, args ...string) ended {
 	return ended{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
 }
 
-// want checks an exit status and pieces of text in both streams together.
+// lineContinuation breaks a printed command. Where it falls depends on the length of a temporary directory's name.
+var lineContinuation = regexp.MustCompile(` \\\n +`)
+
+// want checks an exit status and pieces of text in both streams together, with commands on one line.
 func (e ended) want(t *testing.T, status int, pieces ...string) {
 	t.Helper()
 	if e.status != status {
 		t.Errorf("exit status %d, want %d", e.status, status)
 	}
+	text := lineContinuation.ReplaceAllString(e.stdout+e.stderr, " ")
 	for _, piece := range pieces {
-		if !strings.Contains(e.stdout+e.stderr, piece) {
+		if !strings.Contains(text, piece) {
 			t.Errorf("missing: %s", piece)
 		}
 	}
