@@ -24,6 +24,8 @@ const (
 	partitions  = 100
 	clients     = 4          // producers, and as many consumers in one group
 	flatOut     = 10_000_000 // as producerRate: as many records as are acknowledged
+	// warmupRound is the longest round of the warm-up. Each prints its cost, which shows when a JVM has stopped compiling.
+	warmupRound = 20 * time.Second
 )
 
 // workload is one replicated load.
@@ -107,19 +109,22 @@ func (o *options) startAndWarmUp(ctx context.Context, c *cluster) error {
 	if err := c.start(ctx); err != nil {
 		return err
 	}
-	each := time.Second
+	total := 2 * time.Second
 	if c.classpath != "" {
-		each = max(each, o.jvmWarmup/2)
+		total = max(total, o.jvmWarmup)
 	}
-	for _, w := range []workload{workloads[0], workloads[1]} {
-		progress("warming %s up with %s for %v", c.name, w.name, each)
-		target, err := newMeter(c)
+	each := min(total/2, warmupRound)
+	for round := range int(total / each) {
+		w := workloads[round%2]
+		m, err := newMeter(c)
 		if err != nil {
 			return err
 		}
-		if _, err := (&load.Run{Workload: w.file(0, each), Target: target, Repeat: 1}).Do(ctx); err != nil {
+		_, err = (&load.Run{Workload: w.file(0, each), Target: m, Repeat: 1}).Do(ctx)
+		if m.finish(); err != nil {
 			return fmt.Errorf("warm %s up: %w", c.name, err)
 		}
+		progress("warming %s up with %s: %.0f µs of CPU for a record", c.name, w.name, m.used.cpuSeconds*1e6/float64(max(1, m.records)))
 	}
 	return nil
 }

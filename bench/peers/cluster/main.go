@@ -47,7 +47,7 @@ func main() {
 	f.DurationVar(&o.duration, "duration", 5*time.Second, "measured time of a run")
 	f.DurationVar(&o.warmup, "warmup", 2*time.Second, "time before it, whose latencies do not count")
 	f.DurationVar(&o.pause, "pause", time.Second, "time between two runs")
-	f.DurationVar(&o.jvmWarmup, "jvm-warmup", 50*time.Second, "unmeasured load for Kafka, so that its JVMs have compiled their hot code")
+	f.DurationVar(&o.jvmWarmup, "jvm-warmup", 5*time.Minute, "unmeasured load for Kafka, so that its JVMs have compiled their hot code")
 	f.IntVar(&o.backlogMiB, "backlog-mib", 256, "what the catch-up reader reads")
 	f.IntVar(&o.partitions, "restart-partitions", 10_000, "partitions of the node that restarts")
 	f.IntVar(&o.touchGiB, "touch-gib", 4, "page cache to use once first: a virtual machine's first use of a page is slow")
