@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/windtunnel/windtunnel/internal/uplot"
 )
@@ -100,6 +101,18 @@ type pageView struct {
 type tile struct {
 	Name, Value, Note string
 	Bad               bool
+}
+
+// NoteParts splits the note after each underscore or dot between two letters. A tile is too narrow for a name such as
+// NETWORK_EXCEPTION or request.timeout.ms, and the page lets it wrap at these places.
+func (t tile) NoteParts() (parts []string) {
+	start := 0
+	for i := 1; i < len(t.Note)-1; i++ {
+		if (t.Note[i] == '_' || t.Note[i] == '.') && unicode.IsLetter(rune(t.Note[i-1])) && unicode.IsLetter(rune(t.Note[i+1])) {
+			parts, start = append(parts, t.Note[start:i+1]), i+1
+		}
+	}
+	return append(parts, t.Note[start:])
 }
 
 type markedRow struct{ Class, Sign, Word, Name, Why string }

@@ -35,6 +35,17 @@ func ours(s string) string {
 	return s
 }
 
+// Goal: a long name in a narrow tile wraps between its words, and figures stay whole.
+func TestTileWrapsNamesAtTheirSeparators(t *testing.T) {
+	for name, want := range map[string]string{"NETWORK_EXCEPTION": "NETWORK_<wbr>EXCEPTION", "request.timeout.ms": "request.<wbr>timeout.<wbr>ms"} {
+		r := failed()
+		r.Unavailability = []Unavailability{{Partition: "orders-2", LongestSeconds: 25, FromSeconds: 20.2, HeldUpBy: name}}
+		if want = "<i>no writes to orders-2 from 0m20.2s, delayed by " + want + "</i>"; !strings.Contains(mustHTML(t, r), want) {
+			t.Errorf("the page lacks %s", want)
+		}
+	}
+}
+
 func TestHTMLHasEverything(t *testing.T) {
 	s := mustHTML(t, failed())
 	for _, want := range []string{"FAIL", "zone-failure", "0xdeadbeefcafe", "--seed 0xdeadbeefcafe", "no_lost_acks", "violated",
