@@ -181,14 +181,19 @@ func (s *Scenario) ReplayedThroughput(p *Producer) (mean Throughput, pass time.D
 	return mean, time.Duration(min(seconds/float64(max(1, s.Modelled.Scale)), forEver.Seconds()) * float64(time.Second))
 }
 
-// replayWarnings names each trace that ends long before its producer's time is over.
+// replayWarnings names each trace that ends long before its producer's time is over, or long after.
 func (s *Scenario) replayWarnings() (texts []string) {
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		if p.Executor != ExecutorReplay || p.Loop {
+		if p.Executor != ExecutorReplay {
 			continue
 		}
-		if _, pass := s.ReplayedThroughput(p); pass < (s.LoadEnd(p)-p.StartAt)*9/10 {
+		_, pass := s.ReplayedThroughput(p)
+		switch sending := s.LoadEnd(p) - p.StartAt; {
+		case sending < pass/10*9:
+			texts = append(texts, fmt.Sprintf("The trace of %s takes %s, and only the first %s of that are replayed. Raise duration or speed to replay all of it.",
+				p.Name, pass.Round(time.Millisecond), sending))
+		case pass < sending*9/10 && !p.Loop:
 			texts = append(texts, fmt.Sprintf("The trace of %s ends at %s, and the scenario at %s. Set loop: true to keep up the load.",
 				p.Name, (p.StartAt+pass).Round(time.Millisecond), s.Duration))
 		}

@@ -26,6 +26,7 @@ type model struct {
 	replays      []replay
 	consumers    []consumer
 	description  string
+	schedule     schedule
 	timeline     []string
 	// guessed and omitted are the notes at the top of the file.
 	guessed, omitted []string

@@ -95,10 +95,9 @@ func (m *model) addControllers(zoneOf map[int32]string) {
 	}
 }
 
-// The outage in the timeline.
-const outageTimes = "at: 30s, for: 1m"
-
 func (m *model) addTimeline(outage Outage) {
+	m.schedule = m.chooseSchedule()
+	outageTimes := "at: " + durationText(m.schedule.outageAt) + ", for: 1m"
 	var zones, failing []string
 	for _, rack := range outage.Zones {
 		if zone := m.zoneOfRack[rack]; zone != "" { // else it is down already

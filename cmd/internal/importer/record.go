@@ -31,6 +31,8 @@ type Recorder struct {
 	topics     []traffic.Topic
 	incomplete []string
 	moved      int64 // records whose timestamps were outside the range
+	// recordsByMinute counts records by the start of their minute, from From.
+	recordsByMinute map[time.Duration]int64
 
 	mu          sync.Mutex
 	compression map[string]*compression // by topic
@@ -85,7 +87,7 @@ func (c *Cluster) Record(ctx context.Context, client *kgo.Client, r *Recorder, o
 	case err != nil:
 		return err
 	case trace.Records == 0 && len(r.incomplete) > 0:
-		return fmt.Errorf("no record could be read of %s; --record needs the right Read on the topics", nameList(r.incomplete))
+		return fmt.Errorf("no record could be read of %s; --record needs Read permission on the topics", nameList(r.incomplete))
 	case trace.Records == 0:
 		return fmt.Errorf("no record has a timestamp from %s to %s; choose another range with --since and --until", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339))
 	}
@@ -184,6 +186,7 @@ type summarizer struct {
 }
 
 func newSummarizer(m *model, r *Recorder, b *traffic.Builder) *summarizer {
+	r.recordsByMinute = map[time.Duration]int64{}
 	s := &summarizer{recorder: r, builder: b, topics: map[string]*topic{}, seed: maphash.MakeSeed()}
 	for _, t := range m.topicList {
 		s.topics[t.name] = t
@@ -200,6 +203,7 @@ func (s *summarizer) add(record *kgo.Record) error {
 	if millis != record.Timestamp.UnixMilli() {
 		r.moved++
 	}
+	r.recordsByMinute[(time.Duration(millis-r.From.UnixMilli())*time.Millisecond).Truncate(time.Minute)]++
 	size := len(record.Value) + max(len(record.Key)-simulatedKeyBytes, 0)
 	for _, header := range record.Headers {
 		size += len(header.Key) + len(header.Value)

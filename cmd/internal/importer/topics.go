@@ -75,7 +75,7 @@ func (m *model) addTopics() {
 			example.replicas = append(example.replicas, brokers)
 		}
 		m.topicList = append(m.topicList, example)
-		m.guess("The cluster has no topic that this user may see, so the topic example stands in.")
+		m.guess("The cluster has no topic that this user may see, so the scenario has a placeholder topic named example.")
 	}
 	slices.SortFunc(m.topicList, func(a, b *topic) int { return strings.Compare(a.name, b.name) })
 	m.omit("Topics whose names a scenario reserves", reserved)

@@ -86,13 +86,13 @@ func (m *model) yaml() []byte {
 	w := &writer{}
 	load := fmt.Sprintf("The load was sampled for %s.", m.after.At.Sub(m.before.At).Round(100*time.Millisecond))
 	if r := m.recording; r != nil {
-		load = fmt.Sprintf("The trace has %s from %s.", r.To.Sub(r.From).Round(100*time.Millisecond), r.From.UTC().Format("2006-01-02 15:04:05 UTC"))
+		load = fmt.Sprintf("The trace covers %s from %s.", r.To.Sub(r.From).Round(100*time.Millisecond), r.From.UTC().Format("2006-01-02 15:04:05 UTC"))
 	}
 	w.line("# Written by simrun import on %s. %s", m.after.At.UTC().Format("2006-01-02 15:04 UTC"), load)
 	m.guess("The network and the disks have the simulator's defaults, since Kafka does not report them. Set cluster.network and cluster.disks to yours.")
 	w.notes("Guessed", m.guessed)
 	w.notes("Left out", append(m.omitted, "Users, ACLs and quotas."))
-	w.line("\nname: my-cluster\ndescription: %s\nduration: 3m", m.description)
+	w.line("\nname: my-cluster\ndescription: %s\nduration: %s", m.description, durationText(m.schedule.duration))
 	m.writeCluster(w)
 	m.writeTopics(w)
 	m.writeWorkload(w)
