@@ -185,7 +185,7 @@ var flaws = []struct {
 			Want:    scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Second},
 			Reached: r.History.Faults.LastHeal().Add(2 * time.Second), Lapsed: clock.Never})
 	}, reports.Fail, "was after 2s"},
-	{"nothing was measured", `{ thresholds: { e2e_latency: ["p99<1h"] } }`, func(r *run) { r.History.EndToEnd = history.NewLatency() }, reports.Fail, "was nothing"},
+	{"nothing was measured", `{ thresholds: { e2e_latency: ["p99<1h"] } }`, func(r *run) { r.History.EndToEnd = history.NewLatency() }, reports.Fail, "had nothing to measure"},
 	{"porcupine alone finds it", "", func(r *run) {
 		e := r.History.Event()
 		r.History.Checkers.Windows[0].ReaderReset(1000, 0, e)

@@ -43,7 +43,7 @@ func (d *decision) reportMachines() {
 	if records, lost := h.PreloadedCounts(); records > 0 {
 		d.log.Lost += lost
 		d.result.History = &reports.History{Records: records, Delivered: h.Counts.PreloadedDelivered}
-		d.notChecked(fmt.Sprintf("records of history that no consumer read (%d records, %d deliveries): the final read starts behind them.",
+		d.notChecked(fmt.Sprintf("records of history that no consumer read (%d records, %d deliveries): the final read starts after them.",
 			records, h.Counts.PreloadedDelivered))
 	}
 }

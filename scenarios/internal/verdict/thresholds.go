@@ -42,6 +42,17 @@ func (d *decision) checkThresholds() {
 	}
 }
 
+// nothingMeasured is the value of Threshold.Measured when a period has no samples.
+const nothingMeasured = "nothing"
+
+// missedText is the reason that a missed threshold gives for the verdict.
+func missedText(t *reports.Threshold) string {
+	if t.Measured == nothingMeasured {
+		return fmt.Sprintf("%s (%s) had nothing to measure", t.Name, t.Phase)
+	}
+	return fmt.Sprintf("%s (%s) was %s", t.Name, t.Phase, t.Measured)
+}
+
 func (d *decision) threshold(a *scenarios.Assertion, period history.Period) reports.Threshold {
 	if a.Whole() {
 		period = history.Whole
@@ -49,7 +60,7 @@ func (d *decision) threshold(a *scenarios.Assertion, period history.Period) repo
 	t := reports.Threshold{Name: a.String(), Phase: string(period)}
 	v := d.Sampler.Measure(a, period, d.result)
 	if !v.Known {
-		t.Measured, t.Why, t.Undecided = "nothing", "there was nothing to measure in that period, so the threshold proves nothing", d.Partial
+		t.Measured, t.Why, t.Undecided = nothingMeasured, "there was nothing to measure in that period, so the threshold proves nothing", d.Partial
 		return t
 	}
 	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where
@@ -73,7 +84,7 @@ func (d *decision) recovery(r *metric.Recovery) reports.Threshold {
 	heal := d.History.Faults.LastHeal()
 	switch took := r.Took(heal); {
 	case d.Unhealed:
-		t.Measured, t.Undecided, t.Why = "nothing", true, "the run ended before the last fault had healed"
+		t.Measured, t.Undecided, t.Why = nothingMeasured, true, "the run ended before the last fault had healed"
 	case took >= 0:
 		t.Measured, t.Held = "after "+took.String(), took <= r.Want.Within
 		if r.Lapses > 0 {

@@ -153,7 +153,7 @@ func (d *decision) conclude() {
 	}
 	for _, t := range res.Thresholds {
 		if !t.Held && !t.Undecided {
-			d.fail(reports.ThresholdMissed, fmt.Sprintf("%s (%s) was %s", t.Name, t.Phase, t.Measured))
+			d.fail(reports.ThresholdMissed, missedText(&t))
 		}
 	}
 	if len(d.failures) == 0 && len(res.Anomalies) > 0 { // nothing that a client could see, yet
