@@ -328,7 +328,7 @@ func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
 func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
 	switch {
 	case e.Fail && e.ChangeIP:
-		return l.refuse(path+"/change_ip", "fail lasts and change_ip happens once: write two events")
+		return l.refuse(path+"/change_ip", "fail has a duration and change_ip happens once: write two events")
 	case !e.Fail && !e.ChangeIP:
 		return l.refuse(path, "dns does nothing: fail and change_ip are false")
 	case e.Fail != (e.For > 0):
@@ -453,7 +453,7 @@ func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
 	once := e.BitFlip > 0 || e.Truncate > 0 || e.Lose
 	switch {
 	case lasting && once:
-		return l.refuse(path, "latency, full and error last; bitflip, truncate and lose happen once: write two events")
+		return l.refuse(path, "latency, full and error have a duration; bitflip, truncate and lose happen once: write two events")
 	case !lasting && !once:
 		return l.refuse(path, "disk does nothing: every option is zero or false")
 	case lasting && e.For == 0:

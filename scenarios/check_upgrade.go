@@ -50,7 +50,7 @@ func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels
 	case order == 0:
 		return l.refuse(path+"/software", fmt.Sprintf("the nodes already run %s at that time", &now))
 	case (order < 0) != (e.Operator == "downgrade"):
-		return l.refuse(path+"/software", fmt.Sprintf("the nodes run %s at that time, so this is no %s", &now, e.Operator))
+		return l.refuse(path+"/software", fmt.Sprintf("the nodes run %s at that time; upgrade needs a newer release, and downgrade an older one", &now))
 	}
 	for _, level := range levels {
 		if why := config.Supports(e.Release.Features(), level); why != "" {

@@ -54,10 +54,10 @@ type Event struct {
 	Bump   time.Duration `key:"bump" default:"0s" min:"-720h" max:"720h" doc:"clock: moves the wall clock forward, or back if negative, permanently."`
 	Strobe time.Duration `key:"strobe" default:"0s" min:"0s" max:"720h" doc:"clock: makes the wall clock jump back and forth by this much during the fault."`
 	Period time.Duration `key:"period" default:"1s" min:"1ms" max:"1h" doc:"clock: how often it jumps."`
-	Drift  time.Duration `key:"drift" default:"0s" min:"-500ms" max:"500ms" doc:"clock: the wall clock and monotonic time gain this much each second, or lose it if negative. All time-outs of the node shorten or lengthen accordingly."`
+	Drift  time.Duration `key:"drift" default:"0s" min:"-500ms" max:"500ms" doc:"clock: the wall clock and monotonic time gain this much each second, or lose it if negative. All timeouts of the node shorten or lengthen accordingly."`
 
 	Fail     bool `key:"fail" default:"false" doc:"dns: the target's lookups get no response, and each fails after two attempts of 5s, during which a client does nothing else. Open connections and cached names are not affected."`
-	ChangeIP bool `key:"change_ip" default:"false" doc:"dns: the target gets a new IP address, also while it is down. restart, rolling_restart: each node returns with one. Packets to the old address vanish, and a process that has cached it (cluster.network.dns_cache) or was told it (advertised.listeners) keeps using it."`
+	ChangeIP bool `key:"change_ip" default:"false" doc:"dns: the target gets a new IP address, also while it is down. restart, rolling_restart: each node returns with one. Packets to the old address vanish, and a process that has cached it (cluster.network.dns_cache) or got it from metadata (advertised.listeners) keeps using it."`
 
 	CPU PPM `key:"cpu" min:"1%" max:"99.9%" doc:"stress: share of the target's CPU that other processes use. At 50% everything takes twice as long."`
 

@@ -169,7 +169,7 @@ var safetyClaims = []struct{ name, doc string }{
 	{"newest_kept", "Compacted topics: the newest record of each key stays readable, except for an expired tombstone."},
 	{"compaction_lags", "Compacted topics: no record is removed within min.compaction.lag.ms, and no tombstone within delete.retention.ms."},
 	{"no_resurrected_keys", "Compacted topics: a consumer that received a value also receives its tombstone, if it reads within delete.retention.ms."},
-	{"all_read", "By the end, every acknowledged record is delivered to every group that reads its topic. Starting at the latest offset, or retention, is no excuse. A read_committed group need not receive aborted records. A share group must also finish each record: accept it, reject it, or reach the delivery limit."},
+	{"all_read", "By the end, every acknowledged record is delivered to every group that reads its topic. Records that a group misses because it starts at the latest offset, or because of retention, violate it. A read_committed group need not receive aborted records. A share group must also finish each record: accept it, reject it, or reach the delivery limit."},
 }
 
 // parseAssertion reads "p99<20ms", "max <= 15s" and "==0".

@@ -31,7 +31,7 @@ type ProgramExpect struct {
 	Lost       string `key:"lost" default:"none" enum:"none|allowed" doc:"Records that were acknowledged to the program and are not in the log."`
 	Skipped    string `key:"skipped" default:"none" enum:"none|allowed" doc:"Records that one of its groups went past without fetching them."`
 	Duplicated string `key:"duplicated" default:"allowed" enum:"none|allowed" doc:"Records that it stored twice. They are reported either way."`
-	Reordered  string `key:"reordered" default:"allowed" enum:"none|allowed" doc:"Records that a retry stored behind later ones. They are reported either way."`
+	Reordered  string `key:"reordered" default:"allowed" enum:"none|allowed" doc:"Records that a retry stored after later ones. They are reported either way."`
 }
 
 // The names by which a target means the program: all of its instances, or one that is drawn from the seed.

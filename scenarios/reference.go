@@ -191,7 +191,7 @@ func writeVerbs(b *bytes.Buffer) {
 		if operator {
 			title, key = "Operator actions", "operator"
 		}
-		fmt.Fprintf(b, "\n## %s\n\n| `%s:` | `for` | `target` | further keys | meaning |\n| --- | --- | --- | --- | --- |\n", title, key)
+		fmt.Fprintf(b, "\n## %s\n\n| `%s:` | `for` | `target` | other keys | meaning |\n| --- | --- | --- | --- | --- |\n", title, key)
 		for _, v := range verbs {
 			if v.operator != operator {
 				continue
@@ -205,7 +205,7 @@ func writeVerbs(b *bytes.Buffer) {
 	}
 }
 
-var needNames = [...]string{"no", "may", "must"}
+var needNames = [...]string{"no", "optional", "required"}
 
 func writeExpectations(b *bytes.Buffer) {
 	b.WriteString("\n## Assertions\n\n`during_fault` and `thresholds` map a metric to one assertion or to a list: `[\"p99<20ms\", \"max<=1s\"]`.\n" +

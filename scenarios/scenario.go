@@ -27,7 +27,7 @@ type Scenario struct {
 	Seed        Seed          `key:"seed" default:"1" doc:"The first seed, decimal or 0x. The same seed gives the same run."`
 	Runs        int64         `key:"runs" default:"1" min:"1" max:"1000000" doc:"How many seeds --runs all uses, counting up from seed."`
 	Duration    time.Duration `key:"duration" need:"yes" min:"1s" max:"720h" doc:"Virtual time in which load is offered and faults happen. With shared-iterations it is an upper limit: the run settles once all records are sent and the timeline is over."`
-	Settle      time.Duration `key:"settle" default:"0s" min:"0s" max:"24h" doc:"Virtual time after the duration in which the cluster must recover. 0s is twice the larger of replica.lag.time.max.ms and the longest session.timeout.ms, which a large run ends early once it is at rest."`
+	Settle      time.Duration `key:"settle" default:"0s" min:"0s" max:"24h" doc:"Virtual time after the duration in which the cluster must recover. 0s means twice the larger of replica.lag.time.max.ms and the longest session.timeout.ms; a large run then ends early once the cluster has recovered."`
 	Scale       Scale         `key:"scale" doc:"Runs a scale model, such as 1/20; see [model-your-cluster.md](model-your-cluster.md#run-a-scale-model). --scale sets it."`
 	KnownBugs   []string      `key:"known_bugs" doc:"Bugs to switch on, from [museum.md](museum.md). Each breaks one rule of the protocol on purpose."`
 	Cluster     Cluster       `key:"cluster" need:"yes" doc:"The simulated machines and the network between them."`

@@ -1,6 +1,6 @@
 # A gray failure: nothing is down, so nothing is fenced. Only the partitions on this broker may suffer.
 name: slow-disk
-description: One broker answers heartbeats, but each disk operation takes 200 ms longer.
+description: One broker keeps sending heartbeats, but each disk operation takes 200 ms longer.
 seed: 1
 runs: 100
 duration: 190s

@@ -1,6 +1,6 @@
 # A zone failure takes out transaction coordinators, partition leaders and some producers. The next coordinator
 # completes an open transaction, or aborts it after transaction.timeout.ms. Until then read_committed consumers wait at
-# its first record. With a time-out of 20 s instead of the default 60 s, some producers are fenced while they look for
+# its first record. With a timeout of 20 s instead of the default 60 s, some producers are fenced while they look for
 # their new coordinator.
 name: transactions
 description: A zone loses power under a transactional load that is read with read_committed, then returns.

@@ -1,5 +1,5 @@
-// Load that grows in steps until the cluster no longer takes it: the step whose
-// latency explodes is the one after the last that it could.
+// Raises the load in steps. The cluster's capacity is the last step before the
+// latency rises sharply.
 //
 //   K6_BROKERS=127.0.0.1:9092 K6_RATES=1000,5000,20000,50000 bin/k6 run bench/k6/ramp.js
 import { check } from "k6";

@@ -1,5 +1,5 @@
-// A minute-long look at whether everything works: an admin makes a topic, VUs
-// produce at a fixed rate, a group reads it all.
+// A smoke test: it creates a topic, produces at a fixed rate, and reads every
+// record with a consumer group.
 //
 //   K6_BROKERS=127.0.0.1:9092 bin/k6 run bench/k6/smoke.js
 import { check } from "k6";

@@ -1,5 +1,5 @@
-// A steady load for a long time: what grows shows. Memory of this script does
-// not: latencies go to histograms of fixed size.
+// A steady load for hours, to reveal leaks in the cluster. The script's own memory
+// stays constant, because latencies go into histograms of fixed size.
 //
 //   K6_BROKERS=127.0.0.1:9092 K6_SECONDS=28800 K6_RATE=5000 bin/k6 run bench/k6/soak.js
 import { check } from "k6";

@@ -1,6 +1,5 @@
-// A steady load while somebody kills a zone's brokers from outside, as
-// bench/k6/zone-failure.sh does: no record may fail or be missing, and the gap
-// must be bounded.
+// A steady load during which you kill a zone's brokers, as bench/k6/zone-failure.sh
+// does. No record may fail or be missing, and the outage must be bounded.
 //
 //   K6_BROKERS=127.0.0.1:19092,127.0.0.1:19093,127.0.0.1:19094 K6_REPLICATION_FACTOR=3 bin/k6 run bench/k6/zone-failure.js
 import { check } from "k6";

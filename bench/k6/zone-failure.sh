@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three nodes in three zones, zone-failure.js against them, and one zone's node
-# killed on the way and started again. Leaves report.html, summary.json and the
+# Starts three nodes in three zones, runs zone-failure.js against them, and kills
+# and restarts one zone's node. Leaves report.html, summary.json and the
 # histogram logs in results/k6-zone-failure.
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -39,15 +39,15 @@ func Command(schemes Scheme) *cobra.Command {
 		Use:   "bench [flags] WORKLOAD.yaml...",
 		Short: "Load a Kafka cluster with OpenMessaging Benchmark workloads and measure what its clients see",
 		Long: `bench loads one or more clusters with OpenMessaging Benchmark workloads. Latency counts from the intended
-send (an open model: a stall is not hidden), warm-up is left out, and every acknowledged record must be received.
+send, so a stall is not hidden. The warm-up is not measured, and every acknowledged record must be received.
 With several targets the runs are interleaved, and a table compares the medians.
 
 producerRate 0 searches for the highest rate that the consumers keep up with; 10000000 or more sends as fast as possible.
-consumerBacklogSizeGB pauses the consumers until that much waits; the duration counts from when it is drained.
+consumerBacklogSizeGB pauses the consumers until the backlog has that size; the duration starts once it is drained.
 In the JSON a series has a value every 10 s, publishDelayLatency is in microseconds and other latencies in milliseconds.
 Histogram logs hold nanoseconds. Every producer and consumer is a client with connections of its own.
 
-Exit status: 0 every record was sent when it was due and received, 1 one was not or a run failed, 2 bad input.`,
+Exit status: 0 if every record was sent on time and received, 1 if not or if a run failed, 2 for bad input.`,
 		Example: `  bench --target local=127.0.0.1:9092 bench/workloads/1-topic-100b-20k.yaml
   bench --target ours=127.0.0.1:9092 --target theirs=127.0.0.1:9192 --repeats 5 --out results bench/workloads/*.yaml`,
 		SilenceUsage: true, SilenceErrors: true,
@@ -61,13 +61,13 @@ Exit status: 0 every record was sent when it was due and received, 1 one was not
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return badInput{err} })
 	p := cmd.Flags()
-	p.StringArrayVar(&f.targets, "target", nil, "NAME=HOST:PORT[,HOST:PORT]; several are compared; without one: --bootstrap-server, a file's bootstrap.servers, KAFKA_URL, or localhost:9092")
+	p.StringArrayVar(&f.targets, "target", nil, "a cluster to load, as `NAME=HOST:PORT[,HOST:PORT]`; repeat it to compare several (default: --bootstrap-server, a file's bootstrap.servers, KAFKA_URL or localhost:9092)")
 	p.StringVar(&f.connection.brokers, "bootstrap-server", "", "`HOST:PORT[,HOST:PORT]` of the one cluster to load")
 	p.StringVar(&f.connection.commandConfig, "command-config", "", "a Java client's .properties `file` with addresses, TLS and login")
 	p.StringVar(&f.driver, "driver", "", "an OpenMessaging Benchmark driver file with the configuration of topics and clients")
 	p.IntVar(&f.repeats, "repeats", 1, "how many times each workload runs on each target, interleaved")
-	p.DurationVar(&f.duration, "duration", 0, "overrides the workload's testDurationMinutes")
-	p.DurationVar(&f.warmup, "warmup", 0, "overrides the workload's warmupDurationMinutes")
+	p.DurationVar(&f.duration, "duration", 0, "how long to measure, instead of the workload's testDurationMinutes")
+	p.DurationVar(&f.warmup, "warmup", 0, "how long to warm up, instead of the workload's warmupDurationMinutes")
 	p.DurationVar(&f.pause, "pause", 0, "pause between two runs, so that the cluster can finish background work")
 	p.IntVar(&f.rate, "rate", 0, "messages per second, overriding the workload's producerRate; 0 is as fast as possible")
 	p.StringVar(&f.out, "out", "", "a directory for the results: OpenMessaging Benchmark JSON, HdrHistogram logs and the table")

@@ -17,7 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 )
 
-// fakeReplica is one partition of the topic, its replication moved by hand.
+// fakeReplica is one partition of the topic, whose replication the test advances.
 type fakeReplica struct {
 	key     log.Partition
 	rep     Replica

@@ -49,7 +49,7 @@ type Image struct {
 	ClientQuotas   []quota.Quota      // sorted by quota.Compare
 	Tokens         []*DelegationToken // sorted by id
 
-	topicsByID []*Topic // sorted by id; nil in an image put together by hand
+	topicsByID []*Topic // sorted by id; nil in an image built as a literal
 }
 
 // Topic is a topic with its partitions, Partitions[i] having index i.

@@ -27,7 +27,7 @@ func (m *Image) TopicByID(id TopicID) *Topic {
 	return nil
 }
 
-// idIndex is made anew for an image that was put together by hand.
+// idIndex is rebuilt for an image that was built as a literal.
 func (m *Image) idIndex() []*Topic {
 	if len(m.topicsByID) == len(m.Topics) {
 		return m.topicsByID

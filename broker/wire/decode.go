@@ -1,5 +1,5 @@
 // Package wire owns how Kafka's messages lie in bytes: the length prefix, the
-// request and response headers, and hand-written, allocation-free codecs for the
+// request and response headers, and our own allocation-free codecs for the
 // hot APIs: Produce, Fetch and OffsetCommit. All other messages are kmsg's. It never
 // interprets a message: versions, errors and limits of the protocol are decided
 // by whoever calls it, and it keeps no state between calls.

@@ -84,7 +84,7 @@ func TestSameAgain(t *testing.T) {
 	if status != 0 || !strings.Contains(out, "Verified: two processes") {
 		t.Fatalf("exit status %d:\n%s", status, out)
 	}
-	if status, out = simrun(t, "replay", "-q", dir); status != 0 || !strings.Contains(out, "Replayed: the same happened") {
+	if status, out = simrun(t, "replay", "-q", dir); status != 0 || !strings.Contains(out, "Replayed: identical to the report") {
 		t.Fatalf("exit status %d:\n%s", status, out)
 	}
 }

@@ -15,7 +15,7 @@ import (
 func text(s string) *string { return &s }
 
 // Goal: records are those of Kafka, byte by byte. Method: each type as its schema file says,
-// written out by hand.
+// spelled out in the test.
 func TestBytes(t *testing.T) {
 	one, two := meta.TopicID{15: 1}, meta.TopicID{15: 2}
 	const uuid1, uuid2 = "00000000000000000000000000000001", "00000000000000000000000000000002"

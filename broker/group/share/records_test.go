@@ -17,7 +17,7 @@ var (
 )
 
 // Goal: records are those of Kafka, byte by byte. Method: each type as its schema file says,
-// written out by hand.
+// spelled out in the test.
 func TestBytes(t *testing.T) {
 	const uuid1, uuid2 = "00000000000000000000000000000001", "00000000000000000000000000000002"
 	rack := "r"

@@ -17,7 +17,7 @@ func task(role Role, subtopology string, partition int32) Task {
 }
 
 // Goal: records are those of Kafka, byte by byte. Method: each type as its schema file says,
-// written out by hand.
+// spelled out in the test.
 func TestBytes(t *testing.T) {
 	rack := "r"
 	topology := &Topology{Epoch: 3, Subtopologies: []Subtopology{{

@@ -38,7 +38,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} registered brokers are fenced. Restart them, or unregister those that are gone for good."
+          summary: "{{ $value }} registered brokers are fenced. Restart them, or unregister those that will not return."
       - alert: BrokerdISRFlapping
         expr: increase(kafka_server_replicamanager_isrshrinks_total[15m]) > 10 and increase(kafka_server_replicamanager_isrexpands_total[15m]) > 10
         for: 15m

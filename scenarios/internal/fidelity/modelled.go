@@ -27,7 +27,7 @@ var brokerRules = []Difference{
 	},
 	{
 		ID: "start-order", Evidence: Measured,
-		Kafka: "A process takes seconds to start. It then registers, catches up with the metadata, recovers its logs (`num.recovery.threads.per.data.dir` at a time) and asks to be unfenced, in that order.",
+		Kafka: "A process takes seconds to start. It then registers, catches up with the metadata, recovers its logs (`num.recovery.threads.per.data.dir` at a time) and requests unfencing, in that order.",
 		Ours:  "A process starts at once and recovers eight logs at a time before it registers.",
 	},
 	{
@@ -72,7 +72,7 @@ var brokerRules = []Difference{
 	},
 	{
 		ID: "timer-phases", Evidence: Read,
-		Kafka: "Periodic tasks (heartbeats, ISR checks, preferred elections, retention, transaction time-outs, checkpoints) run at a fixed rate from the start of the process. The seed decides their phase in the nodes that run when the scenario begins.",
+		Kafka: "Periodic tasks (heartbeats, ISR checks, preferred elections, retention, transaction timeouts, checkpoints) run at a fixed rate from the start of the process. The seed decides their phase in the nodes that run when the scenario begins.",
 		Ours:  "A task first runs one period after the node boots or has work for it.",
 	},
 	{
@@ -102,7 +102,7 @@ var clientRules = []Difference{
 	},
 	{
 		ID: "not-enough-replicas", Evidence: Measured,
-		Kafka: "Below `min.insync.replicas` the application sees NotEnoughReplicasException as well as time-outs.",
+		Kafka: "Below `min.insync.replicas` the application sees NotEnoughReplicasException as well as timeouts.",
 	},
 	{
 		ID: "metadata-connection", Evidence: Read,

@@ -5,7 +5,7 @@ var notModelled = []Difference{
 	{
 		ID: "quorum-protocol", Evidence: Read, Scope: &controllerFaults,
 		Kafka: "Controllers replicate metadata with KRaft, so their elections take somewhat different times.",
-		Ours:  "They use etcd/raft with KRaft's time-outs.",
+		Ours:  "They use etcd/raft with KRaft's timeouts.",
 	},
 	{
 		ID: "forgotten-registration", Evidence: Read, Scope: &controllerDataLoss,
@@ -14,8 +14,8 @@ var notModelled = []Difference{
 	},
 	{
 		ID: "broker-connections", Evidence: Read, Scope: &addressFaults,
-		Kafka: "Each connection between nodes finds out by its own time-out that the peer has moved, and a DNS lookup blocks the broker thread that makes it.",
-		Ours:  "One time-out closes all idle connections to that node, and a lookup blocks nothing in a broker.",
+		Kafka: "Each connection between nodes finds out by its own timeout that the peer has moved, and a DNS lookup blocks the broker thread that makes it.",
+		Ours:  "One timeout closes all idle connections to that node, and a lookup blocks nothing in a broker.",
 	},
 	{
 		ID: "reassignment-by-election", Evidence: Read, Scope: &reassignmentFaults,
@@ -25,7 +25,7 @@ var notModelled = []Difference{
 	{
 		ID: "offset-lookup-after-election", Evidence: Read, Scope: &timeLookups,
 		Kafka: "A new leader may refuse to look up an offset by time until its high watermark has reached its epoch.",
-		Ours:  "The leader answers from the records below the high watermark.",
+		Ours:  "The leader responds from the records below the high watermark.",
 	},
 	{
 		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups,
@@ -103,7 +103,7 @@ var outsideScenarios = []Difference{
 	},
 	{
 		ID: "malformed-requests", Evidence: Compared, Scope: &noScenario,
-		Kafka: "Kafka accepts some malformed batches and colliding topic names in one request, answers other malformed requests with UNKNOWN_SERVER_ERROR, and never answers null records.",
+		Kafka: "Kafka accepts some malformed batches and colliding topic names in one request, responds to other malformed requests with UNKNOWN_SERVER_ERROR, and never responds to a Produce with null records.",
 		Ours:  "brokerd responds with a specific error, and reads an unknown isolation level as read_uncommitted.",
 	},
 	{

@@ -73,7 +73,7 @@ type topicCopies struct {
 }
 
 const (
-	// retryGapMillis is the shortest time-out after which a program is assumed to send a record again.
+	// retryGapMillis is the shortest timeout after which a program is assumed to send a record again.
 	retryGapMillis = 100
 	// unacknowledgedMax bounds what is remembered of one content.
 	unacknowledgedMax = 1 << 16
@@ -249,7 +249,7 @@ func (r *report) reportCopies(topics []topicCopies) {
 		}
 		identical, undecided = identical+t.likely.count+t.likelyResent.count, undecided+t.undecided
 		reordered.merge(&t.reordered)
-		r.notChecked("whether the identical records in %s are duplicates: the program also sends equal records when nothing fails. A unique id in each record would tell.", name)
+		r.notChecked("whether the identical records in %s are duplicates: the program also sends equal records when nothing fails. Put a unique id in each record to check this.", name)
 	}
 	out, expect := r.out, r.config.Expect
 	out.Duplicated, out.Reordered, out.Identical = new(retried.count+resent.count), &reordered.count, &identical
@@ -269,9 +269,9 @@ func (r *report) reportCopies(topics []topicCopies) {
 		"the program stored %s twice by a retry without idempotence: the broker had stored the first attempt, but the client got no acknowledgement in time. "+
 			"Set enable.idempotence=true, and leave retries to the client. %s", plural(retried.count, "record"), advice)
 	r.find(reports.FindingDuplicatedByResend, failsIf(expect.NoDuplicates), &resent,
-		"the program stored %s twice by sending again after a restart, a rebalance or a time-out of its own. Idempotence covers only the client's retries: "+
+		"the program stored %s twice by sending again after a restart, a rebalance or a timeout of its own. Idempotence covers only the client's retries: "+
 			"use a transaction, or let consumers drop duplicates by an id. %s", plural(resent.count, "record"), advice)
 	r.find(reports.FindingReordered, failsIf(expect.NoReordering), &reordered,
-		"the program stored %s out of order: a retry landed behind records that were sent later. Set enable.idempotence=true, and leave retries to the client.",
+		"the program stored %s out of order: a retry was stored after records that were sent later. Set enable.idempotence=true, and leave retries to the client.",
 		plural(reordered.count, "record"))
 }

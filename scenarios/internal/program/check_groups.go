@@ -169,11 +169,11 @@ var skipTexts = [skipCauses]struct {
 	kind reports.FindingKind
 	text string
 }{
-	resetWithoutOffset: {reports.FindingSkippedByReset, "it had no committed offset, and auto.offset.reset=latest (or a time) started it behind them. Set auto.offset.reset=earliest."},
+	resetWithoutOffset: {reports.FindingSkippedByReset, "it had no committed offset, and auto.offset.reset=latest (or a time) started it after them. Set auto.offset.reset=earliest."},
 	resetOutOfRange: {reports.FindingSkippedByReset, "its position was out of range, and auto.offset.reset moved it past them. " +
 		"Set auto.offset.reset=earliest, and keep records for longer than the group can lag."},
 	committedUnfetched: {reports.FindingCommittedUnfetched, "it committed offsets past records that it never fetched. Commit the offset of the last processed record plus one."},
-	seekedPast:         {reports.FindingSkippedBySeek, "it went on fetching behind records that it never fetched."},
+	seekedPast:         {reports.FindingSkippedBySeek, "its fetch position jumped past records that it never fetched."},
 }
 
 func (r *report) reportGroups(reads []*groupRead) {
@@ -220,7 +220,7 @@ func (r *report) reportUngrouped(reads []*groupRead) {
 	for _, t := range r.topics.all {
 		if t.fetched && !slices.ContainsFunc(reads, func(read *groupRead) bool { return read.group.readsTopic(t) }) {
 			unknown = true
-			r.notChecked("whether the program skipped records of %s: it reads the topic without a consumer group, and so may seek as it likes.", t.name)
+			r.notChecked("whether the program skipped records of %s: it reads the topic without a consumer group, so it may seek on purpose.", t.name)
 		}
 	}
 	if unknown && len(reads) == 0 {

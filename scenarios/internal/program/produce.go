@@ -131,7 +131,7 @@ func (n *Conn) noteProducerRisks(by *client, acks int16, b *sentBatch) {
 	for _, earlier := range n.calls {
 		for _, other := range earlier.batches {
 			if other.partition == b.partition {
-				c.risk(by, "max.in.flight.requests.per.connection>1", "without idempotence, a retry can land behind a later record.")
+				c.risk(by, "max.in.flight.requests.per.connection>1", "without idempotence, a retry can be stored after a later record.")
 				return
 			}
 		}

@@ -1,5 +1,5 @@
 # A coordinator's clock jumps by more than offsets.retention.minutes while a group is stopped:
-# what the group has committed expires, and it begins anew.
+# the group's committed offsets expire, and it falls back to auto.offset.reset.
 name: a-week-in-a-second
 description: The clock of a group's coordinator is set forward by eight days while the group is stopped.
 seed: 1

@@ -1,6 +1,6 @@
 # Rule: Records above a high watermark that min.insync.replicas holds back are undecided, not lost.
 name: acked-above-the-high-watermark
-description: "With one of two replicas gone for good the leader takes acks=1 and may show it to nobody."
+description: "With one of two replicas permanently down, the leader accepts acks=1 writes that no consumer can read."
 seed: 4
 duration: 7s
 settle: 75s

@@ -1,7 +1,7 @@
 # Rule: The simulated operator's rolling upgrade skips decommissioned brokers, and unregistering one does not wait for
 # the feature upgrade.
 name: decommissioned-in-an-upgrade
-description: "A broker leaves for good while all nodes are upgraded one by one."
+description: "A broker is decommissioned while all nodes are upgraded one by one."
 seed: 4
 duration: 30s
 settle: 60s

@@ -1,5 +1,5 @@
 name: empty-and-of-another-kind
-description: "A classic group has gone through some generations and is left by all; members of KIP-848 then make a group of their own of it, whose epochs begin anew."
+description: "A classic group becomes empty after some generations. KIP-848 members then turn it into a consumer group, whose epochs start again."
 seed: 1
 duration: 30s
 settle: 30s

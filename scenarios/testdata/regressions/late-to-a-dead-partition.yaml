@@ -1,4 +1,4 @@
-# The only replica that may lead a partition is gone for good before a group has read it. The
+# The only replica that may lead a partition is permanently down before a group has read it. The
 # group gets no further there, and that is no fault of the cluster.
 name: late-to-a-dead-partition
 description: A group wants records of a partition that has no leader any more.

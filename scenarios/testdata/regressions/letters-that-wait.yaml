@@ -1,6 +1,6 @@
 # Rule: No dead-letter record is due while its topic is below min.insync.replicas.
 name: letters-that-wait
-description: A replica of a dead-letter queue is gone for good, so that the queue takes nothing.
+description: A replica of a dead-letter queue is permanently down, so the queue accepts no writes.
 seed: 27
 duration: 12s
 settle: 75s

@@ -1,7 +1,7 @@
 # A broker that stops in the controlled way shows at its next start under which epoch it last ran, and stays
 # eligible (KIP-966); also when a process in between has never been registered.
 name: stopped-before-it-registered
-description: Two brokers are stopped in the controlled way, and once more before the controllers are back. A third one is gone for good.
+description: Two brokers are shut down cleanly, and again before the controllers are back. A third is permanently down.
 seed: 1
 duration: 1m30s
 settle: 30s

@@ -1,6 +1,6 @@
 # Rule: A partition below min.insync.replicas accepts no marker, so its transaction need not end.
 name: transaction-without-replicas
-description: "A broker dies for good, and with it the last replica but one: a transaction that is open there gets no marker any more."
+description: "A broker dies permanently and leaves a partition with one replica, so an open transaction there never gets its marker."
 seed: 2
 duration: 20s
 settle: 30s

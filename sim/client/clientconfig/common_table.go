@@ -50,10 +50,10 @@ var commonTable = []config.Row[Common]{
 		Doc: "The first wait between two tries of one request; it doubles with every failure."},
 		Field: func(c *Common) any { return &c.RetryBackoffMillis }},
 	{Property: config.Property{Name: "socket.connection.setup.timeout.max.ms", Type: config.TypeLong, Default: "30000", Min: 1,
-		Doc: "The longest time-out for establishing a connection."},
+		Doc: "The longest timeout for establishing a connection."},
 		Field: func(c *Common) any { return &c.ConnectionSetupTimeoutMaxMillis }},
 	{Property: config.Property{Name: "socket.connection.setup.timeout.ms", Type: config.TypeLong, Default: "10000", Min: 1,
-		Doc: "The first time-out for establishing a connection; it doubles with every failure."},
+		Doc: "The first timeout for establishing a connection; it doubles with every failure."},
 		Field: func(c *Common) any { return &c.ConnectionSetupTimeoutMillis }},
 }
 

@@ -61,13 +61,13 @@ func (f *aclFlags) addTo(cmd *cobra.Command, patterns ...string) {
 	set := cmd.Flags()
 	set.SortFlags = false
 	f.pattern = choiceFlag{patterns[0], patterns}
-	set.StringSliceVar(&f.allow, "allow", nil, "`user,...` to allow: alice or User:alice, * for all")
-	set.StringSliceVar(&f.deny, "deny", nil, "`user,...` to deny; a denial overrides any permission")
-	set.StringSliceVar(&f.hosts, "host", nil, "client `address,...`; the default is any")
-	set.StringSliceVar(&f.operations, "operation", nil, "`word,...`: read, write, create, delete, alter, describe, describe-configs, alter-configs, cluster-action, idempotent-write or all")
-	set.StringSliceVar(&f.topics, "topic", nil, "`name,...` of topics; * for all")
-	set.StringSliceVar(&f.groups, "group", nil, "`name,...` of groups; * for all")
-	set.StringSliceVar(&f.ids, "transactional-id", nil, "`name,...` of transactional ids; * for all")
+	set.StringSliceVar(&f.allow, "allow", nil, "`users` to allow, such as alice,User:bob; * for all")
+	set.StringSliceVar(&f.deny, "deny", nil, "`users` to deny; a denial overrides any permission")
+	set.StringSliceVar(&f.hosts, "host", nil, "client `addresses`; the default is any")
+	set.StringSliceVar(&f.operations, "operation", nil, "the `operations`, separated by commas: read, write, create, delete, alter, describe, describe-configs, alter-configs, cluster-action, idempotent-write or all")
+	set.StringSliceVar(&f.topics, "topic", nil, "`names` of topics; * for all")
+	set.StringSliceVar(&f.groups, "group", nil, "`names` of groups; * for all")
+	set.StringSliceVar(&f.ids, "transactional-id", nil, "the transactional `ids`; * for all")
 	set.BoolVar(&f.cluster, "cluster", false, "the cluster itself")
 	set.Var(&f.pattern, "pattern", "how names match: prefixed matches every name that starts with them")
 	completeFlag(cmd, "operation", words(aclOperations...))
@@ -173,7 +173,7 @@ func (a *App) aclCreateCommand() *cobra.Command {
 	var b *kadm.ACLBuilder
 	cmd := &cobra.Command{
 		Use: "create", Short: "Allow or deny access", Args: exactly(),
-		Long:    "Create one ACL for each combination of the given users, operations and resources.",
+		Long:    "Create one ACL for each combination of the given users, operations and resources.\nSeparate several values of a flag with commas.",
 		Example: "  brokerctl acl create --allow alice --operation read,describe --topic orders --group billing\n  brokerctl acl create --allow app --operation all --topic app- --pattern prefixed",
 		RunE: a.prepared(func([]string) (err error) {
 			if len(f.allow)+len(f.deny) == 0 || len(f.operations) == 0 || len(f.topics)+len(f.groups)+len(f.ids) == 0 && !f.cluster {

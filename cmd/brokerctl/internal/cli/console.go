@@ -36,7 +36,7 @@ func (a *App) consoleCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "console", Short: "Serve a web console for the cluster", Args: exactly(),
 		Long: `Serve a web console until Ctrl-C: health, topics, records, groups, and what the loss
-of a zone or broker would do. It acts with the rights of this connection's user.
+of a zone or broker would do. It has the permissions of this connection's user.
 To listen beyond loopback it needs a password, in a file or in
 ` + consolePasswordVariable + `. It serves plain HTTP, so put a TLS proxy in front of it.`,
 		Example: "  brokerctl console --brokers localhost:9092\n  brokerctl console --read-only --listen :8080 --password-file secret --allow-host kafka.example.com",

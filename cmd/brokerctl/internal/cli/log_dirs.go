@@ -84,8 +84,9 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().BoolVar(&detailed, "replicas", false, "list the replicas too")
-	cmd.Flags().StringSliceVar(&topics, "topic", nil, "only replicas of these topics (`name,...`)")
-	cmd.Flags().Int32SliceVar(&brokers, "broker", nil, "only these brokers (`id,...`)")
+	cmd.Flags().StringSliceVar(&topics, "topic", nil, "only replicas of these `topics`")
+	cmd.Flags().Int32SliceVar(&brokers, "broker", nil, "only the brokers with these `ids`, such as 1,2")
+	cmd.Flags().Lookup("broker").DefValue = "" // help would print "(default [])"
 	completeFlag(cmd, "topic", a.completeTopics)
 	return cmd
 }

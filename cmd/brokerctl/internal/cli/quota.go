@@ -156,7 +156,7 @@ func (f *entityFlags) addTo(cmd *cobra.Command) {
 	set.StringVar(&f.names[0], "user", "", "`name` of a user")
 	set.StringVar(&f.names[1], "client-id", "", "`client.id` of clients")
 	set.StringVar(&f.names[2], "ip", "", "`address` that clients connect from")
-	set.StringSliceVar(&f.defaults, "default", nil, "`type,...`: user, client-id or ip; selects the default quota of that type")
+	set.StringSliceVar(&f.defaults, "default", nil, "select the default quota of these `types`: user, client-id or ip")
 	completeFlag(cmd, "default", words(entityTypes...))
 }
 

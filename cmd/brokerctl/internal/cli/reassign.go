@@ -88,7 +88,8 @@ execute and kafka-reassign-partitions read the plan's JSON.`,
 		}),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().Int32SliceVar(&brokers, "to", nil, "the brokers to spread over (`id,...`); the default is all")
+	cmd.Flags().Int32SliceVar(&brokers, "to", nil, "`ids` of the brokers to spread over, such as 1,2,3; the default is all")
+	cmd.Flags().Lookup("to").DefValue = "" // help would print "(default [])"
 	cmd.Flags().IntVar(&factor, "replication-factor", 0, "`number` of replicas; the default is the current number")
 	return cmd
 }

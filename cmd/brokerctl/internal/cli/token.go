@@ -86,7 +86,7 @@ func (a *App) tokenListCommand() *cobra.Command {
 			return s.show(list)
 		}),
 	}
-	cmd.Flags().StringSliceVar(&owners, "owner", nil, "`user,...` that own or may renew them; the default is all")
+	cmd.Flags().StringSliceVar(&owners, "owner", nil, "only tokens that these `users` own or may renew; the default is all")
 	return cmd
 }
 
@@ -116,7 +116,7 @@ func (a *App) tokenCreateCommand() *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().StringVar(&owner, "owner", "", "`user` that owns the token; the default is you")
-	cmd.Flags().StringSliceVar(&renewers, "renewer", nil, "`user,...` that may renew and expire it, besides its owner")
+	cmd.Flags().StringSliceVar(&renewers, "renewer", nil, "`users` that may renew and expire it, besides its owner")
 	cmd.Flags().Var(&lifetime, "max-lifetime", "its longest lifetime, including renewals; the default is the brokers' maximum")
 	return cmd
 }

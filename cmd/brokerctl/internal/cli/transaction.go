@@ -53,7 +53,7 @@ func (a *App) transactionListCommand() *cobra.Command {
 			return s.show(view)
 		}),
 	}
-	cmd.Flags().StringSliceVar(&states, "state", nil, "only those in these states (`name,...`)")
+	cmd.Flags().StringSliceVar(&states, "state", nil, "only those in these `states`")
 	completeFlag(cmd, "state", words("Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"))
 	return cmd
 }
@@ -69,7 +69,7 @@ type transactionDescription struct {
 	Producer    int64                  `json:"producer" head:"Producer" doc:"the producer id"`
 	Epoch       int16                  `json:"epoch" head:"Epoch" doc:"its epoch; an older one is fenced"`
 	Started     *show.Instant          `json:"started" head:"Started" doc:"when it began, in milliseconds since 1970; null when none is open"`
-	Timeout     show.Millis            `json:"timeout" head:"Time-out" doc:"transaction.timeout.ms: after that the coordinator aborts it"`
+	Timeout     show.Millis            `json:"timeout" head:"Timeout" doc:"transaction.timeout.ms: after that the coordinator aborts it"`
 	Coordinator int32                  `json:"coordinator" head:"Coordinator" doc:"id of its coordinator"`
 	Partitions  []transactionPartition `json:"partitions" doc:"the partitions in the open transaction"`
 }

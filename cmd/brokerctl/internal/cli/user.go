@@ -167,7 +167,7 @@ func (a *App) userDeleteCommand() *cobra.Command {
 		Use: "delete NAME", Short: "Delete a user's passwords, or one of them", Args: exactly("NAME"), ValidArgsFunction: first(a.completeUsers),
 	}
 	mechanism.addTo(cmd, "delete only this mechanism; the default is all")
-	mechanism.value = ""
+	mechanism.value, cmd.Flags().Lookup("mechanism").DefValue = "", ""
 	cmd.RunE = a.connected(func(s *session, args []string) error {
 		mechanisms := []kadm.ScramMechanism{mechanism.mechanism()}
 		if mechanism.value == "" {

@@ -25,7 +25,7 @@ func (a *App) sources(f *runFlags) ([][]settings.Given, error) {
 	var err error
 	switch {
 	case f.dev && f.config != "":
-		err = errors.New("--dev and --config are two ways to start a node: give one")
+		err = errors.New("--dev and --config cannot be used together")
 	case f.dev:
 		base = devDefaults(f.data, f.listen)
 	case f.config != "":

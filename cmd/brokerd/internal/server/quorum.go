@@ -100,7 +100,7 @@ func (in *quorumInput) firstVoters(bootstrap []caller.Address) (quorum, error) {
 	case len(bootstrap) == 0:
 		return quorum{voters: []controller.Voter{in.self}}, nil
 	default:
-		return q, wrong(bootstrapProperty, in.bootstrap, "does not say who the first voters are: start every controller once with the same "+
+		return q, wrong(bootstrapProperty, in.bootstrap, "does not name the initial voters: start every controller once with the same "+
 			"--initial-controllers "+exampleVoters(bootstrap)+" (each ID is that controller's node.id), or the only controller with --standalone")
 	}
 	var err error

@@ -30,7 +30,7 @@ func TestResolveQuorum(t *testing.T) {
 		"itself, on every address":   {in: quorumInput{bootstrap: "localhost:9001"}, want: "voters [1]"},
 		"standalone":                 {in: quorumInput{bootstrap: "CONTROLLER://127.0.0.1:9001", standalone: true}, want: "voters [1]"},
 		"no first voters":            {in: quorumInput{bootstrap: three}, want: "--initial-controllers ID@127.0.0.1:9001,ID@127.0.0.1:9002,"},
-		"only another":               {in: quorumInput{bootstrap: "127.0.0.1:9002"}, want: "does not say who the first voters are"},
+		"only another":               {in: quorumInput{bootstrap: "127.0.0.1:9002"}, want: "does not name the initial voters"},
 		"standalone among three":     {in: quorumInput{bootstrap: three, standalone: true}, want: "would split the cluster"},
 		"standalone naming another":  {in: quorumInput{bootstrap: "127.0.0.2:9001", standalone: true}, want: "would split the cluster"},
 		"itself as the first voter":  {in: quorumInput{bootstrap: three, initial: "1@127.0.0.1:9001"}, want: "would split the cluster"},

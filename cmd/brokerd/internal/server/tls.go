@@ -26,7 +26,7 @@ func (s *Server) security(binds []listener.Bind) (map[edge.Listener]*host.Securi
 		}
 		if all, err := s.options.Settings.TLS(l.Name, false); err == nil && all.ClientAuth != settings.ClientAuth {
 			s.options.Logger.Warn("ssl.client.auth does not apply to SASL_SSL listeners", "listener", l.Name,
-				"fix", "set listener.name."+strings.ToLower(l.Name)+".ssl.client.auth to ask for certificates there too")
+				"fix", "set listener.name."+strings.ToLower(l.Name)+".ssl.client.auth to request certificates there too")
 		}
 		files, err := tlsfiles.Load(settings)
 		if err != nil {

@@ -22,7 +22,7 @@ type execFlags struct {
 }
 
 const execHelp = `exec starts the scenario's cluster as real brokers, runs your program against it, and injects the timeline's faults.
-It watches the program's connections, and in the end reads the topics back. It reports the records that the program
+It watches the program's connections, and reads the topics back at the end. It reports the records that the program
 lost, stored twice, reordered, skipped or fetched again. Lost and skipped records fail the run.
 
 The run ends when the program exits. If the scenario has a program section, simrun also stops the program once the

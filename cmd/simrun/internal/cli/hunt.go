@@ -80,7 +80,7 @@ func (a *App) huntCommand() *cobra.Command {
 	set.Var(&f.jobs, "jobs", "how many runs at a time")
 	addShardFlag(set, &f.shard)
 	set.VarP((*pathFlag)(&f.out), "out", "o", "write the findings into this `directory` (default: NAME.hunt)")
-	set.Var(&f.format, "format", "what is printed: text or json")
+	set.Var(&f.format, "format", "print text or json")
 	set.BoolVarP(&f.quiet, "quiet", "q", false, "no progress")
 	return cmd
 }

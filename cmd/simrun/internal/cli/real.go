@@ -16,15 +16,15 @@ import (
 func (a *App) runReal(all []loaded, f *runFlags) error {
 	switch {
 	case a.World == nil:
-		return errors.New("--real: this program was built without the real world")
+		return errors.New("--real: this build of simrun cannot start real processes")
 	case f.runs.count > 1 || f.runs.all || f.verify:
-		return errors.New("--real does not go with --runs and --verify: reality has no seeds")
+		return errors.New("--real cannot be used with --runs or --verify, because real runs do not repeat")
 	case f.trace != "" || f.cpuProfile != "" || f.memProfile != "":
-		return errors.New("--real does not go with --trace and profiles")
+		return errors.New("--real cannot be used with --trace, --cpuprofile or --memprofile")
 	case f.against == againstKafka && f.brokerd != "":
-		return errors.New("--brokerd does not go with --against kafka, which starts no brokerd")
+		return errors.New("--brokerd cannot be used with --against kafka, which starts no brokerd")
 	case f.against != againstKafka && f.kafkaHome != "":
-		return errors.New("--kafka-home is for --against kafka: add that")
+		return errors.New("--kafka-home needs --against kafka")
 	}
 	if err := probeDirectory(f.out); err != nil {
 		return err

@@ -89,7 +89,7 @@ func compareReplay(want, got *reports.Result) (note string) {
 	// An interrupt falls between events and adds its own reason, so only a partial run's trace is compared.
 	reported, now, differ := firstDifferentLine(ofTheRun(want), ofTheRun(got))
 	differ = differ && !want.Partial
-	replayed := "Replayed: the same happened as in the report: trace " + got.TraceHash
+	replayed := "Replayed: identical to the report, trace " + got.TraceHash
 	var why string
 	switch {
 	case got.TraceHash != want.TraceHash:

@@ -81,8 +81,8 @@ func TestBadInput(t *testing.T) {
 		{[]string{"--trace=", file}, `simrun: invalid argument "" for "--trace" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--brokerd", "brokerd", file}, "simrun: --brokerd needs --real"},
 		{[]string{"--against", "kafka", file}, "simrun: --against and --kafka-home need --real: write --real --against kafka"},
-		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home is for --against kafka: add that"},
-		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file}, "simrun: --brokerd does not go with --against kafka, which starts no brokerd"},
+		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home needs --against kafka"},
+		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file}, "simrun: --brokerd cannot be used with --against kafka, which starts no brokerd"},
 		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: must be brokerd or kafka; simrun --help lists the flags`},
 		{[]string{"replay"}, "simrun: replay takes the directory of one report, not 0; a run writes it with --out DIR"},
 		{[]string{"replay", file}, "simrun: " + file + " is a file; give the directory that a run wrote with --out"},
@@ -231,7 +231,7 @@ func TestReportsOfBothWorlds(t *testing.T) {
 	if worlds, err := os.ReadFile(filepath.Join(real, fileWorlds)); err != nil || !strings.Contains(string(worlds), "simulated and real") {
 		t.Errorf("%v, %q", err, worlds)
 	}
-	simrun(t, "replay", simulated).want(t, exitPass, "the same happened")
+	simrun(t, "replay", simulated).want(t, exitPass, "identical to the report")
 	if got := simrun(t, "replay", real); got.status != exitInput || !strings.Contains(got.stderr, "which cannot be replayed") {
 		t.Errorf("%+v", got)
 	}
@@ -258,7 +258,7 @@ func TestReplay(t *testing.T) {
 	if err := os.Remove(odd); err != nil { // only the copy counts
 		t.Fatal(err)
 	}
-	simrun(t, "replay", dir).want(t, exitPass, "Replayed: the same happened as in the report")
+	simrun(t, "replay", dir).want(t, exitPass, "Replayed: identical to the report")
 
 	path := filepath.Join(dir, fileScenario)
 	text, err := os.ReadFile(path)
@@ -354,7 +354,7 @@ func TestInterrupt(t *testing.T) {
 				t.Errorf("partial %v, verdict %s", r.Partial, r.Verdict)
 			}
 			if test.name == "one run" { // it is repeated up to the same event
-				simrun(t, "replay", dir).want(t, exitPass, "Replayed: the same happened")
+				simrun(t, "replay", dir).want(t, exitPass, "Replayed: identical to the report")
 			}
 		})
 	}

@@ -46,8 +46,8 @@ func (a *App) shrinkCommand() *cobra.Command {
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().Var(&seed, "seed", "the seed that fails, decimal or 0x (default: the scenario's)")
-	cmd.Flags().StringVar(&reason, "reason", "", "some `words` of the reason that must stay (default: the first)")
-	cmd.Flags().VarP((*pathFlag)(&out), "out", "o", "the `file` that is written (default: NAME.small.yaml)")
+	cmd.Flags().StringVar(&reason, "reason", "", "keep the failure whose reason contains these `words` (default: the first reason)")
+	cmd.Flags().VarP((*pathFlag)(&out), "out", "o", "write the smaller scenario to this `file` (default: NAME.small.yaml)")
 	cmd.Flags().BoolVarP(&quiet, "quiet", "q", false, "no progress")
 	return cmd
 }

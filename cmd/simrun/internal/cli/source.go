@@ -129,7 +129,7 @@ type scenarioFlags struct {
 
 func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
-	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and time-outs", func(text string) error {
+	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and timeouts", func(text string) error {
 		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
 		return nil
 	})

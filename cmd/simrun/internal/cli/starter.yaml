@@ -7,7 +7,7 @@
 #   simrun schema               a JSON Schema of all keys, for your editor
 name: starter
 description: The leader of a partition is killed under load, and comes back.
-seed: 1        # the same file and seed give the same run, on every machine
+seed: 1        # the same build, file and seed give the same run
 duration: 90s  # of simulated time
 
 cluster:
