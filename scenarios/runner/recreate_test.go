@@ -93,3 +93,27 @@ func TestRecreatedTopicIsJudged(t *testing.T) {
 		})
 	}
 }
+
+// Goal: a member with the consumer protocol may commit for a recreated topic's partition that it inherited, also if
+// another member was assigned it before this one learned of the new topic. Seed 2 of the shipped scenario has that order.
+func TestLateHeirOfARecreatedTopicIsNoZombie(t *testing.T) {
+	t.Parallel()
+	text, err := scenarios.ReadShipped("recreated-topic")
+	if err == nil {
+		text, err = scenarios.Apply(text, "recreated-topic.yaml", []scenarios.Setting{
+			{Path: "timeline.4", Value: "null"}, {Path: "timeline.3", Value: "null"}, {Path: "duration", Value: "60s"},
+		})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := scenarios.Load(text, "recreated-topic.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := prepare(t, s, 2)
+	r.drive()
+	if res := r.outcome().Result; res.AnomaliesTotal > 0 {
+		t.Error(reports.Text(res, false))
+	}
+}

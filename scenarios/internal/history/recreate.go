@@ -201,13 +201,18 @@ func (h *History) trackCarried(reader int32, p lin.Partition, offset int64, why 
 func (h *History) inherit(g *Group, reader int32, p lin.Partition) {
 	old := At(h.Topics[p.Topic].Former, p.Index)
 	was, x := &g.Partition(old).owner, g.Partition(p)
-	if was.reader != reader || x.owner.reader != noOwner {
+	if was.reader != reader || x.owner.reader == reader {
+		return
+	}
+	heir := h.Readers[reader].consumerProtocol()
+	if heir {
+		x.skips.heirs = append(x.skips.heirs, reader)
+	}
+	if x.owner.reader != noOwner { // the other member learned of the new topic first
 		return
 	}
 	h.Checkers.Owners.Released(g.Key(old), reader, h.Event())
-	if h.Readers[reader].consumerProtocol() {
-		x.skips.heirs = append(x.skips.heirs, reader)
-	} else {
+	if !heir {
 		h.Checkers.Owners.Assigned(g.Key(p), reader, was.generation, h.Event())
 	}
 	g.addPausedTime(h.Now())
