@@ -46,7 +46,7 @@ timeline:
   - { at: 100s, for: 10s, fault: kill, target: { leader_of: people/1 } }
   # A new replica starts at the current log start offset.
   - { at: 115s, operator: add_brokers, zones: [a] }
-  - { at: 120s, operator: reassign, partition: people/1, to: { nodes: [broker-4, broker-2, broker-3] } }
+  - { at: 130s, operator: reassign, partition: people/1, to: { nodes: [broker-4, broker-2, broker-3] } }
 
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind]
