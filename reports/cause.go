@@ -53,6 +53,8 @@ const (
 	SymptomLoss      SymptomKind = "loss"      // acknowledged records are gone, or a group never received them
 	SymptomStall     SymptomKind = "stall"     // a partition or a group made no progress for a long time
 	SymptomHalt      SymptomKind = "halt"      // a node stopped itself
+	SymptomMinimum   SymptomKind = "minimum"   // an entry of expect.minimums was not reached
+	SymptomExpected  SymptomKind = "expected"  // a threshold demands a long time or a high count, and passed
 )
 
 // CausePart is the share of one kind of wait in an incident.
@@ -112,6 +114,9 @@ const (
 	CauseRetry              CauseKind = "retry"
 	CauseRejected           CauseKind = "rejected"
 	CauseBrokerBug          CauseKind = "broker_bug"
+	CauseCrossZone          CauseKind = "cross_zone_traffic"
+	CauseLoad               CauseKind = "load"
+	CauseNotProvoked        CauseKind = "not_provoked"
 )
 
 // CauseKinds lists every kind of cause but CauseUnknown.
@@ -122,6 +127,7 @@ func CauseKinds() []CauseKind {
 		CauseOpenTransaction, CauseThrottle, CauseLogRecovery, CauseUnsyncedData, CauseUncleanElection, CauseRetention,
 		CauseQuorum, CauseDowntime, CauseCatchUp, CauseNetworkFault, CauseNetworkLatency, CauseSocketBuffer, CauseBatching,
 		CauseApplication, CauseUnreplicated, CauseDiskDamage, CauseRetry, CauseRejected, CauseBrokerBug,
+		CauseCrossZone, CauseLoad, CauseNotProvoked,
 	}
 }
 

@@ -49,9 +49,9 @@ func (c *Cause) symptomsText() string {
 	var names []string
 	for _, s := range c.Explains {
 		switch s.Kind {
-		case SymptomThreshold:
+		case SymptomThreshold, SymptomExpected:
 			names = append(names, s.Name+" ("+s.Phase+")")
-		case SymptomGuarantee, SymptomFinding:
+		case SymptomGuarantee, SymptomFinding, SymptomMinimum:
 			names = append(names, s.Name)
 		}
 	}

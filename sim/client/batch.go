@@ -38,6 +38,8 @@ type batch struct {
 	ratio        int64      // that its records are expected to be compressed to, in ppm; 0 without a codec
 	reserved     int64      // of buffer.memory
 
+	lastError int16 // for which it was put back
+
 	closed        bool // takes no more records
 	invoked       bool
 	retried       bool // has been put back

@@ -77,7 +77,7 @@ func (p *Producer) silent(broker int32) {
 }
 
 func (p *Producer) retry(q *partitionQueue, b *batch, code int16) {
-	b.retried = true
+	b.retried, b.lastError = true, code
 	if code == codeRequestTimedOut {
 		b.heldUp(requestTimeout, b.sent, p.net.now) // ours or, as it is in the request, the broker's
 	} else {

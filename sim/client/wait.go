@@ -83,6 +83,7 @@ type BatchWait struct {
 	TopicPartition
 	Due clock.Instant // of its first record
 	Wait
+	Error int16 // of its last attempt; 0 if none has failed
 }
 
 // AppendWaits appends the wait of each batch that is in flight, and of the first queued batch of every other partition.
@@ -92,7 +93,7 @@ func (p *Producer) AppendWaits(list []BatchWait, now clock.Instant) []BatchWait 
 	}
 	add := func(b *batch, w Wait) {
 		if !b.done && len(b.view.Intended) > 0 {
-			list = append(list, BatchWait{TopicPartition{b.view.Topic, b.view.Partition}, b.view.Intended[0].At, w})
+			list = append(list, BatchWait{TopicPartition{b.view.Topic, b.view.Partition}, b.view.Intended[0].At, w, b.lastError})
 		}
 	}
 	for i := range p.requests {
@@ -160,12 +161,28 @@ func (p *Producer) Blocked(now clock.Instant) (state WaitState, due clock.Instan
 // MetadataWait is what the producer's request for metadata waits for.
 func (p *Producer) MetadataWait(now clock.Instant) Wait { return p.net.metadataWait(now) }
 
-// CoordinatorWait is what the producer's request to its transaction coordinator waits for.
+// CoordinatorWait is what the producer's request to its transaction coordinator waits for, or to the coordinator of
+// the group that CommitsFor names.
 func (p *Producer) CoordinatorWait(now clock.Instant) Wait {
-	if p.txn.coordinator < 0 {
+	to := p.txn.coordinator
+	if p.CommitsFor() != "" {
+		to = p.txn.ofGroup
+	}
+	switch {
+	case p.txn.retryAt > now:
+		return Wait{State: WaitBackoff, Broker: to}
+	case to < 0:
 		return Wait{State: WaitMetadata, Broker: noBroker}
 	}
-	return p.net.peerWait(now, p.txn.coordinator, p.txn.coordinator)
+	return p.net.peerWait(now, to, to)
+}
+
+// CommitsFor is the group whose coordinator has yet to accept the offsets of the ending transaction; "" if none has.
+func (p *Producer) CommitsFor() string {
+	if t, o := &p.txn, p.txn.offsets; t.state == transactionEnding && !t.abort && t.fresh.empty() && o != nil && !o.done && (o.added || t.joins) {
+		return o.group
+	}
+	return ""
 }
 
 // Identity returns the producer's transactional.id and its current producer id.
@@ -201,7 +218,7 @@ func (c *Consumer) PollsLate() bool {
 // MemberID is the consumer's name in its group; "" if it has none.
 func (c *Consumer) MemberID() string { return c.group.memberID }
 
-// Joining reports whether the consumer is on its way into its group.
+// Joining reports whether the consumer is joining its group.
 func (c *Consumer) Joining() bool { return c.group.state != stable }
 
 // ReadPosition is the offset of the next record that the consumer will fetch from a partition; -1 if it has none.

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
@@ -45,6 +46,11 @@ func (x *explainer) describe(p *recorder.Part) description {
 	case p.Via&recorder.ViaMinISR != 0:
 		d.kind, d.label, d.setting, d.with = reports.CauseMinISR, "too few in-sync replicas: "+root.label, x.minISR(p.Topic, p.From.Add(p.Length()/2)), nil
 		d = d.after(fmt.Sprintf("Partitions of %s had too few in-sync replicas%s.", p.Topic, cite(d.setting)))
+		d = x.describeHastyRestart(p, d)
+	}
+	if p.Via&recorder.ViaBootstrap != 0 {
+		d.label = "no broker reachable: " + d.label
+		d = d.after(x.nameOr(p.Client, "The client") + " could reach no broker.")
 	}
 	if root.kind == reports.CauseDiskFull {
 		d.kind, d.setting, d.with = root.kind, root.setting, root.with
@@ -60,6 +66,17 @@ func (x *explainer) describe(p *recorder.Part) description {
 		memory := producer.Settings.BufferMemoryBytes
 		d.kind, d.label, d.setting, d.with = reports.CauseProducerBuffer, "full producer buffer: "+d.label, x.clientSetting(p.Client, "buffer.memory", memory, 16*memory), nil
 		d = d.after(x.batchesBehind(p) + " filled its buffer" + cite(d.setting) + ".")
+	}
+	return d
+}
+
+// describeHastyRestart adds that a rolling restart stopped a broker while the one before it was catching up.
+func (x *explainer) describeHastyRestart(p *recorder.Part, d description) description {
+	for _, f := range x.Faults {
+		if f.Event.WaitFor == scenarios.WaitForReady && f.From <= p.From && f.To >= p.From && p.Reason >= recorder.ReplicationThrottle {
+			d.setting = &reports.Setting{Name: "wait_for", Value: f.Event.WaitFor, Path: x.faultPath(f) + "wait_for", Try: []string{scenarios.WaitForInSync}}
+			d.detours = append(d.detours, "The rolling restart stopped the next broker before the last one was in sync"+cite(d.setting)+".")
+		}
 	}
 	return d
 }
@@ -157,64 +174,66 @@ var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) descript
 	recorder.Unknown: func(_ *explainer, p *recorder.Part) description {
 		return say(reports.CauseUnknown, "no cause found", nil, "No cause was found for %s of it", lengthText(p.Time))
 	},
-	recorder.DiskFull:             func(x *explainer, p *recorder.Part) description { return x.describeFullDisk(p.Node) },
-	recorder.NodeDown:             (*explainer).describeDown,
-	recorder.NodeStarting:         (*explainer).describeStarting,
-	recorder.NodeRegistering:      (*explainer).describeRegistering,
-	recorder.NodeRecovering:       (*explainer).describeRecovering,
-	recorder.NodeUnfencing:        (*explainer).describeUnfencing,
-	recorder.ReplicationThrottle:  (*explainer).describeReplicationThrottle,
-	recorder.CatchingUp:           (*explainer).describeCatchingUp,
-	recorder.LeaderUnfenced:       (*explainer).describeLeaderUnfenced,
-	recorder.FollowerUnfenced:     (*explainer).describeFollower,
-	recorder.FollowerCut:          (*explainer).describeFollower,
-	recorder.ReadReplicaUnfenced:  (*explainer).describeReadReplica,
-	recorder.Rejected:             (*explainer).describeRejected,
-	recorder.NoQuorum:             (*explainer).describeNoQuorum,
-	recorder.ControllerElection:   (*explainer).describeControllerElection,
-	recorder.LeaderChanging:       (*explainer).describeLeaderChanging,
-	recorder.ReplicaBackoff:       (*explainer).describeReplicaBackoff,
-	recorder.ReplicaFetchWait:     (*explainer).describeReplicaFetchWait,
-	recorder.DiskSlow:             (*explainer).describeSlowDisk,
-	recorder.DiskWrite:            (*explainer).describeDiskLatency,
-	recorder.DiskSync:             (*explainer).describeDiskLatency,
-	recorder.DiskBandwidth:        (*explainer).describeBusyDisk,
-	recorder.DiskOperations:       (*explainer).describeBusyDisk,
-	recorder.DiskDirty:            (*explainer).describeBusyDisk,
-	recorder.DiskCold:             (*explainer).describeBusyDisk,
-	recorder.ProcessorBusy:        (*explainer).describeProcessor,
-	recorder.InterfaceIn:          (*explainer).describeInterface,
-	recorder.InterfaceOut:         (*explainer).describeInterface,
-	recorder.LinkFull:             (*explainer).describeLink,
-	recorder.SocketBuffer:         (*explainer).describeSocketBuffer,
-	recorder.PacketLoss:           (*explainer).describePacketLoss,
-	recorder.Retransmission:       (*explainer).describeStuckConnection,
-	recorder.DeadConnection:       (*explainer).describeStuckConnection,
-	recorder.Cut:                  (*explainer).describeCut,
-	recorder.Held:                 (*explainer).describeCut,
-	recorder.Latency:              (*explainer).describeLatency,
-	recorder.DNS:                  (*explainer).describeDNS,
-	recorder.RequestTimeout:       (*explainer).describeRequestTimeout,
-	recorder.ConnectTimeout:       (*explainer).describeConnectTimeout,
-	recorder.Unreachable:          (*explainer).describeUnreachable,
-	recorder.RetryBackoff:         (*explainer).describeBackoff,
-	recorder.ReconnectBackoff:     (*explainer).describeBackoff,
-	recorder.Linger:               (*explainer).describeLinger,
-	recorder.FetchWait:            (*explainer).describeFetchWait,
-	recorder.Throttled:            (*explainer).describeThrottled,
-	recorder.ClientDown:           (*explainer).describeDown,
-	recorder.GroupStopped:         (*explainer).describeGroupStopped,
-	recorder.Processing:           (*explainer).describeProcessing,
-	recorder.Hung:                 (*explainer).describeHung,
-	recorder.PollLate:             (*explainer).describePollLate,
-	recorder.MemberLost:           (*explainer).describeMemberLost,
-	recorder.MemberBusy:           (*explainer).describeMemberBusy,
-	recorder.Rebalancing:          (*explainer).describeRebalancing,
-	recorder.GroupForming:         (*explainer).describeGroupForming,
-	recorder.CoordinatorLoading:   (*explainer).describeCoordinatorLoading,
-	recorder.NoOffsetsTopic:       (*explainer).describeNoOffsetsTopic,
-	recorder.TransactionOpen:      (*explainer).describeOpenTransaction,
-	recorder.TransactionAbandoned: (*explainer).describeAbandonedTransaction,
+	recorder.DiskFull:              func(x *explainer, p *recorder.Part) description { return x.describeFullDisk(p.Node) },
+	recorder.NodeDown:              (*explainer).describeDown,
+	recorder.NodeStarting:          (*explainer).describeStarting,
+	recorder.NodeRegistering:       (*explainer).describeRegistering,
+	recorder.NodeRecovering:        (*explainer).describeRecovering,
+	recorder.NodeUnfencing:         (*explainer).describeUnfencing,
+	recorder.ReplicationThrottle:   (*explainer).describeReplicationThrottle,
+	recorder.CatchingUp:            (*explainer).describeCatchingUp,
+	recorder.LeaderUnfenced:        (*explainer).describeLeaderUnfenced,
+	recorder.FollowerUnfenced:      (*explainer).describeFollower,
+	recorder.FollowerCut:           (*explainer).describeFollower,
+	recorder.ReadReplicaUnfenced:   (*explainer).describeReadReplica,
+	recorder.Rejected:              (*explainer).describeRejected,
+	recorder.NoQuorum:              (*explainer).describeNoQuorum,
+	recorder.ControllerElection:    (*explainer).describeControllerElection,
+	recorder.LeaderChanging:        (*explainer).describeLeaderChanging,
+	recorder.ReplicaBackoff:        (*explainer).describeReplicaBackoff,
+	recorder.ReplicaFetchWait:      (*explainer).describeReplicaFetchWait,
+	recorder.DiskSlow:              (*explainer).describeSlowDisk,
+	recorder.DiskWrite:             (*explainer).describeDiskLatency,
+	recorder.DiskSync:              (*explainer).describeDiskLatency,
+	recorder.DiskBandwidth:         (*explainer).describeBusyDisk,
+	recorder.DiskOperations:        (*explainer).describeBusyDisk,
+	recorder.DiskDirty:             (*explainer).describeBusyDisk,
+	recorder.DiskCold:              (*explainer).describeBusyDisk,
+	recorder.ProcessorBusy:         (*explainer).describeProcessor,
+	recorder.InterfaceIn:           (*explainer).describeInterface,
+	recorder.InterfaceOut:          (*explainer).describeInterface,
+	recorder.LinkFull:              (*explainer).describeLink,
+	recorder.SocketBuffer:          (*explainer).describeSocketBuffer,
+	recorder.PacketLoss:            (*explainer).describePacketLoss,
+	recorder.Retransmission:        (*explainer).describeStuckConnection,
+	recorder.DeadConnection:        (*explainer).describeStuckConnection,
+	recorder.Cut:                   (*explainer).describeCut,
+	recorder.Held:                  (*explainer).describeCut,
+	recorder.Latency:               (*explainer).describeLatency,
+	recorder.DNS:                   (*explainer).describeDNS,
+	recorder.RequestTimeout:        (*explainer).describeRequestTimeout,
+	recorder.ConnectTimeout:        (*explainer).describeConnectTimeout,
+	recorder.Unreachable:           (*explainer).describeUnreachable,
+	recorder.RetryBackoff:          (*explainer).describeBackoff,
+	recorder.ReconnectBackoff:      (*explainer).describeBackoff,
+	recorder.Linger:                (*explainer).describeLinger,
+	recorder.FetchWait:             (*explainer).describeFetchWait,
+	recorder.Throttled:             (*explainer).describeThrottled,
+	recorder.ClientDown:            (*explainer).describeDown,
+	recorder.GroupStopped:          (*explainer).describeGroupStopped,
+	recorder.Processing:            (*explainer).describeProcessing,
+	recorder.Hung:                  (*explainer).describeHung,
+	recorder.PollLate:              (*explainer).describePollLate,
+	recorder.MemberLost:            (*explainer).describeMemberLost,
+	recorder.MemberBusy:            (*explainer).describeMemberBusy,
+	recorder.Rebalancing:           (*explainer).describeRebalancing,
+	recorder.GroupForming:          (*explainer).describeGroupForming,
+	recorder.CoordinatorLoading:    (*explainer).describeCoordinatorLoading,
+	recorder.VerificationLost:      (*explainer).describeLostVerification,
+	recorder.NoOffsetsTopic:        (*explainer).describeNoOffsetsTopic,
+	recorder.TransactionOpen:       (*explainer).describeOpenTransaction,
+	recorder.TransactionAbandoned:  (*explainer).describeAbandonedTransaction,
+	recorder.TransactionCompleting: (*explainer).describeCompletingTransaction,
 }
 
 // name is a host's name in the scenario; "" for none.

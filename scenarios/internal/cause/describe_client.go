@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -63,6 +65,11 @@ func (x *explainer) describeUnreachable(p *recorder.Part) description {
 }
 
 func (x *explainer) describeBackoff(p *recorder.Part) description {
+	if producer := x.producer(p.Client); p.Error == kerr.OutOfOrderSequenceNumber.Code && producer != nil {
+		return say(reports.CauseRetry, "retries of a batch that is out of sequence", x.clientSetting(p.Client, "max.in.flight.requests.per.connection", producer.Settings.MaxInFlight, 1),
+			"The leader kept rejecting a batch of %s with %s, because another of its batches had overtaken it or was missing. A producer retries that until delivery.timeout.ms",
+			x.name(p.Client), client.ErrorName(p.Error))
+	}
 	name, what := "retry.backoff", "before it tried again"
 	values := func(c *clientconfig.Common) (first, most int64) { return c.RetryBackoffMillis, c.RetryBackoffMaxMillis }
 	if p.Reason == recorder.ReconnectBackoff {
@@ -76,7 +83,11 @@ func (x *explainer) describeBackoff(p *recorder.Part) description {
 		first, most := values(c)
 		return most, min(most, max(min(first, most/10), 10), 100)
 	})
-	return say(reports.CauseClientBackoff, "back-off of "+x.name(p.Client), s, "After errors %s backed off %s", x.name(p.Client), what)
+	after := "errors"
+	if p.Error != 0 {
+		after += " (" + client.ErrorName(p.Error) + ")"
+	}
+	return say(reports.CauseClientBackoff, "back-off of "+x.name(p.Client), s, "After %s %s backed off %s", after, x.name(p.Client), what)
 }
 
 func (x *explainer) describeLinger(p *recorder.Part) description {
@@ -95,7 +106,7 @@ func (x *explainer) describeFetchWait(p *recorder.Part) description {
 	if settings.FetchMinBytes > 1 {
 		return say(reports.CauseBatching, "fetch waiting for fetch.min.bytes", s, "The broker held each fetch of %s until it had fetch.min.bytes (%d) or its wait was over", x.name(p.Client), settings.FetchMinBytes)
 	}
-	return say(reports.CauseBatching, "fetch waiting at the broker", s, "%s could not ask for the partition while its previous fetch, for other partitions, waited at the broker", x.name(p.Client))
+	return say(reports.CauseBatching, "fetch waiting at the broker", s, "%s could not fetch the partition while its previous fetch, for other partitions, waited at the broker", x.name(p.Client))
 }
 
 func (x *explainer) describeThrottled(p *recorder.Part) description {
@@ -165,10 +176,7 @@ func (x *explainer) describeMemberLost(p *recorder.Part) description {
 	session := c.Settings.SessionTimeoutMillis
 	s := x.clientSetting(p.Node, "session.timeout.ms", session, shorter(session, p.Length(), max(brokers.GroupMinSessionTimeoutMillis, 2*c.Settings.HeartbeatIntervalMillis)))
 	var with []reports.Setting
-	if prefix, m := "group.consumer.", &brokers.Groups.ConsumerGroups.Membership; c.Settings.GroupProtocol != clientconfig.ProtocolClassic {
-		if c.Share {
-			prefix, m = "group.share.", &brokers.Groups.ShareGroups.Membership
-		}
+	if prefix, m := x.membership(c); m != nil {
 		try := shorter(m.SessionTimeoutMillis, p.Length(), 2*m.HeartbeatIntervalMillis)
 		if s = x.brokerSetting(recorder.NoHost, prefix+"session.timeout.ms", m.SessionTimeoutMillis, try); try < m.MinSessionTimeoutMillis {
 			with = []reports.Setting{*x.brokerSetting(recorder.NoHost, prefix+"min.session.timeout.ms", m.MinSessionTimeoutMillis, try)}
@@ -187,11 +195,30 @@ func (x *explainer) describeMemberBusy(p *recorder.Part) description {
 }
 
 func (x *explainer) describeRebalancing(p *recorder.Part) description {
-	var s *reports.Setting
-	if c := x.consumer(p.Node); c.Settings.GroupProtocol == clientconfig.ProtocolClassic {
-		s = x.clientSetting(p.Node, "heartbeat.interval.ms", c.Settings.HeartbeatIntervalMillis, max(c.Settings.HeartbeatIntervalMillis/6, 1))
+	c := x.consumer(p.Node)
+	s := x.clientSetting(p.Node, "heartbeat.interval.ms", c.Settings.HeartbeatIntervalMillis, max(c.Settings.HeartbeatIntervalMillis/6, 1))
+	var with []reports.Setting
+	if prefix, m := x.membership(c); m != nil {
+		try := max(m.HeartbeatIntervalMillis/5, 1)
+		if s = x.brokerSetting(recorder.NoHost, prefix+"heartbeat.interval.ms", m.HeartbeatIntervalMillis, try); try < m.MinHeartbeatIntervalMillis {
+			with = []reports.Setting{*x.brokerSetting(recorder.NoHost, prefix+"min.heartbeat.interval.ms", m.MinHeartbeatIntervalMillis, try)}
+		}
 	}
-	return say(reports.CauseRebalance, "rebalance waiting for heartbeats", s, "The group rebalanced, and members such as %s learn of that only with their next heartbeat", x.name(p.Node))
+	d := say(reports.CauseRebalance, "rebalance waiting for heartbeats", s,
+		"The group rebalanced%s, and members such as %s learn of that only with their next heartbeat", x.triggerOf(p), x.name(p.Node))
+	d.with = with
+	return d
+}
+
+// membership returns the brokers' settings for a member's session, and the prefix of their names; nil under the classic protocol.
+func (x *explainer) membership(c *scenarios.Consumer) (prefix string, m *config.Membership) {
+	switch groups := &x.settingsOf(recorder.NoHost).Groups; {
+	case c.Share:
+		return "group.share.", &groups.ShareGroups.Membership
+	case c.Settings.GroupProtocol != clientconfig.ProtocolClassic:
+		return "group.consumer.", &groups.ConsumerGroups.Membership
+	}
+	return "", nil
 }
 
 func (x *explainer) describeGroupForming(p *recorder.Part) description {
@@ -210,6 +237,11 @@ func (x *explainer) describeOpenTransaction(p *recorder.Part) description {
 	}
 	return say(reports.CauseOpenTransaction, "open transaction of "+x.name(p.Node), s,
 		"Readers of committed records cannot pass an open transaction, and %s had not ended its own yet", x.name(p.Node))
+}
+
+func (x *explainer) describeCompletingTransaction(p *recorder.Part) description {
+	return say(reports.CauseOpenTransaction, "previous transaction of "+x.name(p.Node), nil,
+		"The coordinator had not written all markers of the previous transaction of %s, so the leader rejected the next with CONCURRENT_TRANSACTIONS", x.name(p.Node))
 }
 
 func (x *explainer) describeAbandonedTransaction(p *recorder.Part) description {

@@ -2,11 +2,14 @@ package cause
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 )
 
@@ -24,18 +27,21 @@ func (x *explainer) describeDown(p *recorder.Part) description {
 	if c := x.consumer(p.Node); c != nil && failure.Kind == recorder.Halted {
 		return x.describeCrash(p, failure)
 	}
-	until := "until the run ended"
-	if back, found := events.Next(failure.At, x.History.Now(), recorder.Started, recorder.Resumed); found {
-		until = "until " + clockText(back.At)
+	if s := x.livenessProbe(); s != nil && failure.Kind == recorder.Killed && x.Hosts[p.Node].Role == simcluster.RoleBroker && x.downtimeOf(p) == nil {
+		return say(reports.CauseDowntime, "crash-loop back-off of "+name, s, "The liveness probe killed %s because it did not serve in time, and each restart waits longer than the last", name)
 	}
-	return say(reports.CauseDowntime, name+" was down", x.faultLength(x.downtimeOf(p)), "%s %s and did not run %s", name, x.eventText(p.Node, failure), until)
+	until := "never came back"
+	if back, found := events.Next(failure.At, x.History.Now(), recorder.Started, recorder.Resumed); found {
+		until = "did not run until " + clockText(back.At)
+	}
+	return say(reports.CauseDowntime, name+" was down", x.faultLength(x.downtimeOf(p)), "%s %s and %s", name, x.eventText(p.Node, failure), until)
 }
 
 func (x *explainer) describeStarting(p *recorder.Part) description {
 	start := x.machine(p.Node).StartTime
 	path := x.machinePath(p.Node, "start_time", "cluster.brokers.start_time", func(o *scenarios.Override) bool { return o.StartTime != nil })
 	s := &reports.Setting{Name: "start_time", Value: start.String(), Path: path, Try: []string{duration(int64(start.Min / 4))}}
-	return say(reports.CauseDowntime, "process start of "+x.name(p.Node), s, "The process of %s needed time to start", x.name(p.Node))
+	return say(reports.CauseDowntime, "process start of "+x.name(p.Node), s, "The new process of %s was still starting", x.name(p.Node))
 }
 
 func (x *explainer) describeRegistering(p *recorder.Part) description {
@@ -62,10 +68,22 @@ func (x *explainer) describeRecovering(p *recorder.Part) description {
 			starts++
 		}
 	}
-	if starts > 0 {
+	if probe := x.livenessProbe(); starts > 0 && probe != nil && p.Length() > x.Scenario.Cluster.Brokers.LivenessProbe.KillUnlessServingAfter {
+		d.setting = probe
+		d.sentence += fmt.Sprintf(" Its liveness probe killed it %s before it had finished%s.", plural(starts, "time"), cite(d.setting))
+	} else if starts > 0 {
 		d.sentence += fmt.Sprintf(" It was restarted %s before it had finished.", plural(starts, "time"))
 	}
 	return d
+}
+
+// livenessProbe is the time that the brokers' probe allows for a start; nil if they have none.
+func (x *explainer) livenessProbe() *reports.Setting {
+	limit := int64(x.Scenario.Cluster.Brokers.LivenessProbe.KillUnlessServingAfter)
+	if limit == 0 {
+		return nil
+	}
+	return newSetting("kill_unless_serving_after", "cluster.brokers.liveness_probe.kill_unless_serving_after", limit, 10*limit, duration)
 }
 
 func slowsDisk(e *scenarios.Event) bool {
@@ -91,7 +109,7 @@ func (x *explainer) describeReplicationThrottle(p *recorder.Part) description {
 func (x *explainer) describeCatchingUp(p *recorder.Part) description {
 	name, bytes := x.name(p.Node), x.settingsOf(p.Node).ReplicaFetchMaxBytes
 	return say(reports.CauseCatchUp, name+" catching up", x.brokerSetting(p.Node, "replica.fetch.max.bytes", bytes, 8*bytes),
-		"%s had to copy the records that it lacked, one fetch after the other", name)
+		"%s had to copy the records that it lacked, one fetch at a time", name)
 }
 
 // ending returns the event of some kinds that ended a part.
@@ -121,7 +139,7 @@ func (x *explainer) describeReadReplica(p *recorder.Part) description {
 	return d
 }
 
-// describeFollower describes a follower that does not fetch. Whichever of two time-outs comes first takes it out of the ISR.
+// describeFollower describes a follower that does not fetch. Whichever of two timeouts comes first takes it out of the ISR.
 func (x *explainer) describeFollower(p *recorder.Part) description {
 	name, failure := x.name(p.Node), x.failureText(p, x.name(p.Peer))
 	e, removed := x.ending(p, recorder.Fenced, recorder.Shrunk)
@@ -148,14 +166,39 @@ func (x *explainer) describeNoQuorum(p *recorder.Part) description {
 		f = x.downtimeOf(p)
 	}
 	return say(reports.CauseQuorum, "no controller quorum", x.faultLength(f),
-		"No majority of the %s could talk to each other, so no broker could be fenced, no ISR changed and no leader elected. %s %s",
-		plural(int64(len(x.Controllers)), "controller"), x.name(p.Node), x.failureText(p, x.name(p.Peer)))
+		"The controller quorum had no majority, so no broker could be fenced, no ISR changed and no leader elected. %s", x.missingVoters(p))
+}
+
+// missingVoters says what had happened to the controllers that a quorum lacked.
+func (x *explainer) missingVoters(p *recorder.Part) string {
+	var fates []string
+	names := map[string][]string{} // by fate
+	for _, id := range x.Controllers {
+		at := p.From.Add(min(sampleLag, p.Length()/2))
+		if e, found := x.Recording.Hosts[id].Last(at, append([]recorder.EventKind{recorder.Started, recorder.Resumed}, failures...)...); found && slices.Contains(failures, e.Kind) {
+			fate := x.eventText(id, e)
+			if names[fate] = append(names[fate], x.name(id)); len(names[fate]) == 1 {
+				fates = append(fates, fate)
+			}
+		}
+	}
+	if len(fates) == 0 || p.Fault != recorder.NoFault {
+		return x.name(p.Node) + " " + x.failureText(p, x.name(p.Peer))
+	}
+	for i, fate := range fates {
+		verb := fate
+		if rest, passive := strings.CutPrefix(fate, "was "); passive && len(names[fate]) > 1 {
+			verb = "were " + rest
+		}
+		fates[i] = listText(names[fate]) + " " + verb
+	}
+	return strings.Join(fates, ", and ")
 }
 
 func (x *explainer) describeControllerElection(p *recorder.Part) description {
 	timeout := x.settingsOf(recorder.NoHost).ControllerQuorumFetchTimeoutMillis
 	s := x.brokerSetting(recorder.NoHost, "controller.quorum.fetch.timeout.ms", timeout, min(timeout, max(timeout/4, 500)))
-	return say(reports.CauseElection, "controller election", s, "The controllers had to elect a successor to %s, which starts every broker's session again", x.nameOr(p.Node, "their leader"))
+	return say(reports.CauseElection, "controller election", s, "The controllers had to elect a successor to %s, and a new controller gives every broker a full session again", x.nameOr(p.Node, "their leader"))
 }
 
 func (x *explainer) describeLeaderChanging(p *recorder.Part) description {
@@ -166,7 +209,7 @@ func (x *explainer) describeLeaderChanging(p *recorder.Part) description {
 func (x *explainer) describeReplicaBackoff(p *recorder.Part) description {
 	backoff := x.settingsOf(p.Node).ReplicaFetchBackoffMillis
 	return say(reports.CauseElection, "fetch back-off of the follower "+x.name(p.Node), x.brokerSetting(p.Node, "replica.fetch.backoff.ms", backoff, backoff/10),
-		"The follower %s backed off after its fetch had failed", x.name(p.Node))
+		"The follower %s had to back off and retry after its fetch had failed", x.name(p.Node))
 }
 
 func (x *explainer) describeReplicaFetchWait(p *recorder.Part) description {
@@ -182,6 +225,13 @@ func (x *explainer) describeCoordinatorLoading(p *recorder.Part) description {
 		s = x.brokerSetting(p.Node, "offsets.topic.segment.bytes", bytes, min(bytes, max(bytes/16, 1<<20)))
 	}
 	return say(reports.CauseCoordinator, x.name(p.Node)+" loading its state", s, "%s had to load its state from the log", x.name(p.Node))
+}
+
+func (x *explainer) describeLostVerification(p *recorder.Part) description {
+	leader, timeout := x.name(p.Peer), x.settingsOf(p.Peer).RequestTimeoutMillis
+	s := x.brokerSetting(p.Peer, "request.timeout.ms", timeout, min(timeout, max(timeout/6, 2000)))
+	return say(reports.CauseCoordinator, leader+" waiting for the former transaction coordinator "+x.name(p.Node), s,
+		"A leader has the coordinator verify a transaction before it appends. %s had sent that request to %s, and waited for the broker's own timeout", leader, x.silentBroker(p))
 }
 
 func (x *explainer) describeNoOffsetsTopic(*recorder.Part) description {

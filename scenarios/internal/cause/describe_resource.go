@@ -19,7 +19,7 @@ func (x *explainer) saturated(p *recorder.Part, d description) description {
 
 func (x *explainer) describeSlowDisk(p *recorder.Part) description {
 	name := x.name(p.Node)
-	f := x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.Fault == "disk" && e.Latency > 0 })
+	f := x.faultOn(p.Node, 0, p.To, func(e *scenarios.Event) bool { return e.Fault == "disk" && e.Latency > 0 })
 	if f == nil {
 		return say(reports.CauseDiskSaturated, "slow disk of "+name, nil, "Every operation on the disk of %s was delayed", name)
 	}
@@ -161,18 +161,26 @@ func (x *explainer) describePacketLoss(p *recorder.Part) description {
 func (x *explainer) describeStuckConnection(p *recorder.Part) description {
 	label, what := "TCP retransmission back-off", "After packets had been lost, TCP was still backing off on the connection from %s to %s"
 	if p.Reason == recorder.DeadConnection {
-		label, what = "dead connection", "The connection from %s to %s had been dropped silently, and only a time-out could show that"
+		label, what = "dead connection", "The connection from %s to %s had been dropped silently, and only a timeout could show that"
 	}
 	for _, id := range []netsim.HostID{p.Peer, p.Node} {
 		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, func(e *scenarios.Event) bool { return e.ChangeIP }); f != nil && p.Reason == recorder.DeadConnection {
-			what = "The connection from %s to %s was dead since a change of address at " + clockText(f.From) + ", and only a time-out could show that"
+			what = "The connection from %s to %s had been dead since a change of address at " + clockText(f.From) + ", and only a timeout could show that"
 		}
 	}
 	if s := x.requestTimeout(p.Node, p); s != nil {
 		d := say(reports.CauseClientTimeout, label, s, what, x.name(p.Node), x.name(p.Peer))
 		if idle := x.Scenario.Cluster.Network.IdleTimeout; p.Reason == recorder.DeadConnection && idle > 0 {
-			maxIdle := x.commonSetting(p.Node, "connections.max.idle.ms", func(c *clientconfig.Common) (int64, int64) { return c.ConnectionsMaxIdleMillis, 0 })
-			d.sentence += fmt.Sprintf(" The network drops connections that are idle for %s, before the client closes them%s.", lengthText(idle), cite(maxIdle))
+			maxIdle := x.commonSetting(p.Node, "connections.max.idle.ms", func(c *clientconfig.Common) (int64, int64) {
+				if c.ConnectionsMaxIdleMillis >= 0 && c.ConnectionsMaxIdleMillis < idle.Milliseconds() {
+					return c.ConnectionsMaxIdleMillis, c.ConnectionsMaxIdleMillis
+				}
+				return c.ConnectionsMaxIdleMillis, idle.Milliseconds() / 2
+			})
+			if len(maxIdle.Try) > 0 {
+				d.setting = maxIdle
+				d.sentence += fmt.Sprintf(" The network drops connections that are idle for %s, before the client closes them%s.", lengthText(idle), cite(maxIdle))
+			}
 		}
 		return d
 	}
@@ -193,7 +201,7 @@ func (x *explainer) describeCut(p *recorder.Part) description {
 		}
 	}
 	if p.Reason == recorder.Held && f != nil {
-		return say(reports.CauseNetworkFault, f.Event.API+" held on its way to "+to, x.faultLength(f), "The network held the %s requests of %s to %s%s", f.Event.API, from, to, when)
+		return say(reports.CauseNetworkFault, f.Event.API+" requests to "+to+" held by the network", x.faultLength(f), "The network held the %s requests of %s to %s%s", f.Event.API, from, to, when)
 	}
 	return say(reports.CauseNetworkFault, x.name(p.Node)+" cut off from "+to, x.faultLength(f), "%s was cut off from %s%s", from, to, when)
 }

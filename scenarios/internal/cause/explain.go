@@ -54,6 +54,7 @@ func Explain(run Run, result *reports.Result) {
 	x.explainFullDisks()
 	x.explainGuarantees()
 	x.explainThresholds()
+	x.explainMinimums()
 	x.explainSkippedRecords()
 	x.explainStalls()
 	slices.SortStableFunc(x.causes, func(a, b reports.Cause) int { return cmp.Compare(x.rank(&a), x.rank(&b)) })
@@ -83,13 +84,14 @@ func asWritten(run *Run) (faults []*simfault.Fault) {
 	return faults
 }
 
-// rank orders causes: those that fail the run, then losses and halts, then stalls. Unknown ones come last of each.
+// rank orders causes: those that fail the run, then losses, halts and what the scenario expects, then stalls.
+// Unknown ones come last of each.
 func (x *explainer) rank(c *reports.Cause) int {
 	rank := 4
 	switch {
 	case c.Fails(), explains(c, reports.SymptomLoss) && slices.ContainsFunc(x.result.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.RecordsLost }):
 		rank = 0
-	case explains(c, reports.SymptomLoss), explains(c, reports.SymptomHalt):
+	case explains(c, reports.SymptomLoss), explains(c, reports.SymptomHalt), explains(c, reports.SymptomMinimum), explains(c, reports.SymptomExpected):
 		rank = 2
 	}
 	if c.Kind == reports.CauseUnknown {
@@ -99,17 +101,17 @@ func (x *explainer) rank(c *reports.Cause) int {
 }
 
 // add records the cause of some symptoms. It is folded into an earlier cause of the same kind and setting, unless
-// it happened at another time and explains a failure of its own or a longer stall.
+// it happened at another time and explains a failure of its own or a clearly longer stall.
 func (x *explainer) add(c reports.Cause, symptoms ...reports.Symptom) {
 	c.Explains = symptoms
 	for i := range x.causes {
 		old := &x.causes[i]
 		apart := c.FromSeconds > old.ToSeconds || old.FromSeconds > c.ToSeconds
-		longer := symptoms[0].Kind == reports.SymptomStall && c.ToSeconds-c.FromSeconds > old.ToSeconds-old.FromSeconds
+		longer := symptoms[0].Kind == reports.SymptomStall && c.ToSeconds-c.FromSeconds > 1.1*(old.ToSeconds-old.FromSeconds)
 		if old.Kind != c.Kind || pathOf(old) != pathOf(&c) || apart && (c.Fails() || longer) {
 			continue
 		}
-		if c.Kind == reports.CauseUnknown && c.Text != old.Text && (c.Fails() || old.Fails()) {
+		if (c.Kind == reports.CauseUnknown || c.Kind == reports.CauseNotProvoked) && c.Text != old.Text && (c.Fails() || old.Fails()) {
 			continue
 		}
 		if symptoms[0].Kind != reports.SymptomStall || !explains(old, reports.SymptomHalt) { // a halt is not counted again for its stalls
@@ -143,7 +145,8 @@ func pathOf(c *reports.Cause) string {
 
 func symptomRank(s reports.Symptom) int {
 	return slices.Index([]reports.SymptomKind{
-		reports.SymptomGuarantee, reports.SymptomFinding, reports.SymptomThreshold, reports.SymptomLoss, reports.SymptomHalt, reports.SymptomStall,
+		reports.SymptomGuarantee, reports.SymptomFinding, reports.SymptomThreshold, reports.SymptomMinimum, reports.SymptomLoss,
+		reports.SymptomHalt, reports.SymptomExpected, reports.SymptomStall,
 	}, s.Kind)
 }
 

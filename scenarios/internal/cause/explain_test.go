@@ -68,12 +68,43 @@ func TestAHealthyRunHasNoCause(t *testing.T) {
 	}
 }
 
-// Goal: a threshold that no wait explains is not blamed on a stall that happens to be there.
-func TestNoCauseIsInvented(t *testing.T) {
+// Goal: a stall that is too short for its threshold does not fail the run as a stall would, and no cure is suggested for it.
+func TestAMissedLowerBoundSuggestsNoCure(t *testing.T) {
 	t.Parallel()
 	r := simulate(t, scenariotest.Parse(t, apply(t, base, "timeline=[{ at: 2s, for: 15s, fault: kill, target: { node: broker-1 } }]", during+"produce_unavailability=max>=15s")))
-	if c := r.Causes; len(c) != 2 || c[0].Kind != reports.CauseUnknown || !c[0].Fails() || c[1].Kind != reports.CauseFencing || c[1].Fails() {
+	c := r.Causes
+	if len(c) != 2 || c[0].Kind != reports.CauseNotProvoked || !c[0].Fails() || c[0].Sweep != "" || !strings.Contains(c[0].Text, "fenced it") || c[1].Kind != reports.CauseFencing || c[1].Fails() {
 		t.Error(reports.Text(r, false))
+	}
+}
+
+// Goal: rebalances without any fault are explained by the members that joined and left.
+func TestRebalancesNameTheirTriggers(t *testing.T) {
+	t.Parallel()
+	r := simulate(t, scenariotest.Parse(t, apply(t, base, reader, "workload.consumers.1={ name: extra, group: readers, topic: orders, start_at: 5s, stop_at: 12s }", always+`rebalances="==0"`)))
+	if len(r.Causes) == 0 || !strings.Contains(r.Causes[0].Text, "the consumers extra started at 0m05s and the consumers extra stopped at 0m12s") {
+		t.Error(reports.Text(r, false))
+	}
+}
+
+// Goal: a shipped scenario that passes by showing a symptom says first why it has it, and names the cure that the file does.
+func TestExpectedSymptomsAreExplained(t *testing.T) {
+	for name, want := range map[string]struct{ setting, says string }{
+		"backfill":       {"disks.bandwidth", "The load came from consumer backfill"},
+		"liveness-probe": {"kill_unless_serving_after", "broker-1 took 3m"},
+		"node-drain":     {"wait_for", "before the last one was in sync"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := simulate(t, scenariotest.Open(t, "../../"+name+".yaml"))
+			if r.Verdict != reports.Pass || len(r.Causes) == 0 {
+				t.Fatal(reports.Text(r, false))
+			}
+			if c := r.Causes[0]; c.Explains[0].Kind != reports.SymptomExpected || c.Setting == nil || c.Setting.Name != want.setting || !strings.Contains(c.Text, want.says) {
+				t.Error(reports.Text(r, false))
+			}
+			checkParts(t, r)
+		})
 	}
 }
 

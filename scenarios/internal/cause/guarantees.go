@@ -43,6 +43,11 @@ func (x *explainer) explainGuarantees() {
 				return a.Claim == g.Name || g.Name == lin.ClaimNoPhantomReads && a.Claim == ""
 			})
 		}
+		if len(causes) > 0 && len(x.Scenario.KnownBugs) > 0 && !slices.ContainsFunc(causes, func(c reports.Cause) bool { return c.Kind == reports.CauseBrokerBug }) {
+			bug := x.bugCause()
+			bug.Text = "The guarantee " + g.Name + " covers these faults, but the brokers ran with a bug switched on" + cite(bug.Setting) + "."
+			causes = append(causes, bug)
+		}
 		add(reports.Symptom{Kind: reports.SymptomGuarantee, Name: g.Name}, causes)
 	}
 	var kinds []string
@@ -76,7 +81,7 @@ func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Caus
 		if a.KafkaRule != "" {
 			return []reports.Cause{{
 				Kind: reports.CauseRetry, Partition: a.Partition, FromSeconds: 0, ToSeconds: history.Seconds(x.History.Now()),
-				Text: fmt.Sprintf("An idempotent producer had to send batches for %s again in a new epoch, where the broker cannot recognise them. "+
+				Text: fmt.Sprintf("An idempotent producer had to send batches for %s again in a new epoch, where the broker cannot recognize them. "+
 					"Apache Kafka forces that by its rule %s (docs/fidelity.md).", a.Partition, a.KafkaRule),
 			}}
 		}

@@ -17,6 +17,7 @@ type incident struct {
 	headline string // what happened, as a sentence
 	history.Span
 	length           time.Duration // that the parts divide
+	sampled          time.Duration // the time that the samples of a profile stand for
 	parts            []recorder.Part
 	partition, group string
 }
@@ -39,7 +40,7 @@ func (in *incident) normalize() {
 		}
 		explained += p.Time
 		i := slices.IndexFunc(merged, func(m recorder.Part) bool {
-			return m.Reason == p.Reason && m.Via == p.Via && (m.Node == p.Node || interchangeable(p.Reason))
+			return m.Reason == p.Reason && m.Via == p.Via && m.Error == p.Error && (m.Node == p.Node || interchangeable(p.Reason))
 		})
 		if i < 0 {
 			merged = append(merged, p)
@@ -83,6 +84,10 @@ func (x *explainer) causeOf(in *incident) reports.Cause {
 			break
 		}
 		d := x.describe(p)
+		if k := slices.IndexFunc(c.Parts, func(other reports.CausePart) bool { return other.Text == d.label }); k >= 0 {
+			c.Parts[k].Seconds += p.Time.Seconds()
+			continue
+		}
 		c.Parts = append(c.Parts, reports.CausePart{Kind: d.kind, Seconds: p.Time.Seconds(), Node: x.name(p.Node), Text: d.label, Setting: d.setting})
 		if i == 0 {
 			c.Kind, c.Node, c.Client, c.Setting, c.With = d.kind, x.name(p.Node), x.name(p.Client), d.setting, d.with
@@ -91,6 +96,7 @@ func (x *explainer) causeOf(in *incident) reports.Cause {
 			sentences = append(sentences, sentence{p, d.sentences()})
 		}
 	}
+	slices.SortStableFunc(c.Parts[1:], func(a, b reports.CausePart) int { return cmp.Compare(b.Seconds, a.Seconds) })
 	slices.SortStableFunc(sentences, func(a, b sentence) int { return cmp.Compare(a.part.From, b.part.From) })
 	text := []string{in.headline}
 	for _, s := range sentences {

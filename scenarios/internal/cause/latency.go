@@ -33,6 +33,7 @@ func (x *explainer) profileIncident(q profileQuery) *incident {
 	type class struct {
 		reason recorder.Reason
 		via    recorder.Via
+		code   int16
 	}
 	type sum struct {
 		row         *recorder.Row // the one with the most time
@@ -47,10 +48,10 @@ func (x *explainer) profileIncident(q profileQuery) *incident {
 		if waited == 0 || !q.is(row) {
 			continue
 		}
-		s := byClass[class{row.Reason, row.Via}]
+		s := byClass[class{row.Reason, row.Via, row.Error}]
 		if s == nil {
 			s = &sum{}
-			byClass[class{row.Reason, row.Via}], sums = s, append(sums, s)
+			byClass[class{row.Reason, row.Via, row.Error}], sums = s, append(sums, s)
 		}
 		if s.total, s.samples = s.total+waited, s.samples+samples; waited > s.most {
 			s.row, s.most = row, waited
@@ -64,7 +65,7 @@ func (x *explainer) profileIncident(q profileQuery) *incident {
 	if top.row.Reason.Routine() && top.samples < routineSamplesMin {
 		return nil
 	}
-	in := &incident{Span: top.row.Span, length: max(cmp.Or(q.length, oldest), 1), partition: x.History.Name(top.row.Oldest.Partition)}
+	in := &incident{Span: top.row.Span, length: max(cmp.Or(q.length, oldest), 1), sampled: total, partition: x.History.Name(top.row.Oldest.Partition)}
 	if top.row.Fetch {
 		in.group = x.History.Groups[top.row.Entry].Name
 	}
@@ -94,7 +95,7 @@ func latencyQuery(m *miss, all *reports.Phases) profileQuery {
 	if m.period == history.During {
 		median = all.During.P50
 	}
-	q := profileQuery{least: max(time.Duration(m.Limit)/2, measured/8), most: 2 * measured, length: measured}
+	q := profileQuery{least: max(min(time.Duration(m.Limit), measured)/2, measured/8), most: 2 * measured, length: measured}
 	if 3*median*float64(time.Millisecond) >= float64(measured) {
 		q.least = 0
 	}
@@ -158,12 +159,7 @@ func (x *explainer) ofEndToEndLatency(m *miss) []reports.Cause {
 			if r.Partition.Topic >= 0 {
 				return g.Subscribed[r.Partition.Topic]
 			}
-			for t := range x.History.Topics {
-				if g.Subscribed[t] && x.Recording.Writes(r.Oldest.Client, x.History.Topics[t].Name) {
-					return true
-				}
-			}
-			return false
+			return x.feeds(r.Oldest.Client, []*history.Group{g})
 		})
 	}
 	return x.ofProfile(m.headline("end-to-end latency"), q)
@@ -275,24 +271,4 @@ func (x *explainer) ofThrottle(m *miss, clients []netsim.HostID) []reports.Cause
 	d := x.describeThrottled(&recorder.Part{Client: worst})
 	c.Kind, c.Client, c.Setting, c.Text = d.kind, x.name(worst), d.setting, d.sentence
 	return []reports.Cause{c}
-}
-
-// backlogAge is the age from which waiting records show that a client does not keep up with its load.
-const backlogAge = 500 * time.Millisecond
-
-func (x *explainer) ofProduceThroughput(m *miss) []reports.Cause {
-	causes := x.ofProfile(fmt.Sprintf("The produce throughput was %s a second.", m.Measured), profileQuery{least: backlogAge, is: func(r *recorder.Row) bool {
-		return inPeriod(m.period, r.Now) && x.producedBy(m.Series, r)
-	}})
-	if len(causes) == 0 {
-		return x.ofThrottle(m, x.Producers)
-	}
-	return causes
-}
-
-func (x *explainer) ofFetchThroughput(m *miss) []reports.Cause {
-	groups := x.readBy(m.Series)
-	return x.ofProfile(fmt.Sprintf("The fetch throughput was %s a second.", m.Measured), profileQuery{least: backlogAge, is: func(r *recorder.Row) bool {
-		return r.Fetch && inPeriod(m.period, r.Now) && slices.Contains(groups, x.History.Groups[r.Entry])
-	}})
 }

@@ -66,7 +66,7 @@ func (x *explainer) unpredictedLoss(records int64) reports.Cause {
 	for _, id := range x.Producers {
 		if x.producer(id).Settings.Acks == clientconfig.AcksNone {
 			c.Kind, c.Client, c.Setting = reports.CauseUnreplicated, x.name(id), x.acksSetting(id)
-			c.Text = fmt.Sprintf("%s never reached a log that survived. %s counts a record as sent without any response from a broker%s.",
+			c.Text = fmt.Sprintf("%s never reached a log that survived. Producer %s counts a record as sent without any response from a broker%s.",
 				plural(records, "record"), x.producer(id).Name, cite(c.Setting))
 			break
 		}
@@ -173,8 +173,13 @@ func (x *explainer) describeLostTail(l *simcluster.Loss, topic *topic, leader ne
 	if flush := x.Scenario.Cluster.Disks.Flush; flush.Mode != scenarios.FlushBeforeAck {
 		s = &reports.Setting{Name: "disks.flush", Value: flush.String(), Path: "cluster.disks.flush", Try: []string{"before_ack"}}
 	}
-	return say(reports.CauseUnsyncedData, "", s, "%s lost power at %s with them in the page cache only, and %s led again at %s. %s",
+	d := say(reports.CauseUnsyncedData, "", s, "%s lost power at %s with them in the page cache only, and %s led again at %s. %s",
 		strings.Join(x.withoutPower(crash.ISR, leader, history.Span{From: l.Acked.From, To: elected}), ", "), clockText(power.At), name, clockText(elected), unsynced)
+	if every, check := topic.Settings.FlushMillis, x.settingsOf(leader).LogFlushSchedulerIntervalMillis; every < check && x.settingsOf(leader).Behavior.IsKafka() {
+		d.setting = x.brokerSetting(leader, "log.flush.scheduler.interval.ms", check, max(every/2, 1))
+		d.sentence += fmt.Sprintf(" The topic has flush.ms = %d, but a broker checks that only as often as its flush scheduler runs, by default never%s.", every, cite(d.setting))
+	}
+	return d
 }
 
 // withoutPower names a host and those of some brokers that lost power within a time.

@@ -52,7 +52,7 @@ func bandwidth(bits int64) string {
 	return units.Format(bits, []units.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}})
 }
 
-// shorter is a time-out, in milliseconds, that would have ended a wait much sooner. It is neither below least nor above value.
+// shorter is a timeout, in milliseconds, that would have ended a wait much sooner. It is neither below least nor above value.
 func shorter(value int64, waited time.Duration, least int64) int64 {
 	try := min(value, waited.Milliseconds()*5/4) / 2
 	if try > 1000 {

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -22,6 +25,17 @@ type miss struct {
 	period history.Period
 	value  metric.Value
 }
+
+// demandsMore reports whether the threshold has a lower bound.
+func (m *miss) demandsMore() bool { return !m.Compare.Holds(m.Limit-1, m.Limit) }
+
+// tooLow reports whether the measurement stayed below what the threshold demands.
+func (m *miss) tooLow() bool {
+	return !m.Held && m.value.Known && m.value.Amount <= m.Limit && m.demandsMore()
+}
+
+// factor is the limit as a multiple of the measurement.
+func (m *miss) factor() float64 { return float64(m.Limit) / float64(max(m.value.Amount, 1)) }
 
 // method explains the misses of one metric. It returns no cause if it finds none.
 type method struct {
@@ -42,7 +56,7 @@ var methods = []method{
 		return x.ofStall(m, clusterStall(&x.History.Cluster.Admin, &x.Recording.Admin, "An administrator could change nothing"))
 	}},
 	{"under_min_isr_time", func(x *explainer, m *miss) []reports.Cause {
-		return x.ofStall(m, clusterStall(&x.History.Cluster.UnderMinISR, &x.Recording.UnderMinISR, "Partitions had too few in-sync replicas"))
+		return x.ofStall(m, clusterStall(&x.History.Cluster.UnderMinISR, &x.Recording.UnderMinISR, "The cluster had partitions below min.insync.replicas"))
 	}},
 	{"under_replicated_time", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.underReplication()) }},
 	{"broker_start_time", (*explainer).ofBrokerStart},
@@ -54,6 +68,7 @@ var methods = []method{
 	{"fetch_throttle_time", func(x *explainer, m *miss) []reports.Cause { return x.ofThrottle(m, x.Consumers) }},
 	{"produce_throughput", (*explainer).ofProduceThroughput},
 	{"fetch_throughput", (*explainer).ofFetchThroughput},
+	{"cross_zone_bytes", (*explainer).ofCrossZoneBytes},
 	{"rebalances", (*explainer).ofRebalances},
 	{"duplicate_ratio", (*explainer).ofRebalances},
 	{"reordered_records", (*explainer).ofRetries},
@@ -77,17 +92,26 @@ func (x *explainer) explainThresholds() {
 		}
 	}
 	assertions := slices.Concat(expect.DuringFault, expect.Thresholds)
+	var expected []func() // they come last, so that a missed threshold supplies the text of a cause
 	for _, method := range methods {
 		for i := range x.result.Thresholds {
 			t := &x.result.Thresholds[i]
 			k := slices.IndexFunc(assertions, func(a scenarios.Assertion) bool { return a.Metric == method.metric && a.String() == t.Name })
-			if t.Held || t.Undecided || k < 0 {
+			if t.Undecided || k < 0 {
 				continue
 			}
 			m := &miss{Assertion: &assertions[k], Threshold: t, period: history.Period(t.Phase)}
-			m.value = x.Sampler.Measure(m.Assertion, m.period, x.result)
-			// A wait explains why a time or a count is too high, and why a throughput is too low.
-			if tooLow := m.value.Known && m.value.Amount <= m.Limit && !m.Compare.Holds(m.Limit-1, m.Limit); tooLow == (m.Unit == scenarios.UnitBytes) {
+			symptom := m.Unit != scenarios.UnitBytes // more of it is worse
+			if t.Held && (!symptom || !m.demandsMore()) {
+				continue
+			}
+			switch m.value = x.Sampler.Measure(m.Assertion, m.period, x.result); {
+			case t.Held && m.value.Amount > 0:
+				expected = append(expected, func() { x.addExpected(m, method.explain(x, m)) })
+			case t.Held:
+			case symptom && m.tooLow():
+				add(i, x.ofMildness(m, method.explain))
+			default:
 				add(i, method.explain(x, m))
 			}
 		}
@@ -102,6 +126,18 @@ func (x *explainer) explainThresholds() {
 		}
 		if !explained[i] {
 			add(i, []reports.Cause{x.unknown()})
+		}
+	}
+	for _, explain := range expected {
+		explain()
+	}
+}
+
+// addExpected records the causes of a symptom that a scenario is meant to show.
+func (x *explainer) addExpected(m *miss, causes []reports.Cause) {
+	for _, c := range causes {
+		if c.Count = 0; c.Kind != reports.CauseUnknown {
+			x.add(c, reports.Symptom{Kind: reports.SymptomExpected, Name: m.Name, Phase: m.Phase})
 		}
 	}
 }
@@ -139,10 +175,14 @@ func (x *explainer) ofLongest(stalls []stall, measure func(*stall) (history.Span
 	return []reports.Cause{x.causeOf(x.incidentOf(worst, span))}
 }
 
-func (x *explainer) ofRecoveryTime(*miss) []reports.Cause {
+// ofRecoveryTime explains the longest of the stalls that ended too late. The one that ended last may be a brief aftershock.
+func (x *explainer) ofRecoveryTime(m *miss) []reports.Cause {
 	return x.ofLongest(slices.Concat(x.produceStalls(), x.fetchStalls("")), func(s *stall) (history.Span, time.Duration) {
 		if i := slices.IndexFunc(s.Spans.Long, func(span history.Span) bool { return span.To == x.History.Now() }); s.Unending && i >= 0 {
 			return s.Spans.Long[i], metric.Never/2 + s.Spans.Long[i].Length()
+		}
+		if limit := time.Duration(m.Limit); s.Recovery > limit {
+			return s.Spans.Recovery, limit + s.Spans.Recovery.Length()
 		}
 		return s.Spans.Recovery, s.Recovery
 	})
@@ -191,25 +231,33 @@ func (x *explainer) ofLeaderBalance() []reports.Cause {
 	return []reports.Cause{c}
 }
 
+// ofBrokerStart explains the longest start by the broker that waited for most of it.
 func (x *explainer) ofBrokerStart(*miss) []reports.Cause {
-	var worst *incident
+	var longest history.Span
+	for _, start := range x.History.Cluster.BrokerStarts {
+		if span := (history.Span{From: start.From, To: min(start.To, x.History.Now())}); span.Length() > longest.Length() {
+			longest = span
+		}
+	}
+	in := &incident{Span: longest, length: longest.Length()}
 	for _, id := range x.Brokers {
-		for _, e := range x.Recording.Hosts[id].Blocked.Episodes() {
-			if worst == nil || e.Length() > worst.length {
-				headline := fmt.Sprintf("%s took %s from its launch until it served.", x.name(id), lengthText(e.Length()))
-				worst = &incident{headline: headline, Span: e.Span, length: e.Length(), parts: slices.Clone(e.Parts)}
+		if parts := x.Recording.Hosts[id].Blocked.Within(longest); timeOf(parts) > timeOf(in.parts) {
+			in.parts, in.headline = parts, fmt.Sprintf("%s took %s from its launch until it served.", x.name(id), lengthText(in.length))
+			if longest.To == x.History.Now() {
+				in.headline = fmt.Sprintf("%s was launched at %s, and did not serve until the run ended.", x.name(id), clockText(longest.From))
 			}
 		}
 	}
-	if worst == nil {
+	if len(in.parts) == 0 {
 		return nil
 	}
-	return []reports.Cause{x.causeOf(worst)}
+	return []reports.Cause{x.causeOf(in)}
 }
 
 // ofRebalances explains rebalances, and the redeliveries that follow them, by the member that a group waited for longest.
 func (x *explainer) ofRebalances(m *miss) []reports.Cause {
 	var worst *incident
+	var changes []reports.Cause
 	for _, g := range x.groups(m.Series) {
 		if g.Rebalances.Total() == 0 || m.Metric == "duplicate_ratio" && g.Redelivered == 0 {
 			continue
@@ -218,13 +266,18 @@ func (x *explainer) ofRebalances(m *miss) []reports.Cause {
 			lostMember := r.Reason == recorder.MemberLost || r.Reason == recorder.PollLate || r.Reason == recorder.Hung || r.Reason == recorder.ClientDown
 			return r.Fetch && r.Entry == g.Number && (lostMember || r.Via&recorder.ViaCoordinator != 0 && !r.Reason.Routine()) && inPeriod(m.period, r.Now)
 		}})
-		if in != nil && (worst == nil || in.length > worst.length) {
-			in.headline = fmt.Sprintf("Group %s rebalanced %s and received %s again.", g.Name, plural(g.Rebalances.Total(), "time"), plural(g.Redelivered, "record"))
-			worst = in
+		headline := fmt.Sprintf("Group %s rebalanced %s.", g.Name, plural(g.Rebalances.Total(), "time"))
+		if g.Redelivered > 0 {
+			headline = fmt.Sprintf("%s and received %s again.", strings.TrimSuffix(headline, "."), plural(g.Redelivered, "record"))
+		}
+		if in != nil && in.length >= history.StallMin && (worst == nil || in.length > worst.length) {
+			in.headline, worst = headline, in
+		} else if len(changes) == 0 {
+			changes = x.ofTriggers(headline, g, m.period)
 		}
 	}
 	if worst == nil {
-		return nil
+		return changes
 	}
 	return []reports.Cause{x.causeOf(worst)}
 }
@@ -246,8 +299,8 @@ func (x *explainer) ofRetries(*miss) []reports.Cause {
 		if acks := x.acksSetting(id); acks != nil {
 			c.With = []reports.Setting{*acks}
 		}
-		c.Text = fmt.Sprintf("%s sent %s again after errors or time-outs. Without idempotence the broker cannot recognise a retry, "+
-			"so it stores it twice or behind later batches%s.", c.Client, pluralOf(p.Stats().RetriedBatches, "batch", "batches"), cite(c.Setting))
+		c.Text = fmt.Sprintf("%s sent %s again after errors or timeouts. Without idempotence the broker cannot recognize a retry, "+
+			"so it stores it twice or after later batches%s.", c.Client, pluralOf(p.Stats().RetriedBatches, "batch", "batches"), cite(c.Setting))
 		return []reports.Cause{c}
 	}
 	return nil
@@ -272,11 +325,28 @@ func (x *explainer) ofChanges(m *miss, what recorder.ChangeKind) []reports.Cause
 	}}
 }
 
+// hindrance says what kept a running broker from replicating around an instant, with a space before it; "" if that is unknown.
+func (x *explainer) hindrance(id netsim.HostID, at clock.Instant) string {
+	in := x.profileIncident(profileQuery{is: func(r *recorder.Row) bool {
+		cut := r.Node == id && r.Fault != recorder.NoFault && r.Reason >= recorder.LeaderUnfenced && r.Reason <= recorder.FollowerCut
+		return (cut || r.Follower == id) && r.Now == x.History.Faults.PhaseOf(at)
+	}})
+	if in == nil {
+		return ""
+	}
+	in.normalize()
+	p := &in.parts[0]
+	if p.Follower == recorder.NoHost {
+		return " It " + x.failureText(p, x.nameOr(p.Peer, "the cluster")) + "."
+	}
+	return " " + x.describe(p).sentence
+}
+
 func (x *explainer) describeChange(c recorder.Change, tally *recorder.Tally) description {
 	name, when, settings := x.name(c.Node), clockText(tally.From), x.settingsOf(c.Node)
-	count := pluralOf(int64(tally.Count), "ISR", "ISRs")
-	if c.What != recorder.ISRShrunk {
-		count = "the lead of " + plural(int64(tally.Count), "partition")
+	count := "the leadership of " + plural(int64(tally.Count), "partition")
+	if c.What == recorder.ISRShrunk {
+		count = "its place in the ISR of " + plural(int64(tally.Count), "partition")
 	}
 	// recent is what had just happened to the node.
 	recent, happened := x.Recording.Hosts[c.Node].Last(tally.From, append(slices.Clip(failures), recorder.Ready, recorder.Resumed, recorder.BecameActive)...)
@@ -285,12 +355,15 @@ func (x *explainer) describeChange(c recorder.Change, tally *recorder.Tally) des
 	if failed {
 		before = fmt.Sprintf(" It %s.", x.eventText(c.Node, recent))
 	}
+	if !failed && (c.Why == recorder.ByLag || c.Why == recorder.ByFencing) {
+		before = x.hindrance(c.Node, tally.From)
+	}
 	switch {
 	case c.What == recorder.ControllerChanged && failed:
 		return description{kind: reports.CauseElection, sentence: fmt.Sprintf("The active controller %s %s, and another took over at %s.", name, x.eventText(c.Node, recent), when)}
 	case c.What == recorder.ControllerChanged:
 		s := x.brokerSetting(recorder.NoHost, "controller.quorum.fetch.timeout.ms", settings.ControllerQuorumFetchTimeoutMillis, 4*settings.ControllerQuorumFetchTimeoutMillis)
-		return description{kind: reports.CauseElection, setting: s, sentence: fmt.Sprintf("The other controllers did not hear from %s in time, and replaced it at %s%s.", name, when, cite(s))}
+		return description{kind: reports.CauseElection, setting: s, sentence: fmt.Sprintf("The other controllers got no response from %s in time, and replaced it at %s%s.", name, when, cite(s))}
 	case c.What == recorder.UncleanLeader:
 		return description{kind: reports.CauseUncleanElection, sentence: fmt.Sprintf("%s took %s at %s without being in sync: no in-sync replica was available.", name, count, when)}
 	case c.Why == recorder.ByFencing:

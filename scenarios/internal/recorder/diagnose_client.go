@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // producerDiagnosis is the state of the diagnosis of one producer.
@@ -86,19 +87,49 @@ func (d *diagnosis) ofBatch(b *client.BatchWait) Wait {
 	if w = first(w, d.unreachable(x.host, l)); w.found() {
 		return w
 	}
-	switch b.State {
-	case client.WaitTransaction:
+	switch id, _ := x.Identity(); {
+	case b.State == client.WaitTransaction, b.State == client.WaitNothing && id != "": // no batch leaves while the coordinator is needed
 		return d.ofTransactionCall()
-	case client.WaitProducerID:
+	case b.State == client.WaitProducerID:
 		return first(d.quorum, d.ofMetadata(x.host, x.MetadataWait(d.now)))
 	}
 	if w = d.ofStaleMetadata(x.host, b.Wait, l, x.MetadataWait); w.found() {
 		return w
 	}
-	if w = d.ofClient(x.host, b.Wait); w.found() || b.State != client.WaitResponse {
+	if d.cluster.History.Topics[b.Topic].Deleted > 0 { // it has to learn of the topic that has the name now
+		if w = d.ofMetadata(x.host, x.MetadataWait(d.now)); w.found() {
+			return w
+		}
+	}
+	if w = d.ofClient(x.host, b.Wait); w.Reason == RetryBackoff {
+		w.Error = b.Error
+	}
+	if b.Error == kerr.ConcurrentTransactions.Code && (!w.found() || w.Reason == RetryBackoff || w.Reason.Routine()) {
+		return d.ofLastTransaction()
+	}
+	if w.found() || b.State != client.WaitResponse {
 		return w
 	}
-	return d.ofProduceRequest(d.hostOf(b.Broker))
+	w = d.ofProduceRequest(d.hostOf(b.Broker))
+	if id, _ := x.Identity(); id != "" && (!w.found() || w.Reason.Routine()) && d.now.Sub(b.Since) >= connectMin {
+		return first(d.ofVerification(d.hostOf(b.Broker)), w)
+	}
+	return w
+}
+
+// ofVerification returns the wait of a leader that has a request in flight to a broker which will never respond.
+func (d *diagnosis) ofVerification(leader netsim.HostID) Wait {
+	if leader == NoHost {
+		return Unexplained
+	}
+	for _, peer := range d.cluster.Brokers {
+		for _, conn := range d.Hosts[leader].conns[peer] {
+			if _, open := d.net.Peer(leader, conn); open && (!d.runs(peer) || d.cut(leader, peer).found()) && d.net.Probe(d.now, leader, conn).Stage != netsim.StageIdle {
+				return waitBetween(VerificationLost, peer, leader)
+			}
+		}
+	}
+	return Unexplained
 }
 
 // ofStaleMetadata returns the wait of a client that does not know the leader, and whose request for metadata is stuck.
@@ -125,7 +156,7 @@ func (d *diagnosis) ofMetadata(id netsim.HostID, w client.Wait) Wait {
 // connectMin is how long a dial must have been unanswered to count as one that will time out.
 const connectMin = 500 * time.Millisecond
 
-// ofClient returns what a client waits for on its way to a broker; Unexplained if a working broker has the request.
+// ofClient returns what a client waits for before a broker has its request; Unexplained if a working broker has the request.
 func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
 	broker := d.hostOf(w.Broker)
 	switch w.State {
@@ -238,7 +269,11 @@ func (d *diagnosis) ofTransactionCoordinator(from netsim.HostID, id string) Wait
 func (d *diagnosis) ofTransactionCall() Wait {
 	x := &d.producer
 	id, _ := x.Identity()
-	coordinator := d.ofTransactionCoordinator(x.host, id)
+	coordinator, via := d.ofTransactionCoordinator(x.host, id), ViaTxnCoordinator
+	if group := x.CommitsFor(); group != "" && (!coordinator.found() || coordinator.Reason.Routine()) {
+		l, w := d.coordinatorOf(group)
+		coordinator, via = first(w, d.unreachable(x.host, l), d.delay(l, true)).via(ViaCoordinator), ViaCoordinator
+	}
 	if coordinator.found() && !coordinator.Reason.Routine() {
 		return coordinator
 	}
@@ -246,10 +281,20 @@ func (d *diagnosis) ofTransactionCall() Wait {
 	if own.State == client.WaitMetadata {
 		own = x.MetadataWait(d.now)
 	}
-	if w := d.ofClient(x.host, own); w.found() && !w.Reason.Routine() {
-		return w.via(ViaTxnCoordinator)
+	w := d.ofClient(x.host, own)
+	if w.found() && !w.Reason.Routine() && w.Reason != RetryBackoff {
+		return w.via(via)
 	}
-	return first(d.ofMarkers(), coordinator, d.ofClient(x.host, own))
+	return first(d.ofMarkers(), coordinator, w.via(via))
+}
+
+// ofLastTransaction returns why the coordinator has not completed the current producer's previous transaction.
+func (d *diagnosis) ofLastTransaction() Wait {
+	id, _ := d.producer.Identity()
+	if w := d.ofTransactionCoordinator(NoHost, id); w.found() && !w.Reason.Routine() {
+		return w
+	}
+	return first(d.ofMarkers(), waitOn(TransactionCompleting, d.producer.host))
 }
 
 // ofMarkers returns the failure that may keep the markers of the current producer's last transaction from being written.
@@ -290,7 +335,7 @@ func (d *diagnosis) ofApplication(batches []client.BatchWait) (s sample, blocked
 	case state == client.WaitNothing:
 		return s, false
 	case state == client.WaitMetadata:
-		s.Wait = first(d.ofBootstrap(x.host), d.ofMetadata(x.host, x.MetadataWait(d.now)))
+		s.Wait = first(d.ofBootstrap(x.host), d.ofMetadata(x.host, x.MetadataWait(d.now)), waitOn(RetryBackoff, NoHost))
 	case len(batches) > 0:
 		if s.Wait = d.ofBatch(&batches[0]); state == client.WaitBuffer {
 			s.Wait = s.via(ViaBuffer)
@@ -316,7 +361,7 @@ func (d *diagnosis) ofBootstrap(id netsim.HostID) Wait {
 			best = w
 		}
 	}
-	return best
+	return best.via(ViaBootstrap)
 }
 
 // writersMax bounds the producers that are looked at for a partition that none of them waits for.

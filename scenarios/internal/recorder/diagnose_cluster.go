@@ -285,12 +285,14 @@ func (d *diagnosis) ofFollower(id netsim.HostID, l leader) Wait {
 		}
 		routine, parked = first(routine, w), parked || stage == netsim.StageServer
 	}
-	if w := first(d.overloaded(id), d.overloaded(l.host), routine); w.found() {
+	if w := first(d.overloaded(id), d.overloaded(l.host)); w.found() {
 		return w
 	}
 	switch {
-	case replica.FetchDelayed():
+	case replica.FetchDelayed(): // what is on its connections is for other partitions
 		return waitOn(ReplicaBackoff, id)
+	case routine.found():
+		return routine
 	case parked:
 		return waitBetween(ReplicaFetchWait, id, l.host)
 	case d.cluster.World.Disk(id).Busy():
@@ -298,7 +300,7 @@ func (d *diagnosis) ofFollower(id netsim.HostID, l leader) Wait {
 	case d.net.Loses(id, l.host):
 		return d.lossBetween(id, l.host) // it is connecting
 	}
-	return d.lookup(id)
+	return first(d.lookup(id), waitOn(ReplicaBackoff, id)) // no fetch is in flight: its connection has failed
 }
 
 // backlogMin is how long an event must have waited for a processor to count as overloaded.
@@ -327,8 +329,11 @@ func (d *diagnosis) overloaded(id netsim.HostID) Wait {
 
 // ofDisk returns what an operation on a node's disk waits for.
 func (d *diagnosis) ofDisk(id netsim.HostID) Wait {
-	switch load := d.cluster.World.Disk(id).Load(d.now); {
+	switch h, load := &d.Hosts[id], d.cluster.World.Disk(id).Load(d.now); {
 	case load.ExtraLatency > 0 && load.ExtraLatency >= load.Queue:
+		h.slowUntil = d.now.Add(load.ExtraLatency)
+		return waitOn(DiskSlow, id)
+	case d.now < h.slowUntil: // the fault is over, and operations that began in it are not
 		return waitOn(DiskSlow, id)
 	case load.DirtyLimited:
 		return waitOn(DiskDirty, id)

@@ -159,6 +159,9 @@ func (d *diagnosis) ofMember(g *history.Group, reader int32) (Wait, int) {
 // ofSilentMember is the wait for a member whose heartbeats do not arrive. Once its session is over it holds up no other.
 func (d *diagnosis) ofSilentMember(g *history.Group, reader int32, why Wait) (Wait, int) {
 	if len(g.Members) > 1 && d.isMember(g, d.cluster.Consumer(reader).MemberID()) {
+		if _, w := d.coordinatorOf(g.Name); w.found() && d.coordinatorMissing(g.Name) { // its successor starts the session again
+			return w, rankLost
+		}
 		return waitBetween(MemberLost, d.cluster.Consumers[reader], why.Peer).because(why.Fault), rankLost
 	}
 	return why, rankDown
@@ -259,7 +262,11 @@ func (d *diagnosis) ofApplicationOf(g *history.Group, reader int32) Wait {
 		if p := client.ProducerOf(d.cluster.World.Machine(id)); p != nil {
 			return first(d.ofProducer(id, p), d.ofCoordinatorCall(g, id, c))
 		}
-		return d.ofCoordinatorCall(g, id, c)
+		w := d.ofCoordinatorCall(g, id, c)
+		if c.CoordinatorWait(d.now).State == client.WaitNothing && (!w.found() || w.Reason.Routine()) { // its commit is not in flight
+			return waitOn(RetryBackoff, NoHost).via(ViaCoordinator)
+		}
+		return w
 	}
 	return Unexplained
 }
@@ -306,7 +313,7 @@ func (d *diagnosis) ofTransaction(l leader, stable int64) Wait {
 	switch {
 	case w.Reason == Cut && w.Node == t.host:
 		return waitBetween(TransactionAbandoned, t.host, w.Peer).because(w.Fault)
-	case open && (!w.found() || w.Reason.Routine()):
+	case !w.found(), open && w.Reason.Routine():
 		return waitOn(TransactionOpen, t.host)
 	}
 	return w.via(ViaTransaction)
@@ -355,6 +362,9 @@ func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Con
 		}
 		return w
 	}
+	if own.State == client.WaitNothing { // it validates its position first, with new metadata
+		return first(d.ofMetadata(id, c.MetadataWait(d.now)), d.lookup(id))
+	}
 	if w := first(d.ofStaleMetadata(id, own, l, c.MetadataWait), d.ofClient(id, own)); w.found() || own.State != client.WaitResponse || from == NoHost {
 		return w
 	}
@@ -370,13 +380,14 @@ func (d *diagnosis) ofConsumer(g *history.Group, id netsim.HostID, c *client.Con
 	return waitOn(FetchWait, from)
 }
 
-// ofShareState returns the failure of a share coordinator. A share fetch carries acknowledgements for any of the
+// ofShareState returns the failure or the overload of a share coordinator. A share fetch carries acknowledgements for any of the
 // member's partitions, and gets its response when their coordinators have stored them.
 func (d *diagnosis) ofShareState() Wait {
 	if t := d.image.Topic(meta.ShareStateTopic); t != nil {
 		d.sampler.scans += 4 * len(t.Partitions)
 		for i := range t.Partitions {
-			if l, w := d.failure(log.Partition{Topic: meta.ShareStateTopic, Index: int32(i)}, true); w.found() && (l.Partition == nil || l.EndOffset() > 0) {
+			l, w := d.failure(log.Partition{Topic: meta.ShareStateTopic, Index: int32(i)}, true)
+			if w = first(w, d.delay(l, true)); w.found() && !w.Reason.Routine() && (l.Partition == nil || l.Log().AppendEnd() > 0) {
 				return w.via(ViaShareCoordinator)
 			}
 		}

@@ -18,6 +18,7 @@ import (
 type Host struct {
 	watch      bool // a controller, or a broker that is starting: each step may change its state
 	ready      bool // a broker has served since its start; a controller is active
+	starting   bool // a broker has been launched and has not served yet, however often it was killed since
 	registered bool // the controller has accepted the broker's current process
 	state      sim.State
 	exit       Event // how the process ends, if it does now
@@ -31,8 +32,9 @@ type Host struct {
 	FullDisk *FullDisk
 	Usage    Usage
 
-	process  *broker.Node     // the newest, which stays readable when it has ended
-	consumer *client.Consumer // the same of a consumer
+	slowUntil clock.Instant    // when the last operation ends that a fault of the disk has delayed
+	process   *broker.Node     // the newest, which stays readable when it has ended
+	consumer  *client.Consumer // the same of a consumer
 	// formerMember is the member id of a consumer's last process, while the coordinator may still have it.
 	formerMember string
 	conns        map[netsim.HostID][]edge.ConnID // that a broker has dialed

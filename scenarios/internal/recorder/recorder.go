@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -45,6 +46,9 @@ type Recorder struct {
 	Profile                             Profile
 	Changes                             Changes
 	Users                               Users
+	// CrossZone holds the bytes that each client exchanged with other zones, and that each node received from nodes
+	// there. It costs time for every frame, so it is nil unless a threshold is about cross_zone_bytes.
+	CrossZone []int64
 
 	cluster *simcluster.Cluster
 	image   *meta.Image // the newest that a controller has committed
@@ -66,6 +70,9 @@ func (r *Recorder) Start() {
 	h := r.cluster.History
 	r.sampler.next, r.sampler.last = history.Origin, history.Origin
 	r.waits, r.Profile = newDiagnosis(r), newProfile(h.Scenario)
+	if metric.Asserted(h.Scenario, "cross_zone_bytes", "") || metric.Asserted(h.Scenario, "cross_zone_bytes", "total") {
+		r.CrossZone = make([]int64, len(r.Hosts))
+	}
 	total := 0
 	for t := range h.Topics {
 		r.Partitions = append(r.Partitions, make([]Partition, len(h.Topics[t].Partitions)))
@@ -104,6 +111,9 @@ func (r *Recorder) Stepped(now clock.Instant, id netsim.HostID, ev *edge.Event, 
 	}
 	switch ev.Kind {
 	case edge.EventFrame:
+		if r.CrossZone != nil {
+			r.noteFrame(id, ev)
+		}
 		if len(e.Disk) > 0 && e.Disk[0].Kind == edge.OpRead && ev.Inbound {
 			r.noteRead(id, ev.Conn, e.Disk)
 		}

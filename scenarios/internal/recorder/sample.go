@@ -152,7 +152,11 @@ func (r *Recorder) sampleProducer(id netsim.HostID) {
 		}
 		x := sample{Wait: r.waits.ofBatch(b), client: id, due: b.Due}
 		r.count(key, x)
-		if part := r.Partition(key.Partition); part.sampled != now || x.due < part.oldest.due {
+		at := key.Partition
+		if topic := &r.cluster.History.Topics[at.Topic]; topic.Deleted > 0 && int(at.Index) < len(r.Partitions[topic.Next]) {
+			at = history.At(topic.Next, at.Index) // which has inherited the stall
+		}
+		if part := r.Partition(at); part.sampled != now || x.due < part.oldest.due {
 			part.sampled, part.oldest = now, x
 		}
 	}
@@ -269,7 +273,8 @@ func (r *Recorder) sampleCluster() {
 		observe(&r.Admin, &c.Admin, c.Admin.Since(), r.waits.ofAdmin())
 	}
 	for _, id := range r.cluster.Brokers {
-		if h := &r.Hosts[id]; !h.ready && (h.state == sim.Running || r.cluster.World.Launching(id)) {
+		h := &r.Hosts[id]
+		if h.starting = !h.ready && (h.starting || h.state == sim.Running || r.cluster.World.Launching(id)); h.starting {
 			observe(&h.Blocked, nil, h.Blocked.continuing(step.To, r.cluster.World.StartedAt(id)), r.waits.ofNode(id))
 		}
 	}

@@ -227,6 +227,22 @@ func (r *Recorder) noteRead(id netsim.HostID, conn edge.ConnID, ops []edge.DiskO
 	}
 }
 
+// noteFrame counts a frame that has crossed zones.
+func (r *Recorder) noteFrame(id netsim.HostID, ev *edge.Event) {
+	peer, open := r.cluster.World.Network().Peer(id, ev.Conn)
+	if !open {
+		return
+	}
+	to, from := &r.cluster.Hosts[id], &r.cluster.Hosts[peer]
+	if to.Zone == from.Zone || to.Role.IsTool() || from.Role.IsTool() {
+		return
+	}
+	if !from.Role.IsNode() {
+		id = peer
+	}
+	r.CrossZone[id] += int64(ev.Frame.Len())
+}
+
 // FullDisk is what a disk held when it refused a write.
 type FullDisk struct {
 	At   clock.Instant

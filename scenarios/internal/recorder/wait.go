@@ -6,6 +6,7 @@ import "github.com/windtunnel/windtunnel/netsim"
 type Wait struct {
 	Reason Reason
 	Via    Via
+	Error  int16 // the code after which a producer backs off; otherwise 0
 	// Node is where the time goes, and Peer the other end if a connection is involved. Either may be NoHost.
 	Node, Peer netsim.HostID
 	// Follower is the replica that a leader waits for, if it is slow and not down; otherwise NoHost.
@@ -53,7 +54,7 @@ func (w Wait) because(fault int32) Wait {
 }
 
 // Via is the set of detours by which a Reason delays a client.
-type Via uint8
+type Via uint16
 
 // The detours.
 const (
@@ -65,6 +66,7 @@ const (
 	ViaTxnCoordinator                   // the transaction's coordinator is affected
 	ViaShareCoordinator                 // the coordinator of a share group's state is affected
 	ViaTransaction                      // a delayed transaction holds back readers of committed records
+	ViaBootstrap                        // the client can reach no broker at all
 )
 
 // Reason is the root of a Wait.
@@ -140,9 +142,11 @@ const (
 	GroupForming
 
 	CoordinatorLoading // Node
+	VerificationLost   // the leader Peer waits for Node, a transaction coordinator that is gone, to verify a transaction
 	NoOffsetsTopic
-	TransactionOpen      // of the producer Node
-	TransactionAbandoned // by the producer Node
+	TransactionOpen       // of the producer Node
+	TransactionAbandoned  // by the producer Node
+	TransactionCompleting // the markers of the last one of the producer Node are not all written
 
 	ReasonCount
 )
