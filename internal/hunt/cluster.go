@@ -92,14 +92,17 @@ func (c *cluster) addTimeout(millis int64) {
 
 func (c *cluster) nodes() []*machine { return slices.Concat(c.brokers, c.controllers) }
 
-// node returns nil for an unknown name.
-func (c *cluster) node(name string) *machine {
-	for _, list := range [][]*machine{c.brokers, c.controllers} {
-		if i := slices.IndexFunc(list, func(m *machine) bool { return m.name == name }); i >= 0 {
-			return list[i]
-		}
+// named lists the nodes of some names.
+func (c *cluster) named(list []string) []*machine {
+	return slices.DeleteFunc(c.nodes(), func(m *machine) bool { return !slices.Contains(list, m.name) })
+}
+
+// peersOf lists the nodes of a node's role, with itself.
+func (c *cluster) peersOf(m *machine) []*machine {
+	if m.role == roleController {
+		return c.controllers
 	}
-	return nil
+	return c.brokers
 }
 
 // inZone lists the nodes and clients of a zone.

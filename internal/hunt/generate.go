@@ -71,12 +71,7 @@ func (g *generator) fresh() schedule {
 func (g *generator) extend(plan schedule, m *Moment) schedule {
 	at := g.time(m.From, min(m.To, m.From+5*time.Second)) + time.Millisecond
 	faults := slices.DeleteFunc(slices.Clone(plan.faults), func(f fault) bool { return f.event.At >= at })
-	where := focus{at: at}
-	for _, name := range m.Nodes {
-		if node := g.hunt.cluster.node(name); node != nil {
-			where.machines = append(where.machines, node)
-		}
-	}
+	where := focus{at: at, machines: g.hunt.cluster.named(m.Nodes)}
 	for range 2 + g.random.IntN(5) {
 		faults = g.add(faults, g.hunt.verbs, where)
 		where = g.near(faults[max(0, len(faults)-2):])
@@ -103,13 +98,16 @@ func (g *generator) mutate(plan schedule) schedule {
 	return plan.with(append(others, f))
 }
 
-// near focuses on one of the faults: on its start or its end, or on the moment when the cluster has just reacted to it.
+// near focuses on one of the faults: on its start or its end, on the moment when the cluster has just reacted to it, or
+// on the moment before it, so that it meets a cluster that is already behind.
 func (g *generator) near(faults []fault) (where focus) {
 	if len(faults) == 0 || g.chance(25) {
 		return where
 	}
 	f := pick(g, faults...)
-	switch g.random.IntN(5) {
+	switch g.random.IntN(6) {
+	case 5:
+		where.at = f.event.At - g.time(shortest, 2*time.Second)
 	case 0:
 		where.at = f.event.At + g.time(0, time.Second)
 	case 1:
@@ -119,7 +117,9 @@ func (g *generator) near(faults []fault) (where focus) {
 	default:
 		where.at = min(f.event.At+pick(g, g.hunt.cluster.timeouts...), f.end()) + g.time(-time.Second, 3*time.Second)
 	}
-	where.machines = f.victims
+	if where.machines = f.victims; len(f.victims) == 0 { // a move has no victim, and depends on its destinations
+		where.machines = g.hunt.cluster.named(f.event.To.Nodes)
+	}
 	return where
 }
 
@@ -140,7 +140,26 @@ func (g *generator) add(faults []fault, from []verb, where focus) []fault {
 	}
 	f := slices.MinFunc(choices, func(a, b fault) int { return g.drawn[a.kind()] - g.drawn[b.kind()] })
 	g.drawn[f.kind()]++
-	return g.repeat(f, append(slices.Clip(faults), f))
+	return g.relay(f, g.repeat(f, append(slices.Clip(faults), f)))
+}
+
+// relay sometimes passes a fault on from its node to a peer, just as it ends. The first node then has to take over again
+// before it has caught up, which two independent faults seldom bring about.
+func (g *generator) relay(f fault, faults []fault) []fault {
+	if len(f.victims) != 1 || f.victims[0].isClient() || f.end() == f.event.At || len(faults) >= faultsMax || !g.chance(30) {
+		return faults
+	}
+	peers := except(g.hunt.cluster.peersOf(f.victims[0]), f.victims)
+	if len(peers) == 0 {
+		return faults
+	}
+	next := f.swapped(pick(g, peers...))
+	next.event.At = max(f.event.At, f.end()-g.time(0, time.Second))
+	next.setLength(min(f.end()-f.event.At, g.longest(next.event.At)))
+	if next.event.At > g.to-shortest || !g.hunt.fits(next, faults) {
+		return faults
+	}
+	return append(faults, next)
 }
 
 // repeat appends further occurrences of a fault that is over in an instant. It meets only the requests that are in
@@ -213,16 +232,14 @@ func (g *generator) target(can aims, where focus) (scenarios.Target, []*machine)
 	case one.isClient():
 		return scenarios.Target{Kind: scenarios.TargetClients, Clients: []string{one.name}}, []*machine{one}
 	}
-	peers := c.brokers
-	if one.role == roleController {
-		peers = c.controllers
-	}
-	victims := []*machine{one}
+	peers, victims := c.peersOf(one), []*machine{one}
 	switch n := g.random.IntN(10); {
 	case n == 0 || n < 4 && one.role == roleController:
 		victims = peers
 	case n == 1:
 		victims = appendNew(victims, pick(g, peers...))
+	case n < 5 && len(where.machines) > 2 && slices.Contains(where.machines, one): // all of them but one
+		victims = slices.DeleteFunc(except(where.machines, victims), func(m *machine) bool { return m.role != one.role })
 	}
 	return nodeTarget(victims...), victims
 }

@@ -138,6 +138,18 @@ func mentions(e *scenarios.Event, m *machine) bool {
 }
 
 // Goal: a node that was killed counts against the budget until its process has started and the gap is over.
+func TestSwappedFaultHitsThePeer(t *testing.T) {
+	first, second := &machine{name: "broker-1"}, &machine{name: "broker-2"}
+	f := fault{scenarios.Event{Between: [][]string{{"broker-1"}, {"broker-2", "controller-1"}}}, []*machine{first}}
+	got := f.swapped(second)
+	if diff := cmp.Diff([][]string{{"broker-2"}, {"broker-1", "controller-1"}}, got.event.Between); diff != "" || got.victims[0] != second {
+		t.Errorf("the victim is %s, and the sides differ:\n%s", got.victims[0].name, diff)
+	}
+	if f.event.Between[0][0] != "broker-1" {
+		t.Errorf("the original has changed: %v", f.event.Between)
+	}
+}
+
 func TestRecoveryCountsAgainstTheBudget(t *testing.T) {
 	h := newHunt(t, Options{Budget: Budget{Brokers: 1}, Gap: 10 * time.Second}, nil)
 	kill := func(broker int, at time.Duration) fault {

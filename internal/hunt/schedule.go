@@ -33,6 +33,28 @@ func (f *fault) setLength(d time.Duration) {
 	}
 }
 
+// swapped returns a fault of one node with that node and another in each other's place.
+func (f *fault) swapped(other *machine) fault {
+	swap := func(list []string) []string {
+		list = slices.Clone(list)
+		for i, name := range list {
+			switch name {
+			case f.victims[0].name:
+				list[i] = other.name
+			case other.name:
+				list[i] = f.victims[0].name
+			}
+		}
+		return list
+	}
+	e := f.event
+	e.Target.Nodes, e.From.Nodes, e.To.Nodes, e.Between = swap(e.Target.Nodes), swap(e.From.Nodes), swap(e.To.Nodes), slices.Clone(e.Between)
+	for i, side := range e.Between {
+		e.Between[i] = swap(side)
+	}
+	return fault{e, []*machine{other}}
+}
+
 // schedule is everything in which the runs of a hunt differ.
 type schedule struct {
 	seed   uint64

@@ -20,6 +20,7 @@ Each hunt gets the cluster, the load and the switch of the bug's scenario. The t
 and %[1]sexpect.loss%[1]s is %[1]spredicted%[1]s, so only a guarantee, an invariant or a failure to recover can be a finding. The search is
 that of %[1]s--budget anything --faults all --seed 1%[1]s, and knows no particular bug. It ends with the first finding whose run
 does not fail with the switch off. The control hunts in the same cluster and load with the switch off and another seed.
+The generators were developed with these bugs in view, so expect a lower rate for unknown ones.
 
 %[1]smake hunt-museum%[1]s repeats the campaign with 5 CPU minutes for each hunt (%[1]sON=5m OFF=5m%[1]s), and writes this table. The stored
 results used the limits that the table gives, on %[6]s. Run counts vary widely with the seed and with any change
