@@ -187,7 +187,12 @@ func (d *diagnosis) ofClient(id netsim.HostID, w client.Wait) Wait {
 		if !d.runs(broker) || d.cut(id, broker).found() {
 			return waitOn(RequestTimeout, broker)
 		}
-		found, _ := d.ofConnection(id, broker, w.Conn)
+		found, stage := d.ofConnection(id, broker, w.Conn)
+		if stage == netsim.StageServer && d.now.Sub(w.Since) >= connectMin {
+			if _, rebooted := d.Hosts[broker].Next(w.Since, d.now, PowerLoss); rebooted { // and has forgotten the request
+				return waitBetween(DeadConnection, id, broker)
+			}
+		}
 		return first(found, d.ofProcessor(broker))
 	}
 	return Unexplained
