@@ -70,6 +70,11 @@ func TestScenario(t *testing.T) {
 	if p := s.Workload.Producers[0]; p.Rate.Count != 200 || p.MessageSize != 500 {
 		t.Errorf("the load is %v of %d bytes, want 200/s of 500", p.Rate, p.MessageSize)
 	}
+	for _, p := range s.Workload.Producers {
+		if p.Keys.Distribution != "uniform" {
+			t.Errorf("%s has no keys, and would miss part of an outage", p.Name)
+		}
+	}
 	if topic := s.Topic("123"); !topic.Compacted() || topic.Settings.MinInsyncReplicas != 2 {
 		t.Errorf("the topic has %v", topic.Config)
 	}

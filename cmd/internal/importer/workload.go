@@ -79,8 +79,8 @@ func (m *model) addProducers() {
 		m.guess("The record size could not be measured for: %s.", nameList(unmeasured))
 	}
 	m.guess("Brokers do not know their producers' number, zones, keys or properties (acks, linger.ms, transactions). " +
-		"These producers have the Java client's defaults. Without keys they fill one partition at a time, and so can miss part of " +
-		"another partition's outage: add keys: uniform if yours send keys. A message_size is the stored size, after compression.")
+		"These producers have the Java client's defaults, and keys, so that every partition's outage shows in full. " +
+		"Remove keys if yours send none. A message_size is the stored size, after compression.")
 }
 
 type consumer struct {

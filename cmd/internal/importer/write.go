@@ -243,12 +243,8 @@ var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor:
 func (m *model) writeWorkload(w *writer) {
 	w.line("\nworkload:\n  producers:")
 	for _, p := range m.producers {
-		keys := ""
-		if p.topic.compacted() {
-			keys = ", keys: { distribution: uniform }"
-		}
-		w.line("    - { name: %s, topic: %s, count: %d, rate: %s, message_size: %dB%s }",
-			scalar(p.name), scalar(p.topic.name), p.count, p.rate(), p.recordBytes, keys)
+		w.line("    - { name: %s, topic: %s, count: %d, rate: %s, message_size: %dB, keys: uniform }",
+			scalar(p.name), scalar(p.topic.name), p.count, p.rate(), p.recordBytes)
 	}
 	for i := range m.replays {
 		m.writeReplay(w, &m.replays[i])
