@@ -96,8 +96,8 @@ func TestSampleHearsEveryCall(t *testing.T) {
 		checker.apply(history)
 		direct := NewRecorder(testPartition, WindowConfig{Asserted: assertAll()})
 		direct.apply(history)
-		if !slices.Equal(sample.operations, direct.operations) || sample.clock != direct.clock {
-			t.Fatalf("seed %d: %d operations at %d, want %d at %d", seed, len(sample.operations), sample.clock, len(direct.operations), direct.clock)
+		if !slices.Equal(sample.operations.all(), direct.operations.all()) || sample.clock != direct.clock {
+			t.Fatalf("seed %d: %d operations at %d, want %d at %d", seed, sample.operations.count, sample.clock, direct.operations.count, direct.clock)
 		}
 	}
 }

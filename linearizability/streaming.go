@@ -168,6 +168,7 @@ func (c *Checker) Sample(name Partition, config WindowConfig) *Recorder {
 	config.Asserted = p.asserted
 	config.Compacted = p.keys != nil
 	p.sample = NewRecorder(name, config)
+	p.sample.operations.store = c.config.Store
 	return p.sample
 }
 

@@ -65,10 +65,11 @@ func (r *Recorder) Check() WindowResult {
 
 // resolve decides about unplaced appends and sorts by position.
 func (r *Recorder) resolve() []*operation {
-	operations := make([]*operation, 0, len(r.operations)+1)
+	recorded := r.operations.all()
+	operations := make([]*operation, 0, len(recorded)+1)
 	var unplaced []*operation // acknowledged without an offset and never seen
-	for i := range r.operations {
-		o := &r.operations[i]
+	for i := range recorded {
+		o := &recorded[i]
 		if o.kind != appendOperation {
 			if o.end <= r.limit { // what was seen above it before the truncation is gone with its append
 				operations = append(operations, o)

@@ -34,8 +34,9 @@ type Recorder struct {
 	clock      int64 // calls so far: the real-time order
 	limit      int64 // offsets at or above it are ignored
 	cut        bool  // by a truncation
-	operations []operation
-	batches    map[BatchID]int32 // index of the batch's first append
+	operations operationLog
+	copies     map[batchPlace]bool // of the operations that are copied
+	batches    map[BatchID]int32   // index of the batch's first append
 	readers    map[int32]*windowReader
 	logStart   int64
 	watermark  int64 // highest told
@@ -43,6 +44,11 @@ type Recorder struct {
 	drainEnd   int64
 	faults     []Finding // contradictions with no place in a linear order
 	notes      []string
+}
+
+type batchPlace struct {
+	id   BatchID
+	base int64
 }
 
 type operationKind uint8
@@ -96,23 +102,23 @@ func NewRecorder(name Partition, config WindowConfig) *Recorder {
 	}
 	return &Recorder{
 		name: name, config: config, limit: forever, logStart: config.Start,
-		batches: map[BatchID]int32{}, readers: map[int32]*windowReader{},
+		batches: map[BatchID]int32{}, copies: map[batchPlace]bool{}, readers: map[int32]*windowReader{},
 	}
 }
 
 func (r *Recorder) tick() int64 { r.clock++; return r.clock }
 
 func (r *Recorder) add(o operation) int32 {
-	r.operations = append(r.operations, o)
-	if len(r.operations) >= r.config.OperationsMax && r.limit == forever {
+	index := r.operations.add(o)
+	if r.operations.count >= r.config.OperationsMax && r.limit == forever {
 		r.limit = r.config.Start
-		for i := range r.operations {
-			if o := &r.operations[i]; o.kind == appendOperation && o.base >= 0 {
+		for i := range int32(r.operations.count) {
+			if o := r.operations.at(i); o.kind == appendOperation && o.base >= 0 {
 				r.limit = max(r.limit, o.base+int64(o.count))
 			}
 		}
 	}
-	return int32(len(r.operations) - 1)
+	return index
 }
 
 func (r *Recorder) outside(offset int64) bool { return offset < r.config.Start || offset > r.limit }
@@ -145,7 +151,7 @@ func (r *Recorder) Acked(id BatchID, base int64, event uint64) {
 		}
 		return
 	}
-	o := &r.operations[i]
+	o := r.operations.edit(i)
 	if o.failed {
 		r.fault(FailedAppendPresent, base, id, event, "was acknowledged after it had definitely failed")
 		return
@@ -168,21 +174,24 @@ func (r *Recorder) Acked(id BatchID, base int64, event uint64) {
 // copy records a further place of a batch, which is a violation where duplicates
 // are excluded and an append of its own where they are not.
 func (r *Recorder) copy(i int32, base int64, event uint64) {
-	original := r.operations[i]
+	original := r.operations.at(i)
 	switch {
 	case r.cut && base >= r.limit:
 		return // this place is lost: another attempt, earlier or later, has the other
 	case r.cut && original.base >= r.limit:
 		// That one is lost, with its acknowledgement: the batch stands here now.
-		o := &r.operations[i]
+		o := r.operations.edit(i)
+		if o.copied {
+			delete(r.copies, batchPlace{o.id, o.base})
+		}
 		o.base, o.reply, o.acked, o.copied = base, forever, false, true
+		r.copies[batchPlace{o.id, base}] = true
 		return
 	}
-	for _, o := range r.operations {
-		if o.copied && o.id == original.id && o.base == base {
-			return
-		}
+	if r.copies[batchPlace{original.id, base}] {
+		return
 	}
+	r.copies[batchPlace{original.id, base}] = true
 	if r.config.Asserted.NoDuplicates {
 		r.fault(DuplicateBatch, base, original.id, event, fmt.Sprintf("was at %d and at %d", original.base, base))
 	}
@@ -194,8 +203,8 @@ func (r *Recorder) copy(i int32, base int64, event uint64) {
 func (r *Recorder) Failed(id BatchID, event uint64) {
 	r.tick()
 	if i, known := r.batches[id]; known {
-		r.operations[i].failed = true
-		r.operations[i].event = event
+		o := r.operations.edit(i)
+		o.failed, o.event = true, event
 	}
 }
 
@@ -203,7 +212,7 @@ func (r *Recorder) Failed(id BatchID, event uint64) {
 func (r *Recorder) Unknown(id BatchID, late bool, _ uint64) {
 	r.tick()
 	if i, known := r.batches[id]; known {
-		r.operations[i].late = late
+		r.operations.edit(i).late = late
 	}
 }
 
@@ -259,7 +268,7 @@ func (r *Recorder) ReadBatch(reader int32, base int64, count int32, id BatchID, 
 		}
 		return
 	}
-	batch := &r.operations[i]
+	batch := r.operations.at(i)
 	if first < 0 || first+count > batch.count || o.base < 0 {
 		r.fault(TornBatch, base, id, event, fmt.Sprintf("showed the records %d to %d at %d and was sent with %d", first, first+count-1, base, batch.count))
 		return
@@ -268,11 +277,11 @@ func (r *Recorder) ReadBatch(reader int32, base int64, count int32, id BatchID, 
 	case batch.failed:
 		r.fault(FailedAppendPresent, base, id, event, fmt.Sprintf("was seen at %d after it had definitely failed", base))
 	case batch.base < 0:
-		batch.base = o.base
+		r.operations.edit(i).base = o.base
 	case batch.base != o.base:
 		r.copy(i, o.base, event)
 	}
-	o.end = o.base + int64(r.operations[i].count)
+	o.end = o.base + int64(batch.count)
 	if !r.outside(o.base) && o.end <= r.limit {
 		r.add(o)
 	}
