@@ -2,9 +2,11 @@ package log
 
 import (
 	"slices"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/clock"
 )
 
 const (
@@ -21,6 +23,9 @@ const (
 	// batches that a producer has in flight.
 	tailLargeBatchBytes = 32 << 10
 	tailScaleMax        = 32
+	// Once the tails hold more than a quarter of tailBytesMax, a log that is written keeps no batch for
+	// longer than tailAgeMax. Readers at the end have it by then, and the others use the page cache.
+	tailAgeMax = time.Second
 	// A follower that gets followerTailBytesMax or more at once keeps none of it. Few clients read
 	// from followers, and it would cost a copy and push the batches of the leaders out.
 	followerTailBytesMax = 64 << 10
@@ -50,6 +55,7 @@ type tailEntry struct {
 	base, next int64
 	position   int64 // in its segment's file
 	slice      edge.Slice
+	added      clock.Instant
 }
 
 // tail holds the newest batches of a log, without a gap up to AppendEnd.
@@ -110,7 +116,7 @@ func apart(c *step.Context, s edge.Slice) edge.Slice {
 }
 
 // tailAdd keeps a batch, which lies at position of its segment's file.
-func (l *Log) tailAdd(batch edge.Slice, position int64, h *head) {
+func (l *Log) tailAdd(now clock.Instant, batch edge.Slice, position int64, h *head) {
 	batch.Buffer.Retain()
 	t := &l.tail
 	if len(t.entries) == cap(t.entries) {
@@ -118,7 +124,7 @@ func (l *Log) tailAdd(batch edge.Slice, position int64, h *head) {
 	}
 	t.entries = t.entries[:len(t.entries)+1]
 	e := &t.entries[len(t.entries)-1]
-	e.base, e.next, e.position, e.slice = h.base, h.next(), position, batch
+	e.base, e.next, e.position, e.slice, e.added = h.base, h.next(), position, batch, now
 	n := h.bytes + tailEntryBytes
 	t.bytes += n
 	l.m.tailBytes += n
@@ -127,6 +133,9 @@ func (l *Log) tailAdd(batch edge.Slice, position int64, h *head) {
 	}
 	bytesMax := l.m.limits.tailBytesPerLog * min(max(1, h.bytes/tailLargeBatchBytes), tailScaleMax)
 	for t.bytes > bytesMax && len(t.entries)-t.head > 1 {
+		l.tailDropOldest()
+	}
+	for 4*l.m.tailBytes > l.m.limits.tailBytes && now.Sub(t.entries[t.head].added) > tailAgeMax {
 		l.tailDropOldest()
 	}
 	for l.m.tailBytes > l.m.limits.tailBytes && l.m.oldest != nil {

@@ -3,6 +3,7 @@ package log
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
@@ -89,6 +90,40 @@ func TestTailOfLargeBatches(t *testing.T) {
 	r.settle()
 	if n := len(r.readAll(t, 0, 1<<20)); n != 6 || r.m.tailBytes != 0 {
 		t.Errorf("the follower serves %d of 6 batches and keeps %d bytes", n, r.m.tailBytes)
+	}
+}
+
+// Goal: old batches leave the tails only while those are large, and are then read from disk, whose chunks go
+// once their reader has finished.
+func TestCachesShrinkWithAge(t *testing.T) {
+	for _, c := range []struct {
+		tailBytes int64
+		want      int
+	}{{tailBytesMax, 21}, {tailBytesMax / 1024, 1}} {
+		cfg := testConfig()
+		cfg.TopicDefaults.SegmentBytes = 1 << 30
+		r := newRig(cfg)
+		r.m.limits.tailBytes, r.m.limits.tailBytesPerLog = c.tailBytes, c.tailBytes
+		l := r.create()
+		for range 20 {
+			r.mustAppend(t, batchOptions{bytes: 100}, 0)
+		}
+		r.settle()
+		r.advance(2 * tailAgeMax)
+		r.mustAppend(t, batchOptions{bytes: 5000}, 0)
+		r.settle()
+		if n := len(l.tail.live()); n != c.want {
+			t.Errorf("with room for %d bytes, the tail has %d batches, want %d", c.tailBytes, n, c.want)
+		}
+		if n := len(r.readAll(t, 0, 1<<20)); n != 21 || (r.m.cold.lruBytes > 0) != (c.want < n) {
+			t.Errorf("%d of 21 batches were read, and %d bytes are cached", n, r.m.cold.lruBytes)
+		}
+		for range 2 {
+			r.advance(time.Duration(cfg.ReplicaHighWatermarkCheckpointIntervalMillis) * time.Millisecond)
+		}
+		if r.m.cold.lruBytes != 0 {
+			t.Errorf("%d bytes stay cached without a reader", r.m.cold.lruBytes)
+		}
 	}
 }
 

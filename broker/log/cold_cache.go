@@ -66,6 +66,7 @@ type chunk struct {
 	log          *Log
 	pool         *loadPool // holds its reservation; nil without one
 	expires      clock.Instant
+	idle         bool // nobody has read it since the last dropIdleChunks
 	older, newer *chunk
 }
 
@@ -202,8 +203,19 @@ func (m *Manager) markRead(k *chunk) {
 	for m.cold.lru.oldest != nil && m.cold.lruBytes+k.memory() > coldCacheBytes/max(1, m.cold.divisor) {
 		m.dropChunk(m.cold.lru.oldest)
 	}
+	k.idle = false
 	m.cold.lru.push(k)
 	m.cold.lruBytes += k.memory()
+}
+
+// dropIdleChunks frees the chunks that nobody has read since the last call, such as those of a reader that has caught up.
+func (m *Manager) dropIdleChunks() {
+	for m.cold.lru.oldest != nil && m.cold.lru.oldest.idle {
+		m.dropChunk(m.cold.lru.oldest)
+	}
+	for k := m.cold.lru.oldest; k != nil; k = k.newer {
+		k.idle = true
+	}
 }
 
 func (m *Manager) unlinkChunk(k *chunk) {

@@ -16,6 +16,12 @@ const (
 // looked up in a large segment is read from up to half a megabyte before it.
 const indexEntriesMax = 4096
 
+// indexSpacing is the least distance between two entries at a position of a segment, in bytes. It grows
+// early, up to 64 KiB, because a node with many partitions has many small segments.
+func indexSpacing(position int64) int64 {
+	return max(min(position/64, 64<<10), position/(indexEntriesMax/2))
+}
+
 // offsetEntry says that the batch at Position of the segment's file ends with
 // the offset base+Relative.
 type offsetEntry struct {

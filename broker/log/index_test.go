@@ -30,8 +30,16 @@ func TestIndexesAreBounded(t *testing.T) {
 	look := func(when string) {
 		t.Helper()
 		s, end := r.log().active(), r.log().EndOffset()
-		if offsets, times := len(s.offsets.entries), len(s.times.entries); offsets > indexEntriesMax || times > indexEntriesMax+1 || offsets < indexEntriesMax/4 {
+		if offsets, times := len(s.offsets.entries), len(s.times.entries); offsets > indexEntriesMax || times > indexEntriesMax+1 {
 			t.Errorf("%s: %d entries in the index of offsets, and %d in that of times", when, offsets, times)
+		}
+		before := int64(0)
+		for _, e := range append(slices.Clip(s.offsets.entries), offsetEntry{position: uint32(s.size)}) {
+			at := int64(e.position)
+			if gap := at - before; gap > indexSpacing(at)+2*s.size/end {
+				t.Errorf("%s: no entry in the %d bytes before position %d", when, gap, at)
+			}
+			before = at
 		}
 		var youngest int64
 		for offset := range end {

@@ -365,7 +365,7 @@ func (l *Log) place(c *step.Context, batch edge.Slice, h *head) {
 	if aborted := l.producers.update(h); aborted != nil {
 		s.aborted.add(aborted)
 	}
-	l.tailAdd(batch, s.size, h)
+	l.tailAdd(c.Now, batch, s.size, h)
 	l.queueBatch(s, batch, h.next())
 	s.add(h, l.cfg.IndexIntervalBytes)
 	s.appended = c.Wall

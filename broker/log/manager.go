@@ -32,6 +32,8 @@ type Manager struct {
 	logs []*Log // sorted by partition
 	find map[Partition]*Log
 	all  []*Log // by id; 0 is the manager's own, nil when gone
+	// leaving are the logs that have been given up and are not gone yet, oldest first.
+	leaving map[Partition][]*Log
 
 	files  uint64 // opened so far
 	queues uint32
@@ -72,7 +74,7 @@ type Manager struct {
 
 // NewManager returns a manager without logs; Boot finds them.
 func NewManager(cfg config.Broker) *Manager {
-	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), all: make([]*Log, 1), brokerEpoch: -1, hazards: new(Hazards)}
+	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), leaving: make(map[Partition][]*Log), all: make([]*Log, 1), brokerEpoch: -1, hazards: new(Hazards)}
 	m.queue = m.takeQueues(1)
 	m.limits = limits{tailBytesPerLogMax, tailBytesMax, coldBytes, scanBytes}
 	m.cold.pools[fetchPool].bytesMax, m.cold.pools[otherPool].bytesMax = fetchPoolBytes, otherPoolBytes
@@ -157,10 +159,9 @@ func (m *Manager) Create(c *step.Context, p Partition, id meta.TopicID, cfg conf
 // new directory comes behind the rename, and what the checkpoints say of it.
 func (m *Manager) addLog(p Partition, cfg config.Topic) *Log {
 	l := &Log{m: m, id: uint32(len(m.all)), partition: p, dir: p.String(), cfg: cfg, whole: true}
-	for _, o := range m.all {
-		if o != nil && o.partition == p {
-			l.queue, l.checkpointed, l.checkpointing = o.queue, o.checkpointed, o.checkpointing
-		}
+	if earlier := m.leaving[p]; len(earlier) > 0 {
+		o := earlier[len(earlier)-1]
+		l.queue, l.checkpointed, l.checkpointing = o.queue, o.checkpointed, o.checkpointing
 	}
 	if l.queue == 0 {
 		l.queue = m.takeQueues(queuesPerLog)
@@ -170,6 +171,15 @@ func (m *Manager) addLog(p Partition, cfg config.Topic) *Log {
 	i := sort.Search(len(m.logs), func(i int) bool { return m.logs[i].partition.Compare(p) > 0 })
 	m.logs = slices.Insert(m.logs, i, l)
 	return l
+}
+
+// removeLog forgets a log whose directory is gone.
+func (m *Manager) removeLog(l *Log) {
+	m.all[l.id] = nil
+	m.leaving[l.partition] = slices.DeleteFunc(m.leaving[l.partition], func(o *Log) bool { return o == l })
+	if len(m.leaving[l.partition]) == 0 {
+		delete(m.leaving, l.partition)
+	}
 }
 
 // Delete removes a partition's log: it is gone at once, its directory renamed
@@ -199,6 +209,7 @@ func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
 		m.cleanAbort(c)
 	}
 	delete(m.find, p)
+	m.leaving[p] = append(m.leaving[p], l)
 	m.logs = slices.DeleteFunc(m.logs, func(o *Log) bool { return o == l })
 	waiting := l.ops[l.issued:]
 	for i := range waiting {
@@ -312,7 +323,7 @@ func (m *Manager) Disk(c *step.Context, r *edge.DiskResult) {
 				r.Data.Release()
 			}
 		case r.Token.Kind == tokenDirGone:
-			m.all[r.Token.A] = nil
+			m.removeLog(l)
 		default:
 			l.disk(c, r)
 		}

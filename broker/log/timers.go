@@ -82,6 +82,7 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 		m.again(c, id.Kind, m.cfg.LogFlushOffsetCheckpointIntervalMillis)
 	case timerHighWatermarks:
 		m.writeCheckpoint(c, checkpointHighWatermark)
+		m.dropIdleChunks()
 		m.again(c, id.Kind, m.cfg.ReplicaHighWatermarkCheckpointIntervalMillis)
 	case timerStartOffsets:
 		m.writeCheckpoint(c, checkpointStart)
