@@ -104,7 +104,10 @@ func (m *Manager) expireDecided(c *step.Context, index int32, g *group) {
 // of the same name is another one.
 func (m *Manager) topicsDeleted(c *step.Context, old, image *meta.Image) {
 	var gone map[string]bool
-	for _, t := range old.Topics {
+	for i, t := range old.Topics {
+		if holdsAt(image, i, t) {
+			continue
+		}
 		if now := image.Topic(t.Name); now == nil || now.ID != t.ID {
 			if gone == nil {
 				gone = make(map[string]bool)

@@ -126,14 +126,22 @@ func (m *Manager) mayTopic(r *conn.Request, operation acl.Operation, topic strin
 func (m *Manager) Apply(c *step.Context, old, image *meta.Image) {
 	m.image = image
 	clear(m.topicHashes)
-	if slices.ContainsFunc(image.Topics, func(t *meta.Topic) bool { return old.TopicByID(t.ID) == nil }) {
-		m.newTopics = image.Offset
+	for i, t := range image.Topics {
+		if !holdsAt(old, i, t) && old.TopicByID(t.ID) == nil {
+			m.newTopics = image.Offset
+			break
+		}
 	}
 	m.runtime.Apply(c, image)
 	m.topicsDeleted(c, old, image)
 	m.persister.Apply(c, image)
 	m.takeResults(c)
 	m.surveyMoved(c, old, image)
+}
+
+// holdsAt reports whether an image has the very same topic at a place, which saves looking for it.
+func holdsAt(image *meta.Image, i int, t *meta.Topic) bool {
+	return i < len(image.Topics) && image.Topics[i] == t
 }
 
 // IsLoading tells whether Settle has something to do even if the partitions have

@@ -147,6 +147,7 @@ func (f *Follower) Feed(r *FetchResponse) (changed bool, err error) {
 			next = snapshot
 		}
 	}
+	var a applier // one for all batches: nobody sees the images between them
 	for i := range r.Batches {
 		b := &r.Batches[i]
 		if b.Offset <= next.Offset {
@@ -164,7 +165,14 @@ func (f *Follower) Feed(r *FetchResponse) (changed bool, err error) {
 				return false, err
 			}
 		}
-		next = next.Apply(records, b.Offset, b.Epoch)
+		if a.m == nil {
+			a.m = new(*next)
+			next = a.m
+		}
+		next.Offset, next.Epoch = b.Offset, b.Epoch
+		for _, record := range records {
+			a.apply(record)
+		}
 	}
 	// An active controller has all that was committed. One of an earlier epoch than the
 	// image is none any more, and has not noticed.

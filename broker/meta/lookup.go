@@ -50,6 +50,11 @@ func (m *Image) Partition(topic string, index int32) *Partition {
 // that calls a function to compare costs three times as much.
 func (m *Image) Broker(id int32) *Broker {
 	from, to := 0, len(m.Brokers)
+	if to > 0 { // ids are mostly consecutive
+		if i := int(id) - int(m.Brokers[0].ID); i >= 0 && i < to && m.Brokers[i].ID == id {
+			return m.Brokers[i]
+		}
+	}
 	for from < to {
 		middle := int(uint(from+to) / 2)
 		switch b := m.Brokers[middle]; {

@@ -24,6 +24,7 @@ type metadata struct {
 type brokerView struct {
 	process int32
 	topics  []*meta.Topic
+	listed  []*meta.Topic // by the last image, in its order
 }
 
 func newMetadata() metadata {
@@ -58,7 +59,10 @@ func (c *Cluster) observeController(now clock.Instant, host netsim.HostID) {
 			h.ControllerSees(int32(t), id, partitions)
 		}
 	}
-	for _, t := range image.Topics {
+	for i, t := range image.Topics {
+		if i < len(m.committed.Topics) && m.committed.Topics[i] == t {
+			continue
+		}
 		if old := m.committed.Topic(t.Name); old != nil && old != t && old.ID == t.ID {
 			c.compareTopic(now, old, t)
 		}
@@ -123,11 +127,18 @@ func (c *Cluster) observeBroker(host netsim.HostID, image *meta.Image) {
 			id, _ := identify(image, h.Topics[t].Name)
 			h.BrokerSees(c.Hosts[host].NodeID, t, id)
 		}
-		topic := image.Topic(h.Topics[t].Name)
-		before := view.topics[t]
-		if topic == nil || topic == before || h.TopicIndex(topic.Name, topic.ID) != t {
+	}
+	last := view.listed
+	view.listed = image.Topics
+	for place, topic := range image.Topics {
+		if place < len(last) && last[place] == topic {
 			continue
 		}
+		t := h.TopicIndex(topic.Name, topic.ID)
+		if t < 0 || topic == view.topics[t] {
+			continue
+		}
+		before := view.topics[t]
 		view.topics[t] = topic
 		for i, p := range topic.Partitions {
 			if before != nil && i < len(before.Partitions) && before.Partitions[i] == p {
