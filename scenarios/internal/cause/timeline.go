@@ -137,7 +137,9 @@ func (x *explainer) worstPartitions() []lin.Partition {
 				r.named = 1
 			}
 			for _, g := range x.History.Groups {
-				r.longest = max(r.longest, g.Partition(at).Fetch.Longest)
+				if g.Subscribed[at.Topic] {
+					r.longest = max(r.longest, g.Partition(at).Fetch.Longest)
+				}
 			}
 			all = append(all, r)
 		}

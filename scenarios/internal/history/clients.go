@@ -171,7 +171,7 @@ func (h *History) subscribe(g *Group, c *scenarios.Consumer) {
 	}
 	for t := range h.Topics {
 		if !g.Subscribed[t] && slices.Contains(c.Topics, h.Topics[t].Name) {
-			g.Subscribed[t] = true
+			g.Subscribed[t], h.Topics[t].groups = true, append(h.Topics[t].groups, g)
 			g.extend(int32(t), len(h.Topics[t].Partitions))
 			g.Unowned += h.Topics[t].Existing
 		}

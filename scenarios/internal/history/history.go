@@ -162,6 +162,7 @@ type Topic struct {
 	Existing    int           // partitions that exist by now
 	Partitions  []Partition   // those, and the ones that will be added
 	transaction time.Duration // the longest transaction of its producers
+	groups      []*Group      // that subscribe to it
 	Incarnation
 }
 

@@ -32,7 +32,7 @@ func (h *History) Preload(at lin.Partition, records int64) {
 	p := h.Partition(at)
 	p.Preloaded, p.AckedEnd, p.SeenEnd = Preloaded{Records: records, End: records}, records, records
 	h.Checkers.Log.LogStart(at, records, lin.RetentionReason, h.Event())
-	for _, g := range h.Groups {
+	for _, g := range h.Topics[at.Topic].groups {
 		if !g.Earliest {
 			g.Partition(at).Frontier = records
 		}

@@ -112,9 +112,8 @@ func (h *History) Appended(at lin.Partition, end int64) {
 	if h.Topics[at.Topic].Deleted > 0 {
 		return // no group can read them any more
 	}
-	for _, g := range h.Groups {
+	for _, g := range h.Topics[at.Topic].groups {
 		switch x := g.Partition(at); {
-		case !g.Subscribed[at.Topic]:
 		case !g.Earliest && !g.Presence.Begun(h.Now()):
 			x.skips.to = p.AckedEnd // it will start behind them
 		case x.position() < p.AckedEnd:
