@@ -123,7 +123,8 @@ type network struct {
 	peers []*peer // those of bootstrap.servers come first, and are soon out of use
 	// ids and conns repeat two fields of the peers, so that a search reads a few cache lines and not one for each peer.
 	ids         []int32
-	conns       []edge.ConnID // 0 unless connected
+	conns       []edge.ConnID   // 0 unless connected
+	placeOf     map[int32]int32 // of each id, once there are more than fewPeers
 	dials       edge.DialID
 	correlation int32
 
@@ -206,11 +207,18 @@ func (n *network) byConn(c edge.ConnID) *peer {
 
 // find returns the peer with that id, or nil.
 func (n *network) find(id int32) *peer {
-	if i := slices.Index(n.ids, id); i >= 0 {
+	if n.placeOf != nil {
+		if i, known := n.placeOf[id]; known {
+			return n.peers[i]
+		}
+	} else if i := slices.Index(n.ids, id); i >= 0 {
 		return n.peers[i]
 	}
 	return nil
 }
+
+// fewPeers are found faster one by one than in a map.
+const fewPeers = 80
 
 // address makes a peer known, or gives it a new address for its next dial.
 func (n *network) address(id int32, host string, port int32) {
@@ -226,6 +234,12 @@ func (n *network) address(id int32, host string, port int32) {
 	}
 	n.peers = append(n.peers, &peer{index: uint32(len(n.peers)), id: id, host: host, port: port, callsDue: clock.Never})
 	n.ids, n.conns = append(n.ids, id), append(n.conns, 0)
+	if len(n.ids) > fewPeers && n.placeOf == nil {
+		n.placeOf = map[int32]int32{}
+	}
+	for i := len(n.placeOf); n.placeOf != nil && i < len(n.ids); i++ {
+		n.placeOf[n.ids[i]] = int32(i)
+	}
 }
 
 // ready tells whether a request can be sent now; if not for want of a

@@ -97,7 +97,7 @@ func (p *Producer) send() {
 // taken along by the first one may have left others behind that are to linger.
 func (p *Producer) awaits(node *drainNode) bool {
 	for _, partition := range node.partitions {
-		if q := &p.partitions[partition]; len(q.queue) > 0 && p.sendable(q) {
+		if p.queued.has(partition) && p.sendable(&p.partitions[partition]) {
 			return true
 		}
 	}
@@ -157,11 +157,13 @@ func (p *Producer) drain(node *drainNode) bool {
 	r := &p.requests[slot]
 	size := 0
 	n := len(node.partitions)
-	for k, start := 0, node.turn; k < n; k++ {
-		node.turn = (start + k) % n
+	for k, start := 0, node.turn%max(n, 1); k < n; k++ {
+		if node.turn = start + k; node.turn >= n {
+			node.turn -= n
+		}
 		partition := node.partitions[node.turn]
 		q := &p.partitions[partition]
-		if len(q.queue) == 0 || p.mutedByOrder(q) {
+		if !p.queued.has(partition) || p.mutedByOrder(q) {
 			continue
 		}
 		b := q.queue[0]
