@@ -6,10 +6,10 @@ import (
 	"runtime/debug"
 )
 
-// A simulation makes little garbage, so the collector can run whenever a tenth of the live heap has
-// been allocated. garbageBytes on top keep a small simulation from collecting all the time.
+// A simulation makes little garbage, so the collector can run whenever a sixth of the live heap has
+// been allocated. At least garbageBytes keep a small simulation from collecting all the time.
 const (
-	garbagePercent = 10
+	garbagePercent = 16
 	garbageBytes   = 48 << 20
 	// runtimeHeapMin is the runtime's smallest heap goal at 100 percent. It scales with the percentage.
 	runtimeHeapMin = 4 << 20
@@ -27,6 +27,6 @@ func Tune() {
 // adjustCollector sets the collector's target from the live heap, now and after every collection.
 func adjustCollector(struct{}) {
 	live := max(runtimeBytes("/gc/heap/live:bytes"), runtimeHeapMin)
-	debug.SetGCPercent(int(garbagePercent + 100*garbageBytes/live))
+	debug.SetGCPercent(int(max(garbagePercent, 100*garbageBytes/live)))
 	runtime.AddCleanup(new(*byte), adjustCollector, struct{}{})
 }

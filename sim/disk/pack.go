@@ -24,7 +24,10 @@ type Packer interface {
 const (
 	// plainBytesMax is how much the disks of a simulation hold before they pack, counting what
 	// replicas share once for each. A small simulation is not worth the time.
-	plainBytesMax = 128 << 20
+	plainBytesMax = 48 << 20
+	// packingPoolBytes is what the pool of buffers keeps once disks pack. They then release each buffer at
+	// once, and no longer many together when retention deletes a segment.
+	packingPoolBytes = 16 << 20
 	// shareFromBytes is the size from which a disk gets a share of that. A controller's usually stays below.
 	shareFromBytes = 512 << 10
 	// A block has about smallBlockBytes of packed items in the first largeFileBytes of a file and
@@ -52,6 +55,7 @@ func (d *Disk) packs(off int64, length int) bool {
 // behind them.
 func (d *Disk) insertPacked(n *node, i int, off int64, s edge.Slice) int {
 	a := d.archive
+	d.pool.Keep(packingPoolBytes)
 	for rest := s.Bytes(); len(rest) > 0; {
 		packed, length := a.item[:0], len(rest)
 		if a.packer != nil {
