@@ -51,8 +51,9 @@ type HostConfig struct {
 	// NetworkThreads, if not 0, is how many threads serve the connections that the process
 	// accepts. A request that reads past the page cache blocks its thread; see threads.go.
 	NetworkThreads int
-	// StayDown keeps the host off until Start; otherwise it boots at time zero.
-	StayDown bool
+	// StayDown keeps the host off until Start; otherwise it is launched at FirstLaunch.
+	StayDown    bool
+	FirstLaunch clock.Instant
 }
 
 // StartTime is a range from which each launch of a process draws its duration, uniformly.

@@ -106,8 +106,8 @@ func New(cfg Config) *World {
 			h.disk.Share(w.archive, w.net.Pool())
 		}
 		if h.cfg.Boot != nil && !h.cfg.StayDown {
-			h.startAt = 0
-			w.queue.set(sourceMachine(id), 0)
+			h.startAt = h.cfg.FirstLaunch
+			w.queue.set(sourceMachine(id), h.startAt)
 		}
 	}
 	for i, t := range cfg.Timelines {

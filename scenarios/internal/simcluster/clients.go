@@ -20,7 +20,11 @@ func (c *Cluster) hostConfig(id netsim.HostID) sim.HostConfig {
 	if h.Role.IsNode() {
 		return c.nodeHost(h, c.watchHazards)
 	}
-	return sim.HostConfig{Boot: func(info sim.BootInfo) edge.Machine { return c.bootClient(id, info) }, RestartAfterExit: RestartAfterExit}
+	cfg := sim.HostConfig{Boot: func(info sim.BootInfo) edge.Machine { return c.bootClient(id, info) }, RestartAfterExit: RestartAfterExit}
+	if len(c.Brokers) >= largeBrokers && h.Role != RoleAdmin {
+		cfg.FirstLaunch = largeClientsLaunch
+	}
+	return cfg
 }
 
 // watchHazards keeps a broker process's record of Kafka's unsafe decisions, to explain findings with.

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 )
 
 // A small run can afford an auditor that follows every record at once, and a long idle end: both give the
@@ -14,6 +16,10 @@ const (
 	largePartitions = 256
 	largeBrokers    = 24
 	largeRecords    = 1e6
+
+	// largeClientsLaunch is when the clients of many brokers start. Earlier, each would try all brokers again and
+	// again while they boot.
+	largeClientsLaunch = history.JoinAt - clock.Instant(time.Second)
 
 	// bulkPause is how far the auditor of a large run stays behind at most, while it can keep up.
 	bulkPause = 500 * time.Millisecond
