@@ -107,6 +107,7 @@ type contentSide struct {
 	files       []disk.FileInfo
 	old         oldBatches
 	stored      []storedBatch // below mark, and not in old
+	last        storedBatch   // the one being taken; a local variable would be allocated for each batch
 	flaw        string        // why reading ended before mark
 	compacted   bool
 	records     []storedRecord  // of a compacted log, in order for each key, without those that are certainly superseded
@@ -224,8 +225,8 @@ func (s *contentSide) take(b record.Batch, at int64) int64 {
 	if at <= s.mark && s.visit != nil {
 		s.visit(b)
 	} else if at <= s.mark {
-		if stored := (storedBatch{[record.HeaderBytes]byte(b), b.CheckCRC() != nil}); !s.old.take(&stored) {
-			s.stored = append(s.stored, stored)
+		if s.last = (storedBatch{[record.HeaderBytes]byte(b), b.CheckCRC() != nil}); !s.old.take(&s.last) {
+			s.stored = append(s.stored, s.last)
 		}
 	}
 	return at
