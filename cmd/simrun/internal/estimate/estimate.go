@@ -22,7 +22,7 @@ type Cost struct {
 // Fitted roughly to the runs of docs/speed.md. Times are in seconds, sizes in bytes.
 const (
 	// An event is slower in a cluster whose connections do not fit the processor's cache.
-	eventTime, largeEventTime = 2.2e-6, 7e-6
+	eventTime, largeEventTime = 3e-6, 9e-6
 	largeConnections          = 2000
 	// Saturated producers put several batches into each request, which then share its events.
 	saturatedShare = 0.3
@@ -37,11 +37,12 @@ const (
 	replicaMemory    = 12e3
 	clientMemory     = 40e3
 	connectionMemory = 8e3
-	brokerCache      = 16e6  // recent batches
-	plainContents    = 130e6 // until the disks pack what they hold
-	checkerMemory    = 60e6  // until the checkers page out their batches
+	brokerCache      = 12e6 // recent batches
+	plainContents    = 50e6 // until the disks pack what they hold
+	checkerMemory    = 60e6 // until the checkers page out their batches
 	batchMemory      = 100
-	indexEntry       = 24 // for each 4 KiB of a replica, up to indexEntriesMax in a segment
+	indexEntry       = 24 // for each indexSpacing of a replica, up to indexEntriesMax in a segment
+	indexSpacing     = 32e3
 	indexEntriesMax  = 4096
 
 	batchTemp, recordTemp = 130, 20
@@ -170,7 +171,7 @@ func (t *totals) addStorage(p *scenarios.Producer, topic *scenarios.Topic, v vol
 	}
 	segments := partitions + kept*bytes/float64(settings.SegmentBytes)
 	t.temp += kept * temp
-	t.index += float64(topic.ReplicationFactor) * indexEntry * min(kept*bytes/4096, segments*indexEntriesMax)
+	t.index += float64(topic.ReplicationFactor) * indexEntry * min(kept*bytes/indexSpacing, segments*indexEntriesMax)
 }
 
 // openBatches is over how many batches a producer spreads its records at a time.
