@@ -97,7 +97,7 @@ func (c *Cluster) bootstrap(h *Host) (out []client.Address) {
 }
 
 func (c *Cluster) topic(name string) client.Topic {
-	index := int32(c.Scenario.TopicIndex(name))
+	index := c.indexOf[name]
 	return client.Topic{Name: name, Index: index, Number: c.incarnationOf(index)}
 }
 

@@ -50,7 +50,8 @@ type Cluster struct {
 	operator  Operator
 	producers []*client.Producer // the newest process of each, by number
 	predictor *predictor
-	minISR    map[string]int // by topic: the lowest that it has in the run
+	minISR    map[string]int   // by topic: the lowest that it has in the run
+	indexOf   map[string]int32 // of each topic in the scenario, which may have thousands
 	metadata  metadata
 
 	eagerStorage bool
@@ -58,11 +59,14 @@ type Cluster struct {
 
 // New lays out the hosts of a scenario. Start builds the rest.
 func New(s *scenarios.Scenario) *Cluster {
-	c := &Cluster{Layout: newLayout(s), Scenario: s, metadata: newMetadata()}
+	c := &Cluster{Layout: newLayout(s), Scenario: s, indexOf: map[string]int32{}, metadata: newMetadata()}
 	brokers := &s.Cluster.Brokers.Settings
 	c.minISR = map[string]int{"__transaction_state": int(brokers.TransactionStateMinISR), "__share_group_state": int(brokers.ShareCoordinator.TopicMinISR)}
 	for i := range s.Topics {
 		c.minISR[s.Topics[i].Name] = s.MinInsyncReplicas(&s.Topics[i])
+	}
+	for i := range slices.Backward(s.Topics) { // a topic that is created again has its name twice
+		c.indexOf[s.Topics[i].Name] = int32(i)
 	}
 	c.producers = make([]*client.Producer, len(c.Producers)+len(c.Consumers))
 	return c

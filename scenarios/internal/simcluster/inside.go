@@ -36,15 +36,15 @@ func (c *Cluster) NewInvariants() *invariant.Checker {
 			return int(s.Cluster.Brokers.Settings.TopicDefaults.MinInsyncReplicas)
 		},
 		Compacted: func(topic string) bool {
-			t := s.Topic(topic)
-			return topic == offsetsTopic || t != nil && t.Compacted()
+			i, known := c.indexOf[topic]
+			return topic == offsetsTopic || known && s.Topics[i].Compacted()
 		},
 		Resurrects: func(topic string) bool {
 			return topic != offsetsTopic && !c.History.Guarantees.MadeOf(lin.ClaimNoResurrectedKeys, topic)
 		},
 		UncleanElection: func(topic string) bool {
-			if t := s.Topic(topic); t != nil {
-				return s.UncleanElection(t)
+			if i, known := c.indexOf[topic]; known {
+				return s.UncleanElection(&s.Topics[i])
 			}
 			return s.Cluster.Brokers.Settings.TopicDefaults.UncleanLeaderElection
 		},
