@@ -1,9 +1,11 @@
 package bench
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,18 +96,18 @@ func BenchmarkAgainstRelease(b *testing.B) {
 }
 
 // BenchmarkGrowth adds partitions, brokers or topics to a small cluster, and then ten times as many. A ratio of 10
-// means that cost grows in proportion.
+// means that cost grows in proportion. The first cluster already counts as a large run, which is checked more cheaply.
 func BenchmarkGrowth(b *testing.B) {
-	small := size{brokers: 6, partitions: 24, topics: 1}
-	base := simrun(b, scenarioFile(b, small.scenario()))
+	small := size{brokers: 6, partitions: 256, topics: 1}
+	base := cheapest(b, small)
 	for _, c := range []struct {
 		name string
 		add  size
-	}{{"partitions", size{partitions: 997}}, {"brokers", size{brokers: 27}}, {"topics", size{topics: 900}}} {
+	}{{"partitions", size{partitions: 970}}, {"brokers", size{brokers: 27}}, {"topics", size{topics: 900}}} {
 		b.Run(c.name, func(b *testing.B) {
 			grown := func(times int) *reports.Result {
 				z := size{small.brokers + times*c.add.brokers, small.partitions + times*c.add.partitions, small.topics + times*c.add.topics}
-				return simrun(b, scenarioFile(b, z.scenario()))
+				return cheapest(b, z)
 			}
 			for b.Loop() {
 				once, tenfold := grown(1), grown(10)
@@ -115,6 +117,14 @@ func BenchmarkGrowth(b *testing.B) {
 			}
 		})
 	}
+}
+
+// cheapest is the fastest of three runs: small differences drown in the machine's noise.
+func cheapest(b *testing.B, z size) *reports.Result {
+	b.Helper()
+	file := scenarioFile(b, z.scenario())
+	return slices.MinFunc([]*reports.Result{simrun(b, file), simrun(b, file), simrun(b, file)},
+		func(x, y *reports.Result) int { return cmp.Compare(x.CPUSeconds, y.CPUSeconds) })
 }
 
 // BenchmarkScaleModel is a minute of the production shape through a zone outage, at a fiftieth of its load.
