@@ -68,7 +68,7 @@ func TestBadSettings(t *testing.T) {
 		want string
 	}{
 		{nil, "give --dev for one node"},
-		{[]string{"--dev", "--config", "x"}, "two ways"},
+		{[]string{"--dev", "--config", "x"}, "--dev and --config cannot be used together"},
 		{[]string{"--config", "/does/not/exist"}, "no such file"},
 		{[]string{"--dev", "--override", "listeners=SSL://localhost:0,CONTROLLER://localhost:0"}, "ssl.keystore.location must name a PEM, PKCS12 or JKS file"},
 		{[]string{"--dev", "--override", "num.partitons=3"}, `--override: broker property "num.partitons" is unknown to Kafka 4.4; did you mean "num.partitions"?`},
