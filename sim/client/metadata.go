@@ -122,8 +122,10 @@ func (m *metadata) partition(topic int, p int32) partitionMeta {
 }
 
 func (m *metadata) find(id int32) int {
-	if i := int(id) - int(m.brokers[0].id); i >= 0 && i < len(m.brokers) && m.brokers[i].id == id { // ids are mostly consecutive
-		return i
+	if len(m.brokers) > 0 { // ids are mostly consecutive
+		if i := int(id) - int(m.brokers[0].id); i >= 0 && i < len(m.brokers) && m.brokers[i].id == id {
+			return i
+		}
 	}
 	for i := range m.brokers {
 		if m.brokers[i].id == id {
