@@ -6,13 +6,15 @@ import (
 	"runtime/debug"
 )
 
-// A simulation makes little garbage, so the collector can run whenever a sixth of the live heap has
-// been allocated. At least garbageBytes keep a small simulation from collecting all the time. A collection
-// costs in proportion to the part of the heap that has pointers, so it also waits for scannedPercent of that.
 const (
+	// A simulation makes little garbage, so the collector can run whenever a sixth of the live heap has
+	// been allocated. At least garbageBytes keep a small simulation from collecting all the time.
 	garbagePercent = 16
-	scannedPercent = 75
 	garbageBytes   = 48 << 20
+	// A collection costs in proportion to the part of the heap that has pointers. It therefore also waits for
+	// scannedPercent of that, as long as the heap stays below affordableBytes.
+	scannedPercent  = 75
+	affordableBytes = 768 << 20
 	// runtimeHeapMin is the runtime's smallest heap goal at 100 percent. It scales with the percentage.
 	runtimeHeapMin = 4 << 20
 )
@@ -30,6 +32,7 @@ func Tune() {
 func adjustCollector(struct{}) {
 	live := max(runtimeBytes("/gc/heap/live:bytes"), runtimeHeapMin)
 	scanned := min(runtimeBytes("/gc/scan/heap:bytes"), live)
-	debug.SetGCPercent(int(max(garbagePercent, 100*garbageBytes/live, scannedPercent*scanned/live)))
+	allowed := max(garbageBytes, min(scanned/100*scannedPercent, affordableBytes-live))
+	debug.SetGCPercent(int(max(garbagePercent, 100*allowed/live)))
 	runtime.AddCleanup(new(*byte), adjustCollector, struct{}{})
 }
