@@ -144,6 +144,7 @@ func (d *Disk) appendSlice(n *node, off int64, s edge.Slice) {
 		return
 	}
 	if d.packs(off, s.Len()) && !n.whole {
+		d.packBeginning(n)
 		d.insertPacked(n, len(n.extents), off, s)
 		return
 	}

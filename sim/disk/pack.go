@@ -24,7 +24,7 @@ type Packer interface {
 const (
 	// plainBytesMax is how much the disks of a simulation hold before they pack, counting what
 	// replicas share once for each. A small simulation is not worth the time.
-	plainBytesMax = 48 << 20
+	plainBytesMax = 128 << 20
 	// packingPoolBytes is what the pool of buffers keeps once disks pack. They then release each buffer at
 	// once, and no longer many together when retention deletes a segment.
 	packingPoolBytes = 16 << 20
@@ -49,6 +49,27 @@ func (d *Disk) packs(off int64, length int) bool {
 		d.archive.disks++
 	}
 	return d.used*d.archive.disks >= d.archive.plainBytesMax && (off > 0 || length > largeWrite)
+}
+
+// packBeginning packs what a file got before its disk began to pack, once the disk holds twice its share. Below
+// that, retention may be about to delete it.
+func (d *Disk) packBeginning(n *node) {
+	if len(n.extents) == 0 || n.extents[0].block != nil || d.used*d.archive.disks < 2*d.archive.plainBytesMax {
+		return
+	}
+	if n.open != nil {
+		d.archive.seal(n.open)
+	}
+	n.tail.release()
+	old := n.extents
+	n.extents = nil
+	for _, e := range old {
+		if e.block == nil {
+			d.insertPacked(n, len(n.extents), e.off, e.slice)
+		} else {
+			n.extents = append(n.extents, e)
+		}
+	}
 }
 
 // insertPacked packs a slice, releases it, and inserts its extents at index i. It returns the index

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -168,6 +169,32 @@ func TestReplicasShareBlocks(t *testing.T) {
 	leader.d.Lose()
 	if follower.d.Lose(); archive.sealedBlocks != 0 || archive.openBytes != 0 {
 		t.Errorf("%d sealed blocks and %d open bytes are left of two empty disks", archive.sealedBlocks, archive.openBytes)
+	}
+}
+
+// Goal: what a file got before its disk began to pack is packed too once the disk has grown, and stays the same.
+func TestBeginningIsPackedLater(t *testing.T) {
+	archive := eagerArchive(new(memorySpill))
+	archive.plainBytesMax = shareFromBytes
+	packing, plain := packingDriver(1, archive), newDriver(Defaults(), 1)
+	isPlain := func(e extent) bool { return e.block == nil }
+	mixedSeen := false
+	for size := int64(0); size < 3*shareFromBytes; size += 50_000 {
+		for _, r := range []*driver{packing, plain} {
+			r.do(edge.DiskOp{Kind: edge.OpWrite, File: r.file("log"), Offset: size, Data: data(string(mixed(uint64(size), 50_000)))})
+		}
+		extents := packing.d.lookup("log").extents
+		mixedSeen = mixedSeen || isPlain(extents[0]) && !isPlain(extents[len(extents)-1])
+	}
+	if !mixedSeen || slices.ContainsFunc(packing.d.lookup("log").extents, isPlain) {
+		t.Errorf("the file was partly packed: %t; it should now be packed whole", mixedSeen)
+	}
+	want, _ := plain.d.Contents("log")
+	if got, _ := packing.d.Contents("log"); !bytes.Equal(got, want) {
+		t.Error("the contents differ")
+	}
+	if packing.d.Lose(); archive.sealedBlocks != 0 || archive.openBytes != 0 {
+		t.Errorf("%d sealed blocks and %d open bytes are left of an empty disk", archive.sealedBlocks, archive.openBytes)
 	}
 }
 

@@ -37,9 +37,9 @@ const (
 	replicaMemory    = 12e3
 	clientMemory     = 40e3
 	connectionMemory = 8e3
-	brokerCache      = 12e6 // recent batches
-	plainContents    = 50e6 // until the disks pack what they hold
-	checkerMemory    = 60e6 // until the checkers page out their batches
+	brokerCache      = 12e6  // recent batches
+	plainContents    = 130e6 // until the disks pack what they hold
+	checkerMemory    = 60e6  // until the checkers page out their batches
 	batchMemory      = 100
 	indexEntry       = 24 // for each indexSpacing of a replica, up to indexEntriesMax in a segment
 	indexSpacing     = 32e3
