@@ -280,6 +280,15 @@ func (p *predicted) replaced(id uint64, base int64, epoch int32) bool {
 	})
 }
 
+// overtook reports whether the newest leader was elected while the fetch of a delivery was in flight, and lacks its records.
+func (p *predicted) overtook(d *client.Delivery) bool {
+	if len(p.epochs) == 0 {
+		return false
+	}
+	newest := &p.epochs[len(p.epochs)-1]
+	return d.Asked < newest.at && d.LeaderEpoch < newest.epoch && d.BaseOffset >= newest.begin
+}
+
 // lost counts the records of a partition that must be lost.
 func (p *predicted) lost() (records int64) {
 	records = p.more
