@@ -200,13 +200,13 @@ kill-loop: ## kill -9 of three brokers under load, N times, half of it to preall
 	$(GO) test -count=1 -timeout 0 -v -run '^TestKillLoop$$' ./cmd/brokerd -kills $(N) -restart-limit 5s
 
 golden: ## write the golden trace hashes and error texts again
-	$(GO) test ./scenarios -run 'Golden|Broken' -update
+	$(GO) test ./scenarios ./scenarios/internal/spec -run 'Golden|Broken' -update
 
 diverge: ## the first event in which SCENARIO differs from the commit that recorded the golden hashes
 	.ci/diverge $(SCENARIO) $(BASE)
 
 docs: ## write the generated pages of docs/ and scenarios/schema.json again
-	$(GO) test ./scenarios -run Docs -update
+	$(GO) test ./scenarios/internal/spec -run Docs -update
 	$(GO) test ./scenarios/museum -run Page -update
 	$(GO) test ./scenarios/internal/fidelity -run Page -update
 	$(GO) test ./cmd/brokerctl -run Walk -update

@@ -22,6 +22,8 @@ import (
 
 const goldenFile = "testdata/golden/hashes.txt"
 
+var update = flag.Bool("update", false, "write the golden hashes")
+
 // goldenEvents is where a golden run ends: beyond boot, the first fault and its
 // heal, but short of minutes in which nothing new happens.
 const goldenEvents = 1 << 20
@@ -50,7 +52,7 @@ func TestGoldenHashes(t *testing.T) {
 		return
 	}
 	got := strings.Join(lines, "")
-	if flag.Lookup("update").Value.String() == "true" {
+	if *update {
 		if err := os.MkdirAll(filepath.Dir(goldenFile), 0o755); err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,7 @@ var fragments = []string{
 	"cmd/brokerctl/internal/cli/walkthrough.md",
 	"scenarios/calibration/table.md",
 	"scenarios/internal/calibrate/method.md",
-	"scenarios/reference_intro.md",
+	"scenarios/internal/spec/reference_intro.md",
 }
 
 // page is what the tests need of one Markdown file.

@@ -1,0 +1,18 @@
+package spec
+
+import "github.com/windtunnel/windtunnel/broker/config"
+
+// applyBehavior passes cluster.behavior on to the nodes' settings.
+func (l *loader) applyBehavior(c *Cluster) *Error {
+	if place := "cluster/brokers/config//" + config.BehaviorProperty; l.has(place) {
+		return l.refuse(place, "a scenario sets this with the key cluster.behavior")
+	}
+	if c.Behavior == config.BehaviorApacheKafka.String() {
+		c.Brokers.Settings.Behavior = config.BehaviorApacheKafka
+	}
+	return nil
+}
+
+// BehavesAsKafka reports whether the cluster follows Apache Kafka's rules where
+// Windtunnel's differ (cluster.behavior).
+func (s *Scenario) BehavesAsKafka() bool { return s.Cluster.Brokers.Settings.Behavior.IsKafka() }

@@ -1,0 +1,540 @@
+package spec
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// optionKeys are the keys of an event that belong to particular verbs.
+var optionKeys = sync.OnceValue(func() (keys []string) {
+	for _, v := range verbs {
+		for _, key := range v.options {
+			if !slices.Contains(keys, key) {
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys
+})
+
+func (l *loader) checkTimeline(s *Scenario) *Error {
+	if len(s.Timeline) > eventsMax {
+		return l.refuse("timeline", fmt.Sprintf("more than %d events in the timeline", eventsMax))
+	}
+	l.step("timeline", func() *Error { return l.addBrokers(s) }, nodePaths...)
+	for i := range s.Timeline {
+		path := fmt.Sprintf("timeline[%d]", i)
+		l.step(path, func() *Error { return l.checkEvent(s, &s.Timeline[i], path) })
+	}
+	if l.failed("cluster", "topics", "workload", "timeline") {
+		return nil
+	}
+	if err := l.checkUpgrades(s); err != nil {
+		return err
+	}
+	if err := l.checkRecreations(s); err != nil {
+		return err
+	}
+	if err := l.checkOverlap(s); err != nil {
+		return err
+	}
+	return l.checkHits(s)
+}
+
+func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
+	n := l.at(path)
+	e.Line = n.line
+	if (e.Fault == "") == (e.Operator == "") {
+		return l.failAt(n, `an event needs either the key "fault" or the key "operator"`)
+	}
+	v, _ := findVerb(e.Verb())
+	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
+	adds := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator == "add_brokers" })
+	if !l.failed(nodePaths...) && !(adds && l.failed("timeline")) {
+		parts = append(parts, l.checkTargets)
+		if !l.failed("cluster", "topics", "workload") {
+			parts = append(parts, l.checkVerb)
+		}
+	}
+	for _, part := range parts {
+		if err := part(s, e, v, path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addBrokers lists the brokers that the timeline adds, whose names other events may
+// use.
+func (l *loader) addBrokers(s *Scenario) *Error {
+	for i := range s.Timeline {
+		e, path := &s.Timeline[i], fmt.Sprintf("timeline[%d]/zones", i)
+		if e.Operator != "add_brokers" {
+			continue
+		}
+		if l.has(path) && len(e.Zones) == 0 {
+			return l.refuse(path, "zones must list the zone of each new broker")
+		}
+		for j, zone := range e.Zones {
+			if err := l.knownZone(s, zone, fmt.Sprintf("%s[%d]", path, j)); err != nil {
+				return err
+			}
+			s.Cluster.Brokers.Added = append(s.Cluster.Brokers.Added, AddedBroker{Zone: zone, Event: i})
+		}
+		if s.Cluster.brokerCount()+int64(len(s.Cluster.Brokers.Added)) > brokersMax {
+			return l.refuse(path, fmt.Sprintf("more than %d brokers in the cluster", brokersMax))
+		}
+	}
+	return nil
+}
+
+// checkKeys holds an event to the keys of its verb.
+func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
+	for _, key := range optionKeys() {
+		if l.has(path+"/"+key) && !slices.Contains(v.options, key) {
+			takes := "it takes none"
+			if len(v.options) > 0 {
+				takes = "it takes: " + strings.Join(v.options, ", ")
+			}
+			return l.refuse(path+"/"+key, fmt.Sprintf("%s does not take the key %q; %s", v.name, key, takes))
+		}
+	}
+	missing := func(key string) *Error {
+		return l.refuse(path, fmt.Sprintf("%s needs the key %q", v.name, key))
+	}
+	for _, key := range v.needs {
+		if !l.has(path + "/" + key) {
+			return missing(key)
+		}
+	}
+	if len(v.oneOf) > 0 && !slices.ContainsFunc(v.oneOf, func(key string) bool { return l.has(path + "/" + key) }) {
+		return l.refuse(path, fmt.Sprintf("%s does nothing: it needs one of: %s", v.name, strings.Join(v.oneOf, ", ")))
+	}
+	for _, key := range []struct {
+		name string
+		need need
+	}{{"for", v.lasts}, {"target", v.target}} {
+		given := l.has(path + "/" + key.name)
+		if key.need == required && !given {
+			return missing(key.name)
+		}
+		if key.name == "for" && given && slices.Contains(v.options, "down_for") {
+			return l.refuse(path+"/for", v.name+" lasts until its nodes serve again; down_for says how long each stays down")
+		}
+		if key.need == never && given {
+			return l.refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.name, key.name))
+		}
+	}
+	return nil
+}
+
+// checkSpan keeps an event inside the scenario and its two spellings of "until
+// when" equal.
+func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
+	if e.At >= s.Duration {
+		return l.refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
+	}
+	if l.has(path+"/for") && e.For == 0 {
+		return l.refuse(path+"/for", "for must be above zero")
+	}
+	if l.has(path+"/restart_after") && e.RestartAfter == 0 {
+		return l.refuse(path+"/restart_after", "restart_after must be above zero; leave it out to keep the node down")
+	}
+	if l.has(path+"/for") && l.has(path+"/restart_after") {
+		return l.refuse(path+"/restart_after", "for and restart_after mean the same; use one")
+	}
+	if e.End() > s.Duration {
+		key := "/for"
+		if e.RestartAfter > 0 {
+			key = "/restart_after"
+		}
+		return l.refuse(path+key, fmt.Sprintf("%s ends at %s, after the end of the scenario at %s", v.name, e.End(), s.Duration))
+	}
+	if slices.Contains(v.options, "restart_after") {
+		e.For = max(e.For, e.RestartAfter)
+		e.RestartAfter = e.For
+	}
+	return nil
+}
+
+func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Error {
+	for _, t := range []struct {
+		key    string
+		target *Target
+	}{{"/target", &e.Target}, {"/from", &e.From}, {"/to", &e.To}} {
+		if err := l.checkTarget(s, t.target, path+t.key); err != nil {
+			return err
+		}
+		for _, name := range t.target.Nodes {
+			if at := addedAt(s, name); at > e.At {
+				return l.fail(l.at(path+t.key), fmt.Sprintf("%s is added only at %s", name, at), t.target.Text)
+			}
+		}
+	}
+	if e.Target.Kind != TargetNone && !slices.Contains(v.kinds, "nodes") && e.Target.Kind != TargetZone {
+		return l.fail(l.at(path+"/target"), v.name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
+	}
+	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") && !s.IsProgram(&e.Target) {
+		return l.refuse(path+"/target", v.name+" affects nodes, not clients")
+	}
+	if e.To.Kind == TargetClients {
+		return l.refuse(path+"/to", v.name+" affects nodes, not clients")
+	}
+	return nil
+}
+
+// addedAt is when a node joins the cluster: zero if it is there from the start.
+func addedAt(s *Scenario, name string) time.Duration {
+	for _, node := range s.Cluster.Nodes() {
+		if node.Name == name && node.AddedBy > 0 {
+			return s.Timeline[node.AddedBy-1].At
+		}
+	}
+	return 0
+}
+
+// checkTarget refuses a target that is nothing.
+func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
+	place := path
+	if l.has(path + "/value") {
+		place += "/value"
+	}
+	n := l.at(place)
+	if l.failed("workload") && (t.Kind == TargetClients || t.Kind == TargetCoordinatorOf) {
+		return errSkipped
+	}
+	switch t.Kind {
+	case TargetZone:
+		return l.knownZone(s, t.Zone, place)
+	case TargetNodes:
+		for i, name := range t.Nodes {
+			if err := l.knownNode(s, name, l.item(place, i)); err != nil {
+				return err
+			}
+		}
+	case TargetClients:
+		for i, name := range t.Clients {
+			if names := append(s.Workload.clients(), s.programNames()...); !slices.Contains(names, name) {
+				return l.refuse(l.item(place, i), "no client of the workload has this name", nearest(name, names))
+			}
+		}
+	case TargetLeaderOf, TargetFollowerOf:
+		topic, err := l.topic(s, t.Topic, place)
+		if err != nil {
+			return err
+		}
+		if count := s.PartitionsEver(topic); int64(t.Partition) >= count {
+			return l.failAt(n, fmt.Sprintf("%s has partitions 0 to %d", topic.Name, count-1))
+		}
+		if t.Kind == TargetFollowerOf && topic.ReplicationFactor == 1 {
+			return l.failAt(n, topic.Name+" has no followers: its replication.factor is 1")
+		}
+	case TargetCoordinatorOf:
+		if len(s.groupNames()) == 0 || s.Program != nil {
+			return nil // it is one of somebody's own program: simrun exec
+		}
+		return l.knownGroup(s, t.Group, place)
+	case TargetRandom:
+		if brokers := s.Cluster.brokerCount(); t.Count > brokers {
+			return l.failAt(n, fmt.Sprintf("there are only %d brokers", brokers))
+		}
+	}
+	return nil
+}
+
+// item is where the i-th word of a list stands: a list of one may be the word alone.
+func (l *loader) item(list string, i int) string {
+	if item := fmt.Sprintf("%s[%d]", list, i); l.has(item) {
+		return item
+	}
+	return list
+}
+
+// clients lists what a target may call clients: a name for all of it, or one with
+// its number.
+func (w *Workload) clients() (names []string) {
+	for i := range w.Producers {
+		names = append(names, clientNames(w.Producers[i].Name, w.Producers[i].Count)...)
+	}
+	for i := range w.Consumers {
+		names = append(names, clientNames(w.Consumers[i].Name, w.Consumers[i].Count)...)
+	}
+	return names
+}
+
+// clientNames are those of a group of clients: its own for all of them, and one for
+// each.
+func clientNames(group string, count int64) []string {
+	names := []string{group}
+	for i := range count {
+		names = append(names, fmt.Sprintf("%s-%d", group, i+1))
+	}
+	return names
+}
+
+func (l *loader) knownNode(s *Scenario, name, path string) *Error {
+	var names []string
+	for _, node := range s.Cluster.Nodes() {
+		names = append(names, node.Name)
+	}
+	if slices.Contains(names, name) {
+		return nil
+	}
+	known := strings.Join(names, ", ")
+	if len(names) > 12 {
+		known = fmt.Sprintf("%s to %s", names[0], names[len(names)-1])
+	}
+	return l.fail(l.at(path), "unknown node; choose from: "+known, name, nearest(name, names))
+}
+
+// checkVerb holds each verb to its own rules.
+func (l *loader) checkVerb(s *Scenario, e *Event, v *verb, path string) *Error {
+	if v.check == nil {
+		return nil
+	}
+	return v.check(l, s, e, path)
+}
+
+func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
+	target := Target{Kind: TargetLeaderOf, Text: name}
+	var ok bool
+	if target.Topic, target.Partition, ok = ParsePartition(name); !ok {
+		return l.refuse(path, "partition must be topic/partition, like orders/3")
+	}
+	return l.checkTarget(s, &target, path)
+}
+
+func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
+	given := l.given(path, "bump", "strobe", "drift")
+	switch {
+	case len(given) > 1:
+		return l.refuse(path+"/"+given[1], given[0]+" and "+given[1]+" cannot be used together; write two events")
+	case e.Bump == 0 && e.Strobe == 0 && e.Drift.Truncate(time.Microsecond) == 0:
+		return l.refuse(path, "clock has no effect: the jump is zero and the drift is below 1us a second")
+	case (e.Bump == 0) != (e.For > 0):
+		return l.refuse(path, "strobe and drift need 'for'; bump happens once and takes none")
+	case l.has(path+"/period") && e.Strobe == 0:
+		return l.refuse(path+"/period", "period applies only to strobe")
+	}
+	return nil
+}
+
+// checkNames tells what lasts from what happens once.
+func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
+	switch {
+	case e.Fail && e.ChangeIP:
+		return l.refuse(path+"/change_ip", "fail has a duration and change_ip happens once: write two events")
+	case !e.Fail && !e.ChangeIP:
+		return l.refuse(path, "dns does nothing: fail and change_ip are false")
+	case e.Fail != (e.For > 0):
+		return l.refuse(path, "fail needs 'for'; change_ip happens once and takes none")
+	case e.ChangeIP && e.Target.Kind == TargetClients:
+		return l.refuse(path+"/target", "change_ip affects nodes; no process looks up a client's name")
+	}
+	return nil
+}
+
+func (l *loader) checkPartition(s *Scenario, e *Event, path string) *Error {
+	if err := l.exclusive(path, "between", "shape"); err != nil {
+		return err
+	}
+	isolate := e.Shape == "isolate"
+	if l.has(path+"/direction") && e.Shape != "" && !isolate {
+		return l.refuse(path+"/direction", fmt.Sprintf("the shape %s cuts both ways; direction belongs to between and isolate", e.Shape))
+	}
+	if given := l.has(path + "/target"); given != isolate {
+		if isolate {
+			return l.refuse(path+"/shape", "isolate needs a target")
+		}
+		return l.fail(l.at(path+"/target"), "only the shape isolate takes a target", e.Target.Text)
+	}
+	if least := map[string]int{"halves": 2, "bridge": 3, "majorities-ring": 3, "majority": 3}[e.Shape]; least > 0 {
+		if parts := s.shapedParts(e); parts < least {
+			return l.refuse(path+"/shape", fmt.Sprintf("%s needs at least %d zones (or %d brokers in one zone), there are %d", e.Shape, least, least, parts))
+		}
+	}
+	return l.checkSets(s, e, path)
+}
+
+// shapedParts is how many zones a shape divides, or brokers where there is one zone
+// only.
+func (s *Scenario) shapedParts(e *Event) int {
+	zones := slices.DeleteFunc(slices.Clone(s.Cluster.Zones), func(zone string) bool { return !s.Inhabited(zone) })
+	if len(zones) > 1 {
+		return len(zones)
+	}
+	return int(s.brokersAt(e))
+}
+
+// checkSets refuses sets of zones and nodes that are unknown or overlap.
+func (l *loader) checkSets(s *Scenario, e *Event, path string) *Error {
+	setOf := map[string]int{} // of each node; only looked up
+	for i, set := range e.Between {
+		if len(set) == 0 {
+			return l.refuse(path+"/between", "each set must name at least one zone or node")
+		}
+		for j, name := range set {
+			item := l.at(l.item(fmt.Sprintf("%s/between[%d]", path, i), j))
+			nodes, isZone := members(s, name), slices.Contains(s.Cluster.Zones, name)
+			switch {
+			case isZone && !s.Inhabited(name):
+				return l.failAt(item, emptyZone)
+			case !isZone && len(nodes) == 0:
+				all := slices.Clone(s.Cluster.Zones)
+				for _, node := range s.Cluster.Nodes() {
+					all = append(all, node.Name)
+				}
+				return l.failAt(item, "neither a zone nor a node; zones are: "+strings.Join(s.Cluster.Zones, ", "), nearest(name, all))
+			}
+			for _, node := range nodes {
+				if earlier, known := setOf[node]; known && earlier != i {
+					return l.failAt(item, "this node is in both sets")
+				}
+				setOf[node] = i
+			}
+		}
+	}
+	return nil
+}
+
+// members lists the nodes of a zone, or a node by itself.
+func members(s *Scenario, name string) []string {
+	var out []string
+	for _, node := range s.Cluster.Nodes() {
+		if node.Zone == name || node.Name == name {
+			out = append(out, node.Name)
+		}
+	}
+	return out
+}
+
+func (l *loader) checkLink(s *Scenario, e *Event, path string) *Error {
+	if l.has(path+"/zones") == l.has(path+"/between") {
+		return l.refuse(path, "link needs either 'zones' or 'between'")
+	}
+	if l.has(path+"/zones") && (len(e.Zones) != 2 || e.Zones[0] == e.Zones[1]) {
+		return l.refuse(path+"/zones", "zones must name two zones")
+	}
+	for i, zone := range e.Zones {
+		place := fmt.Sprintf("%s/zones[%d]", path, i)
+		if err := l.knownZone(s, zone, place); err != nil {
+			return err
+		}
+		if !s.Inhabited(zone) {
+			return l.refuse(place, emptyZone)
+		}
+	}
+	if e.Latency+e.Jitter == 0 && e.LostPackets()+e.Duplicate+e.Reorder == 0 && e.Bandwidth == 0 {
+		return l.refuse(path, "link does nothing: every option is zero")
+	}
+	return l.checkSets(s, e, path)
+}
+
+func (l *loader) checkAPI(_ *Scenario, e *Event, path string) *Error {
+	var names []string
+	for key := range int16(kmsg.MaxKey + 1) {
+		if name := kmsg.NameForKey(key); name != "" && name != "Unknown" {
+			names = append(names, name)
+		}
+	}
+	if !slices.Contains(names, e.API) {
+		return l.refuse(path+"/api", "not a Kafka request", nearest(e.API, names))
+	}
+	return nil
+}
+
+func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
+	lasting := e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Full || e.Error > 0
+	once := e.BitFlip > 0 || e.Truncate > 0 || e.Lose
+	switch {
+	case lasting && once:
+		return l.refuse(path, "latency, full and error have a duration; bitflip, truncate and lose happen once: write two events")
+	case !lasting && !once:
+		return l.refuse(path, "disk does nothing: every option is zero or false")
+	case lasting && e.For == 0:
+		return l.refuse(path, "a slow, full or faulty disk needs the key \"for\"")
+	case once && e.For > 0:
+		return l.refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
+	case e.Bandwidth > 0 && e.Bandwidth.BytesPerSecond() < 1000:
+		return l.refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
+	case e.Lose:
+		return l.checkDown(s, e, path, "lose")
+	}
+	return nil
+}
+
+// checkDown holds the replacement of a disk to nodes that are down at that time: a
+// process does not survive the loss of its files, so that it would be a kill in
+// disguise.
+func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
+	nodes := s.nodesOf(&e.Target)
+	if len(nodes) == 0 {
+		return l.fail(l.at(path+"/target"), key+" needs nodes by name, or a zone, that an event before it takes down", e.Target.Text)
+	}
+	for _, name := range nodes {
+		if !slices.ContainsFunc(s.Timeline, func(o Event) bool {
+			return o.TakesDown() && o.At < e.At && e.At < until(s, &o) && slices.Contains(down(s, &o), name)
+		}) {
+			return l.refuse(path+"/"+key, fmt.Sprintf("%s is running at that time; take it down with kill or power_loss first", name))
+		}
+	}
+	return nil
+}
+
+// down lists the nodes that an event is known to take down, or to stop, before
+// the run.
+func down(s *Scenario, e *Event) []string {
+	if !e.has(takesDown | freezes) {
+		return nil
+	}
+	return s.nodesOf(&e.Target)
+}
+
+// nodesOf lists the nodes that a target names; others are found when the event begins.
+func (s *Scenario) nodesOf(t *Target) []string {
+	if t.Kind == TargetNodes {
+		return t.Nodes
+	}
+	return members(s, t.Zone)
+}
+
+// until is when an event that takes nodes down gives them back.
+func until(s *Scenario, e *Event) time.Duration {
+	if e.For == 0 {
+		return s.Duration
+	}
+	return e.End()
+}
+
+// checkOverlap refuses two events that take the same nodes down at once, and the
+// restart of one that is down: the second would do nothing, or the end of the
+// first would undo it.
+func (l *loader) checkOverlap(s *Scenario) *Error {
+	for i := range s.Timeline {
+		for j := range i {
+			first, second := j, i
+			if s.Timeline[i].At < s.Timeline[j].At {
+				first, second = i, j
+			}
+			a, b := &s.Timeline[first], &s.Timeline[second]
+			if b.At >= until(s, a) {
+				continue
+			}
+			hit := down(s, b)
+			if b.Operator == "restart" {
+				hit = s.nodesOf(&b.Target)
+			}
+			for _, name := range hit {
+				if slices.Contains(down(s, a), name) {
+					return l.refuse(fmt.Sprintf("timeline[%d]/target", second), fmt.Sprintf("%s is already down at that time (line %d)", name, a.Line))
+				}
+			}
+		}
+	}
+	return nil
+}

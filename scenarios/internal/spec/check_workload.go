@@ -1,0 +1,462 @@
+package spec
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// choice is a word that decides which other keys have a meaning: those that must be
+// given with it and those that may. What only other choices know has none.
+type choice struct {
+	word      string
+	must, may []string
+}
+
+var executors = []choice{
+	{"constant-arrival-rate", []string{"rate"}, []string{"for"}},
+	{"ramping-arrival-rate", []string{"rate", "stages"}, []string{"for"}},
+	{"constant-vus", []string{"vus"}, []string{"think_time", "for"}},
+	{"shared-iterations", []string{"records"}, []string{"vus"}},
+	{ExecutorReplay, []string{"trace"}, []string{"speed", "loop", "for"}},
+}
+
+var distributions = []choice{
+	{"none", nil, nil},
+	{"uniform", nil, []string{"cardinality"}},
+	{"zipf", nil, []string{"cardinality", "exponent"}},
+	{"sequential", nil, []string{"cardinality"}},
+	{"hot", nil, []string{"cardinality", "share"}},
+}
+
+// checkChoice holds the keys below a path to the word that stands there under key.
+func (l *loader) checkChoice(choices []choice, key, word, path string) *Error {
+	chosen := choices[slices.IndexFunc(choices, func(c choice) bool { return c.word == word })]
+	for _, needed := range chosen.must {
+		if !l.has(path + "/" + needed) {
+			return l.refuse(path+"/"+key, fmt.Sprintf("%s needs the key %q", word, needed))
+		}
+	}
+	for _, c := range choices {
+		for _, other := range slices.Concat(c.must, c.may) {
+			if l.has(path+"/"+other) && !slices.Contains(chosen.must, other) && !slices.Contains(chosen.may, other) {
+				return l.refuse(path+"/"+other, fmt.Sprintf("%s has no meaning for the %s %s", other, key, word))
+			}
+		}
+	}
+	return nil
+}
+
+func (l *loader) checkProducers(s *Scenario) {
+	if len(s.Workload.Producers) == 0 && l.has("workload/producers") && !l.failed("workload") {
+		l.report("workload/producers", l.refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing"))
+	}
+	clients := int64(0)
+	for i := 0; i < len(s.Workload.Producers) && !l.tooManyErrors(); i++ {
+		p, path := &s.Workload.Producers[i], fmt.Sprintf("workload/producers[%d]", i)
+		if !l.checkClients(s, clientEntry{p.Name, p.Zone, p.Count}, path, &clients) {
+			continue
+		}
+		var err *Error
+		l.step(path+"/topic", func() *Error { return l.checkProducerTopics(s, p, path) }, path+"/?")
+		l.step(path+"/executor", func() *Error { return l.checkLoad(s, p, path) }, below(path, loadKeys)...)
+		l.step(path+"/keys", func() *Error { return l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys") })
+		p.Settings, err = parseProperties(l, path+"/config", p.Config, clientconfig.ParseProducer)
+		l.report(path+"/config", err)
+		l.step(path, func() *Error { return l.checkEachTopic(s, p, path) }, "cluster")
+	}
+}
+
+// loadKeys are the keys of a producer that checkLoad reads.
+var loadKeys = []string{"?", "rate", "stages", "vus", "records", "trace", "message_size", "start_at", "for"}
+
+func below(path string, keys []string) (paths []string) {
+	for _, key := range keys {
+		paths = append(paths, path+"/"+key)
+	}
+	return paths
+}
+
+// clientEntry is what entries of producers and of consumers have in common.
+type clientEntry struct {
+	name, zone string
+	count      int64
+}
+
+// checkClients checks an entry's name and placement, and adds its clients to total. It reports
+// whether the entry is a mapping, which can be checked further.
+func (l *loader) checkClients(s *Scenario, entry clientEntry, path string, total *int64) bool {
+	if l.at(path).kind != nodeMapping {
+		return false
+	}
+	l.step(path+"/name", func() *Error {
+		if l.clients[entry.name] {
+			return l.refuse(path+"/name", "another entry of producers or consumers has this name")
+		}
+		l.clients[entry.name] = true
+		return l.checkName(path+"/name", "a client", entry.name)
+	})
+	l.step(path+"/zone", func() *Error { return l.placed(s, path, entry.zone) })
+	before := *total
+	if *total += entry.count; *total > clientsMax && before <= clientsMax {
+		l.report(path, l.refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax)))
+	}
+	return true
+}
+
+// checkRecords checks that the topic takes what the producer sends.
+func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path string) *Error {
+	if err := l.checkTransaction(s, p, path); err != nil {
+		return err
+	}
+	if p.Executor == ExecutorReplay {
+		return cmp.Or(l.checkTracedRecords(s, p, topic, path), l.checkProducerLimits(p, path))
+	}
+	if err := l.checkRecordKeys(p, topic, path); err != nil {
+		return err
+	}
+	if largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
+		return l.refuse(path+"/message_size", fmt.Sprintf("a record of %d bytes is too large: max.message.bytes and max.request.size allow %d, and a batch adds at least %d",
+			p.MessageSize, largest, framingBytesMin))
+	}
+	return l.checkProducerLimits(p, path)
+}
+
+// checkProducerLimits refuses settings with which Java's producer fails every send.
+func (l *loader) checkProducerLimits(p *Producer, path string) *Error {
+	s, size := &p.Settings, estimatedBatchBytes(p)
+	for _, limit := range []struct {
+		name  string
+		bytes int64
+	}{{"max.request.size", s.MaxRequestSizeBytes}, {"buffer.memory", s.BufferMemoryBytes}} {
+		if size > limit.bytes {
+			return l.refuse(path+"/message_size", fmt.Sprintf("every send would fail with RecordTooLargeException: the producer reserves %d bytes for a record "+
+				"of this size, and %s is %d; raise it or send smaller records", size, limit.name, limit.bytes))
+		}
+	}
+	if s.BatchSizeBytes > s.BufferMemoryBytes {
+		return l.refuse(path+"/config", fmt.Sprintf("every send would fail: the producer cannot allocate a batch.size of %d bytes from a buffer.memory of %d; "+
+			"raise buffer.memory or lower batch.size", s.BatchSizeBytes, s.BufferMemoryBytes))
+	}
+	return nil
+}
+
+// estimatedBatchBytes is the upper bound that Java's producer checks against its limits: the batch's header, the largest
+// overhead of a record, the lengths of key and headers, the value with its length, and the key.
+func estimatedBatchBytes(p *Producer) int64 {
+	size := 61 + 21 + 2 + int64(len(binary.AppendVarint(nil, int64(p.MessageSize)))) + int64(p.MessageSize)
+	if p.Keys.Distribution != "none" {
+		size += 8
+	}
+	return size
+}
+
+// framingBytesMin is what a batch of one record takes besides the value: its header, and a byte for
+// each field of the record.
+const framingBytesMin = 61 + 7
+
+// compactedKeysMax bounds the keys of a compacted topic's producers, each of which
+// the checkers remember for every reader.
+const compactedKeysMax = 1_000_000
+
+// checkRecordKeys holds the keys of records to what compaction needs.
+func (l *loader) checkRecordKeys(p *Producer, topic *Topic, path string) *Error {
+	keyless := p.Keys.Distribution == "none"
+	place := path + "/keys/distribution"
+	if !l.has(place) {
+		place = path + "/topic"
+	}
+	switch {
+	case keyless && topic.Compacted():
+		return l.refuse(place, fmt.Sprintf("the topic %s is compacted and rejects records without a key; add keys: uniform", topic.Name))
+	case keyless && p.Tombstones > 0:
+		return l.refuse(path+"/tombstones", "tombstones need keys; add keys: uniform")
+	case topic.Compacted() && p.Keys.Cardinality > compactedKeysMax:
+		return l.refuse(path+"/keys/cardinality", fmt.Sprintf("a compacted topic can be checked with at most %d keys", compactedKeysMax))
+	}
+	return nil
+}
+
+// checkTransactionState refuses transactions of which no broker could keep the state.
+func (l *loader) checkTransactionState(s *Scenario, place string) *Error {
+	b, brokers := &s.Cluster.Brokers.Settings, s.Cluster.brokerCount()
+	switch {
+	case b.TransactionStateReplicationFactor > brokers:
+		return l.refuse(place, fmt.Sprintf("__transaction_state needs %d replicas, which is more than there are brokers; set transaction.state.log.replication.factor: %d in cluster.brokers.config",
+			b.TransactionStateReplicationFactor, brokers))
+	case b.TransactionStateMinISR > b.TransactionStateReplicationFactor:
+		return l.refuse(place, fmt.Sprintf("__transaction_state has %d replicas and needs %d in sync; lower transaction.state.log.min.isr in cluster.brokers.config",
+			b.TransactionStateReplicationFactor, b.TransactionStateMinISR))
+	}
+	return nil
+}
+
+// checkTransaction holds the key transaction to the properties that go with it.
+func (l *loader) checkTransaction(s *Scenario, p *Producer, path string) *Error {
+	place, name := path+"/transaction", path+"/config//transactional.id"
+	switch on := p.Transaction.Every > 0; {
+	case !on && p.Settings.TransactionalID != "":
+		return l.refuse(name, "a transactional.id needs transactions; add transaction: { every: 100ms }")
+	case !on:
+		return nil
+	case p.Settings.TransactionalID != "" && p.Count > 1:
+		return l.refuse(name, "producers that share a transactional.id fence each other; remove it, and each uses its own name")
+	case !p.Settings.EnableIdempotence:
+		return l.refuse(place, "transactions need enable.idempotence, which needs acks=all, at most 5 requests in flight and retries")
+	}
+	return l.checkTransactionState(s, place)
+}
+
+// copied tells whether a group copies to a topic.
+func (s *Scenario) copied(topic string) bool {
+	for i := range s.Workload.Consumers {
+		if s.Workload.Consumers[i].CopyTo == topic {
+			return true
+		}
+	}
+	return false
+}
+
+// Transactional tells whether a producer writes a topic in transactions.
+func (s *Scenario) Transactional(topic string) bool {
+	for i := range s.Workload.Producers {
+		if p := &s.Workload.Producers[i]; p.Transaction.Every > 0 && p.Writes(topic) {
+			return true
+		}
+	}
+	return s.copied(topic)
+}
+
+// impliedExecutors give the executor of a producer that names none: that of the first key it has.
+var impliedExecutors = [][2]string{
+	{"trace", ExecutorReplay}, {"stages", "ramping-arrival-rate"}, {"rate", "constant-arrival-rate"}, {"records", "shared-iterations"}, {"vus", "constant-vus"},
+}
+
+// convertByteRate turns a rate that was written in bytes into records of the producer's size.
+func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
+	bytes, inBytes := l.byteRates[path]
+	if !inBytes {
+		return nil
+	}
+	records, problem := quantity.RateOf(big.NewRat(bytes, int64(p.MessageSize)), time.Second)
+	if problem != nil {
+		return l.refuse(path, problem.Message)
+	}
+	*rate = Rate(records)
+	return nil
+}
+
+func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
+	for _, implied := range impliedExecutors {
+		if p.Executor == "" && l.has(path+"/"+implied[0]) {
+			p.Executor = implied[1]
+		}
+	}
+	if p.Executor == "" {
+		return l.refuse(path, "a producer needs a load: give it a rate, such as rate: 1000/s, or an executor")
+	}
+	if err := l.checkChoice(executors, "executor", p.Executor, path); err != nil {
+		return err
+	}
+	if given := l.given(path, "message_size", "keys", "tombstones", "batch_records"); p.Executor == ExecutorReplay && len(given) > 0 {
+		return l.refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
+	}
+	l.report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
+	for i := range p.Stages {
+		l.report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
+	}
+	if l.has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
+		return l.refuse(path+"/rate", "the rate must be above zero")
+	}
+	loud := func(stage Stage) bool { return stage.Target.Count > 0 }
+	if p.Executor == "ramping-arrival-rate" && p.Rate.Count == 0 && !slices.ContainsFunc(p.Stages, loud) {
+		return l.refuse(path+"/stages", "the rate or the target of a stage must be above zero")
+	}
+	ramp := time.Duration(0)
+	for i, stage := range p.Stages {
+		ramp += stage.Duration
+		if err := l.within(fmt.Sprintf("%s/stages[%d]/duration", path, i), p.StartAt+ramp, s.Duration, "the end of this stage"); err != nil {
+			return err
+		}
+	}
+	if p.StartAt >= s.Duration {
+		return l.refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
+	}
+	return l.within(path+"/for", p.StartAt+p.For, s.Duration, "the end of the load")
+}
+
+func (l *loader) checkConsumers(s *Scenario) {
+	clients := int64(0)
+	for i := 0; i < len(s.Workload.Consumers) && !l.tooManyErrors(); i++ {
+		c, path := &s.Workload.Consumers[i], fmt.Sprintf("workload/consumers[%d]", i)
+		if !l.checkClients(s, clientEntry{c.Name, c.Zone, c.Count}, path, &clients) {
+			continue
+		}
+		l.step(path+"/topic", func() *Error { return l.knownTopics(s, c.Topics, path+"/topic") })
+		l.step(path+"/start_at", func() *Error { return l.checkTimes(s, c, path) }, below(path, []string{"stop_at", "pauses", "stalls"})...)
+		l.report(path+"/config", l.checkConsumerConfig(s, c, path))
+		l.step(path, func() *Error { return l.checkShare(s, c, path) }, "cluster", "groups")
+		l.step(path, func() *Error { return l.checkCopy(s, c, path) }, "cluster")
+	}
+}
+
+func (l *loader) knownTopics(s *Scenario, names []string, path string) *Error {
+	if len(names) == 0 {
+		return l.refuse(path, "topic must name at least one topic")
+	}
+	for i := 0; i < len(names) && !l.tooManyErrors(); i++ {
+		_, err := l.topic(s, names[i], fmt.Sprintf("%s[%d]", path, i))
+		l.report(path, err)
+	}
+	return nil
+}
+
+func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Error {
+	parse := clientconfig.ParseConsumer
+	if c.Share {
+		parse = clientconfig.ParseShareConsumer
+	}
+	settings, err := parseProperties(l, path+"/config", c.Config, parse)
+	if err != nil {
+		return err
+	}
+	if c.Group = cmp.Or(c.Group, settings.GroupID); c.Group == "" && !l.failed(path+"/group", path+"/?") {
+		return l.refuse(path, `a consumer needs the key "group", or group.id in its config`)
+	}
+	if c.Group == "" || l.failed("cluster") {
+		return errSkipped
+	}
+	if settings.GroupID != "" && settings.GroupID != c.Group {
+		return l.refuse(path+"/config//group.id=", "group.id contradicts the key group", c.Group)
+	}
+	if settings.GroupInstanceID != "" && c.Count > 1 {
+		return l.refuse(path+"/config//group.instance.id=", "several members cannot share one group.instance.id; use instance_ids: true")
+	}
+	if place := path + "/config//group.instance.id"; c.InstanceIDs && l.has(place) {
+		return l.refuse(place, "instance_ids gives each member a group.instance.id of its own")
+	}
+	if place := path + "/config//client.rack"; c.Racks && l.has(place) {
+		return l.refuse(place, "racks gives each member its zone as client.rack")
+	}
+	settings.GroupID = c.Group
+	b := &s.Cluster.Brokers.Settings
+	if settings.GroupProtocol == clientconfig.ProtocolShare {
+		settings.SessionTimeoutMillis, settings.HeartbeatIntervalMillis = b.ShareGroups.SessionTimeoutMillis, b.ShareGroups.HeartbeatIntervalMillis
+	} else if settings.GroupProtocol == clientconfig.ProtocolConsumer {
+		settings.SessionTimeoutMillis = b.ConsumerGroups.SessionTimeoutMillis
+		settings.HeartbeatIntervalMillis = b.ConsumerGroups.HeartbeatIntervalMillis
+		if known := b.ConsumerGroups.Assignors; settings.RemoteAssignor != "" && !slices.Contains(known, settings.RemoteAssignor) {
+			return l.refuse(path+"/config//group.remote.assignor=", "the brokers' group.consumer.assignors are "+strings.Join(known, ", "),
+				nearest(settings.RemoteAssignor, known))
+		}
+	} else if t := settings.SessionTimeoutMillis; t < b.GroupMinSessionTimeoutMillis || t > b.GroupMaxSessionTimeoutMillis {
+		place := path + "/config//session.timeout.ms="
+		if !l.has(place) {
+			place = path + "/group"
+		}
+		return l.refuse(place, fmt.Sprintf("the brokers allow session.timeout.ms from %d to %d", b.GroupMinSessionTimeoutMillis, b.GroupMaxSessionTimeoutMillis))
+	}
+	brokers := s.Cluster.brokerCount()
+	if b.OffsetsTopicReplicationFactor > brokers {
+		n := l.at(path + "/group")
+		return l.failAt(n, fmt.Sprintf("__consumer_offsets needs %d replicas, which is more than there are brokers; set offsets.topic.replication.factor: %d in cluster.brokers.config",
+			b.OffsetsTopicReplicationFactor, brokers))
+	}
+	if r := b.ShareCoordinator.TopicReplicationFactor; c.Share && r > brokers {
+		return l.refuse(path+"/share", fmt.Sprintf("a share group needs __share_group_state with share.coordinator.state.topic.replication.factor %d, but there are %d brokers", r, brokers))
+	}
+	c.Settings = settings
+	return nil
+}
+
+// checkCopy holds a group that copies to what exactly once needs.
+func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
+	if c.CopyTo == "" {
+		return nil
+	}
+	place := path + "/copy_to"
+	if _, err := l.topic(s, c.CopyTo, place); err != nil {
+		return err
+	}
+	if err := l.checkTransactionState(s, place); err != nil {
+		return err
+	}
+	switch {
+	case s.comesBack(c, c.CopyTo, len(s.Workload.Consumers)):
+		return l.refuse(place, "the copies would return to a topic that this group reads, in an endless loop")
+	case c.Settings.EnableAutoCommit:
+		return l.refuse(place, "the transactions commit the offsets: copy_to needs enable.auto.commit: false")
+	case c.Settings.AutoOffsetReset != clientconfig.ResetEarliest:
+		return l.refuse(place, "copy_to needs auto.offset.reset: earliest, or skipped records are never copied")
+	}
+	return nil
+}
+
+// comesBack tells whether what a group copies to a topic is copied, over so many others at
+// most, to one that it reads.
+func (s *Scenario) comesBack(c *Consumer, topic string, others int) bool {
+	return slices.Contains(c.Topics, topic) || others > 0 && slices.ContainsFunc(s.Workload.Consumers, func(o Consumer) bool {
+		return o.CopyTo != "" && slices.Contains(o.Topics, topic) && s.comesBack(c, o.CopyTo, others-1)
+	})
+}
+
+// CopyBytes is the size of a copy's value.
+const CopyBytes = 1024
+
+// CopyProducer is the producer of a group that copies: Kafka Streams' with exactly_once_v2.
+func (c *Consumer) CopyProducer() clientconfig.Producer {
+	p := clientconfig.DefaultProducer()
+	p.Common = c.Settings.Common
+	p.TransactionTimeoutMillis, p.DeliveryTimeoutMillis = 10_000, math.MaxInt32
+	return p
+}
+
+func (l *loader) checkTimes(s *Scenario, c *Consumer, path string) *Error {
+	if c.StartAt >= s.Duration {
+		return l.refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
+	}
+	if c.StopAt != 0 && c.StopAt <= c.StartAt {
+		return l.refuse(path+"/stop_at", "stop_at must be after start_at")
+	}
+	if err := l.within(path+"/stop_at", c.StopAt, s.Duration, "stop_at"); err != nil {
+		return err
+	}
+	if len(c.Pauses) > pausesMax {
+		return l.refuse(path+"/pauses", fmt.Sprintf("more than %d pauses", pausesMax))
+	}
+	if err := l.checkWindows(s, c, c.Pauses, path, "pause"); err != nil {
+		return err
+	}
+	return l.checkWindows(s, c, c.Stalls, path, "stall")
+}
+
+// pausesMax bounds how often a consumer is started again.
+const pausesMax = 100
+
+// checkWindows holds the pauses or stalls of a consumer to its life.
+func (l *loader) checkWindows(s *Scenario, c *Consumer, windows []Window, path, what string) *Error {
+	end := c.StartAt
+	for i, w := range windows {
+		place := fmt.Sprintf("%s/%ss[%d]", path, what, i)
+		if w.At < end {
+			return l.refuse(place+"/at", what+"s must be in order, must not overlap and must begin after start_at")
+		}
+		end = w.At + w.For
+		limit := s.Duration
+		if c.StopAt != 0 {
+			limit = c.StopAt
+		}
+		if err := l.within(place+"/for", end, limit, "the end of this "+what); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+package spec
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/disk"
+)
+
+// Overloads returns a warning for each kind of resource that cannot sustain the peak of the load
+// in a healthy cluster: disks, processors, network interfaces, links and connections. It is
+// arithmetic on the scenario, so it also finds what a cache hides until the run is over. It counts
+// the values of uncompressed records at open arrival rates only: no warning proves nothing.
+func (s *Scenario) Overloads() (warnings []string) {
+	x := s.peakTraffic()
+	in, out := make([]float64, len(x.brokers)), make([]float64, len(x.brokers))
+	for i := range x.flows {
+		f := &x.flows[i]
+		if f.to.broker >= 0 {
+			in[f.to.broker] += f.bytes
+		}
+		if f.from.broker >= 0 {
+			out[f.from.broker] += f.bytes
+		}
+	}
+	var disks, processors, interfaces worst
+	for b := range x.brokers {
+		name, m := x.brokers[b].name, &x.machines[b]
+		if len(s.Cluster.Brokers.Overrides) == 0 && x.hottest > in[b] { // all machines are alike
+			name, in[b] = "the broker with the busiest partition", x.hottest
+		}
+		disks.disk(name, in[b], &m.Disks)
+		processors.processor(name, in[b], out[b], m.CPUSpeed)
+		interfaces.networkInterface(name, "receive", in[b], m.Interface)
+		interfaces.networkInterface(name, "send", out[b], m.Interface)
+	}
+	interfaces.clientInterfaces(x, s.Cluster.Network.Interface)
+	for _, w := range []worst{disks, processors, interfaces, worstLink(&s.Cluster, x), worstConnection(&s.Cluster, x)} {
+		if w.text != "" {
+			warnings = append(warnings, w.text)
+		}
+	}
+	return warnings
+}
+
+// worst is the most overloaded resource of a kind; its text is empty if none is overloaded.
+type worst struct {
+	ratio float64
+	text  string
+}
+
+// exceeds takes in a load and its limit, where 0 is none, and tells whether it is the new worst.
+func (w *worst) exceeds(load, limit float64) bool {
+	const rounding = 1.000001
+	if limit <= 0 || load/limit <= max(1, w.ratio)*rounding {
+		return false
+	}
+	w.ratio = load / limit
+	return true
+}
+
+func (w *worst) disk(name string, load float64, d *Disks) {
+	limit, key := float64(d.Bandwidth), "bandwidth"
+	if byIOPS := float64(d.IOPS * disk.OperationBytesMax); byIOPS > 0 && (limit == 0 || byIOPS < limit) {
+		limit, key = byIOPS, "iops"
+	}
+	if !w.exceeds(load, limit) {
+		return
+	}
+	hidden := time.Duration(min(float64(d.DirtyLimit)/(load-limit), 1e9)) * time.Second
+	w.text = fmt.Sprintf("The disks cannot keep up: %s must write %s/s, and its disk moves %s/s. "+
+		"The page cache hides this for up to %s, until dirty_limit is reached. Raise disks.%s, add brokers or lower the load.",
+		name, roundBytes(load), roundBytes(limit), max(hidden, time.Second), key)
+}
+
+// processor counts each byte that a broker receives, writes and sends.
+func (w *worst) processor(name string, in, out float64, speed Hundredths) {
+	limit := 1024 / sim.BrokerCost().KiB.Seconds() * float64(speed) / float64(usualSpeed)
+	if load := 2*in + out; w.exceeds(load, limit) {
+		w.text = fmt.Sprintf("The processors cannot keep up: %s must receive, write and send %s/s in all, and it handles %s/s. "+
+			"Raise brokers.cpu_speed, add brokers or lower the load.", name, roundBytes(load), roundBytes(limit))
+	}
+}
+
+func (w *worst) networkInterface(name, verb string, load float64, limit Bandwidth) {
+	if w.exceeds(load, float64(limit.BytesPerSecond())) {
+		w.text = fmt.Sprintf("The network interfaces cannot keep up: %s must %s %s/s, and its interface moves %s/s. "+
+			"Raise network.interface, add machines or lower the load.", name, verb, roundBytes(load), roundBytes(float64(limit.BytesPerSecond())))
+	}
+}
+
+func (w *worst) clientInterfaces(x *peakFlows, limit Bandwidth) {
+	each := map[endpoint]float64{} // only looked up
+	for i := range x.flows {
+		f := &x.flows[i]
+		clients, verb := f.from, "send"
+		if clients.broker >= 0 {
+			clients, verb = f.to, "receive"
+		}
+		if clients.broker < 0 {
+			each[clients] += f.bytes / clients.machines
+			w.networkInterface("each client of "+clients.name, verb, each[clients], limit)
+		}
+	}
+}
+
+func worstLink(c *Cluster, x *peakFlows) (w worst) {
+	loads := map[[2]string]float64{} // only looked up
+	for i := range x.flows {
+		f := &x.flows[i]
+		loads[[2]string{f.from.zone, f.to.zone}] += f.bytes
+	}
+	for _, from := range c.Zones {
+		for _, to := range c.Zones {
+			load, limit := loads[[2]string{from, to}], float64(c.Network.link(from, to).Bandwidth.BytesPerSecond())
+			if w.exceeds(load, limit) {
+				w.text = fmt.Sprintf("The network cannot keep up: %s/s must go from zone %s to zone %s, and that link moves %s/s. "+
+					"Raise its bandwidth or lower the load.", roundBytes(load), from, to, roundBytes(limit))
+			}
+		}
+	}
+	return w
+}
+
+// worstConnection compares each flow with its connections, which carry one window in each round trip.
+func worstConnection(c *Cluster, x *peakFlows) (w worst) {
+	for i := range x.flows {
+		f := &x.flows[i]
+		window, connections, cure := x.window(f)
+		trip := 2 * c.Network.link(f.from.zone, f.to.zone).median()
+		if limit := float64(window) * connections / trip.Seconds(); trip > 0 && w.exceeds(f.bytes, limit) {
+			w.text = fmt.Sprintf("The socket buffers are too small: %s/s must go from %s to %s, and a window of %s in each round trip of %s allows %s/s. Raise %s.",
+				roundBytes(f.bytes), f.from.label(), f.to.label(), sizeText(Size(window)), trip, roundBytes(limit), cure)
+		}
+	}
+	return w
+}
+
+func (e *endpoint) label() string {
+	if e.broker < 0 {
+		return e.name + " in zone " + e.zone
+	}
+	return e.name
+}
+
+// window returns the smaller socket buffer of a flow's connections (0 if the operating system sizes
+// both), how many connections share the flow, and the properties that decide them.
+func (x *peakFlows) window(f *flow) (bytes int64, connections float64, properties string) {
+	fixed := func(b int, size int64) int64 { // Windtunnel's broker sets no buffers
+		if x.machines[b].Settings.Behavior.IsKafka() {
+			return size
+		}
+		return 0
+	}
+	send, receive := f.from.sendBuffer, f.to.receiveBuffer
+	if b := f.from.broker; b >= 0 {
+		send = fixed(b, x.machines[b].Settings.SocketSendBufferBytes)
+	}
+	switch b := f.to.broker; {
+	case b < 0:
+		connections, properties = f.to.machines, "socket.send.buffer.bytes and the consumers' receive.buffer.bytes"
+	case f.from.broker < 0:
+		receive = fixed(b, x.machines[b].Settings.SocketReceiveBufferBytes)
+		connections, properties = f.from.machines, "socket.receive.buffer.bytes and the producers' send.buffer.bytes"
+	default:
+		receive = fixed(b, x.machines[b].Settings.ReplicaSocketReceiveBufferBytes)
+		connections = float64(x.machines[b].Settings.ReplicaFetchers)
+		properties = "socket.send.buffer.bytes and replica.socket.receive.buffer.bytes, or num.replica.fetchers"
+	}
+	if send <= 0 || receive <= 0 {
+		return max(send, receive, 0), connections, properties
+	}
+	return min(send, receive), connections, properties
+}
+
+// roundBytes writes a number of bytes with three digits: 10.2 MB.
+func roundBytes(bytes float64) string {
+	names, unit := []string{"B", "kB", "MB", "GB", "TB", "PB"}, 0
+	for ; bytes >= 999.5 && unit < len(names)-1; unit++ {
+		bytes /= 1000
+	}
+	if bytes >= 100 {
+		return strconv.FormatFloat(math.Round(bytes), 'f', 0, 64) + " " + names[unit]
+	}
+	return strconv.FormatFloat(bytes, 'g', 3, 64) + " " + names[unit]
+}

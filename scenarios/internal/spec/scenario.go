@@ -1,0 +1,294 @@
+// Package spec owns the scenario file: its keys, its strict loader, and the
+// reference and JSON Schema generated from the struct tags below. The tags are
+// the only place where a key is described. Package scenarios is its public face.
+//
+// The loader never fills a gap by guessing: what it does not understand is an
+// error with file, line, column, the offending text and the nearest valid word.
+package spec
+
+import (
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// Scenario is one loaded and checked file. Everything in it is explicit:
+// defaults have been filled in and Kafka properties parsed.
+type Scenario struct {
+	File string // the name under which it was loaded
+	// PropertyWarnings name the Kafka properties that were ignored or translated, and what was assumed about traces.
+	PropertyWarnings []string
+	Modelled         Modelled
+
+	Name        string        `key:"name" need:"yes" doc:"The scenario's name: letters, digits, dots, dashes and underscores."`
+	Description string        `key:"description" doc:"One sentence that says what happens."`
+	Seed        Seed          `key:"seed" default:"1" doc:"The first seed, decimal or 0x. The same seed gives the same run."`
+	Runs        int64         `key:"runs" default:"1" min:"1" max:"1000000" doc:"How many seeds --runs all uses, counting up from seed."`
+	Duration    time.Duration `key:"duration" need:"yes" min:"1s" max:"720h" doc:"Virtual time in which load is offered and faults happen. With shared-iterations it is an upper limit: the run settles once all records are sent and the timeline is over."`
+	Settle      time.Duration `key:"settle" default:"0s" min:"0s" max:"24h" doc:"Virtual time after the duration in which the cluster must recover. 0s means twice the larger of replica.lag.time.max.ms and the longest session.timeout.ms; a large run then ends early once the cluster has recovered."`
+	Scale       Scale         `key:"scale" doc:"Runs a scale model, such as 1/20; see [model-your-cluster.md](model-your-cluster.md#run-a-scale-model). --scale sets it."`
+	KnownBugs   []string      `key:"known_bugs" doc:"Bugs to switch on, from [museum.md](museum.md). Each breaks one rule of the protocol on purpose."`
+	Cluster     Cluster       `key:"cluster" need:"yes" doc:"The simulated machines and the network between them."`
+	Topics      []Topic       `key:"topics" need:"yes" named:"yes" doc:"The topics, by name."`
+	Quotas      []Quota       `key:"quotas" doc:"Client quotas at the start; alter_quota changes them."`
+	Groups      []Group       `key:"groups" named:"yes" doc:"Kafka group properties, by group name. Other groups use the brokers' config."`
+	Workload    Workload      `key:"workload" doc:"The built-in producers and consumers. Only simrun exec runs without producers."`
+	Program     *Program      `key:"program" doc:"Your own program under simrun exec; see [test-your-own-service.md](test-your-own-service.md)."`
+	Timeline    []Event       `key:"timeline" doc:"Faults and operator actions, in any order."`
+	Expect      Expect        `key:"expect" doc:"What the run must show to pass."`
+	Checks      Checks        `key:"checks" doc:"How often the expensive checks run."`
+}
+
+// Cluster is the simulated hardware.
+type Cluster struct {
+	Behavior    string      `key:"behavior" default:"apache-kafka" enum:"apache-kafka|windtunnel" doc:"Which rules the nodes follow where Apache Kafka and Windtunnel's broker differ; see [fidelity.md](fidelity.md)."`
+	Zones       []string    `key:"zones" need:"yes" doc:"Failure domains, by name or as a number. A broker's zone is also its rack."`
+	Controllers Controllers `key:"controllers" short:"count" need:"yes" doc:"The KRaft quorum: dedicated nodes named controller-1 and so on. A number is short for count."`
+	Brokers     Brokers     `key:"brokers" short:"count" need:"yes" doc:"The brokers, named broker-1 and so on. A number is short for count."`
+	Network     Network     `key:"network" doc:"Latency and capacity between nodes."`
+	Disks       Disks       `key:"disks" doc:"The disk of each node."`
+}
+
+// Controllers says how many controllers there are and where. Exactly one of
+// the fields is given.
+type Controllers struct {
+	PerZone int64    `key:"per_zone" min:"1" max:"9" doc:"Controllers in each zone."`
+	Count   int64    `key:"count" min:"1" max:"9" doc:"Controllers in total, assigned to the zones in turn."`
+	Nodes   []string `key:"nodes" repeats:"yes" doc:"The zone of each controller, for layouts such as [a, b, c, a, b]."`
+
+	StartTime *Range `key:"start_time" doc:"As brokers.start_time."`
+}
+
+// Brokers says how many brokers there are. Exactly one of PerZone, Count and Nodes
+// is given.
+type Brokers struct {
+	PerZone  int64         `key:"per_zone" min:"1" max:"100" doc:"Brokers in each zone, numbered zone by zone: with 2, broker-1 and broker-2 are in the first."`
+	Count    int64         `key:"count" min:"1" max:"300" doc:"Brokers in total, assigned to the zones in turn."`
+	Nodes    []string      `key:"nodes" repeats:"yes" doc:"The zone of each broker, for layouts such as [a, a, b, b] with only a controller in a third zone."`
+	Config   []KV          `key:"config" doc:"Kafka broker properties, by their Kafka names; see config.md. Controllers get them too."`
+	Settings config.Broker // Config on top of Kafka's defaults
+	Added    []AddedBroker // by the timeline's add_brokers, in the order of the file
+
+	StartTime *Range     `key:"start_time" doc:"Time from the launch of a process until it runs, drawn from the seed for each start after time zero. Registration and log recovery come on top. Without this key it is a JVM's, 3s..9s, under apache-kafka and 0s under windtunnel."`
+	CPUSpeed  Hundredths `key:"cpu_speed" doc:"Speed of each broker's processor, from 0.01 to 5.00. At 1, the speed without this key, a broker handles about 150,000 small requests or 2.5 GB a second."`
+	Overrides []Override `key:"overrides" doc:"Brokers whose settings or machines differ from the others'. Where entries overlap, the later one wins."`
+
+	LivenessProbe LivenessProbe `key:"liveness_probe" doc:"Kills a broker that takes too long to start, for example while it recovers its logs."`
+	// AdvertiseAddresses is set by an advertised.listeners whose host is POD_IP or an IP address.
+	AdvertiseAddresses bool
+}
+
+// AddedBroker is a broker that joins the running cluster.
+type AddedBroker struct {
+	Zone  string
+	Event int // index in the timeline
+}
+
+// Network describes the links of a healthy cluster.
+type Network struct {
+	SameZone  Link       `key:"same_zone" short:"latency" doc:"Between two machines of one zone: nodes, or a client and a node."`
+	CrossZone Link       `key:"cross_zone" short:"latency" doc:"Between different zones."`
+	Links     []ZoneLink `key:"links" doc:"Links between particular zones, such as a distant region. They replace cross_zone or same_zone."`
+	Interface Bandwidth  `key:"interface" default:"0bit" doc:"Capacity of each machine's network interface in each direction, shared by all its connections; 0bit is no limit."`
+
+	IdleTimeout time.Duration `key:"idle_timeout" default:"0s" min:"0s" max:"2h" doc:"A NAT or load balancer between the clients and the brokers drops a connection that is idle for this long, and sends no reset; 0s is none. TCP keep-alive starts only after 2h."`
+	DNSCache    time.Duration `key:"dns_cache" default:"30s" min:"0s" max:"720h" doc:"How long a JVM reuses the address that it has looked up (networkaddress.cache.ttl): the clients' and, with behavior apache-kafka, the nodes'. A failed lookup is remembered for 10s."`
+}
+
+// Link is one direction of a connection between two machines.
+type Link struct {
+	Latency   time.Duration `key:"latency" min:"0s" max:"1m" doc:"One-way delay; with p99, its median. The default is 250us in same_zone and 1ms elsewhere."`
+	Jitter    time.Duration `key:"jitter" default:"0s" min:"0s" max:"1m" doc:"Extra delay, uniformly distributed from zero to this."`
+	P99       time.Duration `key:"p99" default:"0s" min:"0s" max:"1m" doc:"The 99th percentile of the delay, instead of jitter. Delays are then lognormal, as on a busy network."`
+	Measured  []string      `key:"measured" repeats:"yes" doc:"Measured delays to draw from, instead of latency, such as [280us, 300us, 310us, 2ms]."`
+	Loss      PPM           `key:"loss" default:"0%" doc:"Share of packets that are lost. TCP turns loss into delay, lower throughput and resets."`
+	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" doc:"Capacity in each direction, shared by all machines of the two zones; 0bit is no limit."`
+
+	Delays []time.Duration // Measured, parsed
+}
+
+// ZoneLink is the link between two zones, in both directions.
+type ZoneLink struct {
+	Between []string `key:"between" need:"yes" repeats:"yes" doc:"The two zones. The same zone twice is the network within it."`
+	Link    Link     `key:"link" need:"yes" doc:"The link's delay, loss and capacity."`
+}
+
+// Disks describes the disk of every node.
+type Disks struct {
+	WriteLatency time.Duration `key:"write_latency" default:"100us" min:"0s" max:"10s" doc:"Time for a write to reach the page cache."`
+	SyncLatency  time.Duration `key:"sync_latency" default:"500us" min:"0s" max:"10s" doc:"Time for fsync."`
+	ReadLatency  time.Duration `key:"read_latency" default:"100us" min:"0s" max:"10s" doc:"Time for a read that misses the page cache."`
+	Bandwidth    Size          `key:"bandwidth" per:"second" default:"500MB" max:"1TiB" doc:"Throughput, such as 250MB/s; 0B is no limit."`
+	IOPS         int64         `key:"iops" default:"0" min:"0" max:"10000000" doc:"Operations a second, each of at most 256 KiB; 0 is no limit."`
+	PageCache    Size          `key:"page_cache" min:"16MB" max:"1TiB" doc:"Memory in which the operating system keeps files; older records are read from the disk. Without this key it is 8GiB."`
+	DirtyLimit   Size          `key:"dirty_limit" min:"1MB" max:"1TiB" doc:"Bytes that may wait in the page cache to be written (vm.dirty_bytes). Write-back starts at half of it; above it, writers go at the pace of the disk. Without this key it is an eighth of page_cache."`
+	Capacity     Size          `key:"capacity" default:"0B" max:"1PiB" doc:"Size of the disk; 0B is no limit."`
+	Flush        Flush         `key:"flush" default:"os" doc:"When logs are synced: os leaves it to the operating system, as Kafka does, so a power loss takes unsynced pages. 'every N' records and before_ack set the default of the topic property flush.messages."`
+}
+
+// Topic is a topic that exists before the load starts.
+type Topic struct {
+	Name              string
+	Partitions        int64        `key:"partitions" need:"yes" min:"1" max:"10000" doc:"Number of partitions."`
+	ReplicationFactor int64        `key:"replication.factor" need:"yes" min:"1" max:"100" doc:"Replicas of each partition, spread over the zones."`
+	Config            []KV         `key:"config" doc:"Kafka topic properties, by their Kafka names; see config.md."`
+	Settings          config.Topic // Config on top of the brokers' defaults
+
+	Replicas Assignment `key:"replicas" doc:"The brokers of each partition, the preferred leader first. Without this key the controller places them."`
+	History  History    `key:"history" short:"size" doc:"Records that the topic holds when the scenario begins; see [machines.md](machines.md#topics-with-history)."`
+}
+
+// Group is what a group of consumers has for itself from the start.
+type Group struct {
+	Name   string
+	Config []KV `key:"config" need:"yes" doc:"Kafka group properties, by their Kafka names; see config.md. A share group that is to begin at the first record needs share.auto.offset.reset: earliest."`
+}
+
+// Compacted tells whether cleanup.policy has compact.
+func (t *Topic) Compacted() bool { return t.Settings.CleanupPolicy.Has(config.CleanupCompact) }
+
+// TopicIndex is where a topic stands among all; -1 if there is none of that name.
+func (s *Scenario) TopicIndex(name string) int {
+	for i := range s.Topics {
+		if s.Topics[i].Name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// Topic is the topic with a name, or nil.
+func (s *Scenario) Topic(name string) *Topic {
+	if i := s.TopicIndex(name); i >= 0 {
+		return &s.Topics[i]
+	}
+	return nil
+}
+
+// Compacts tells whether any topic is compacted.
+func (s *Scenario) Compacts() bool {
+	return slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Compacted() })
+}
+
+// PartitionsAtEnd is how many partitions a topic has once the timeline's
+// add_partitions have been carried out.
+func (s *Scenario) PartitionsAtEnd(t *Topic) int64 {
+	count := t.Partitions
+	for i := range s.Timeline {
+		if e := &s.Timeline[i]; e.Operator == "add_partitions" && e.Topic == t.Name {
+			count = max(count, e.Partitions)
+		}
+	}
+	return count
+}
+
+// Grows tells whether the timeline adds partitions to a topic.
+func (s *Scenario) Grows() bool {
+	return slices.ContainsFunc(s.Topics, func(t Topic) bool { return s.PartitionsAtEnd(&t) > t.Partitions })
+}
+
+// Workload is everything that the clients do.
+type Workload struct {
+	Producers []Producer `key:"producers" doc:"Producers. Each entry is a number of identical clients."`
+	Consumers []Consumer `key:"consumers" doc:"Consumers. Each entry is a number of identical clients."`
+}
+
+// Producer is a group of identical producers.
+type Producer struct {
+	Name            string        `key:"name" need:"yes" doc:"The entry's name, which is also the client.id unless config sets one. The clients are named NAME-1, NAME-2 and so on."`
+	Count           int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
+	Spread          string        `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
+	Zone            string        `key:"zone" doc:"Puts all of them in one zone instead."`
+	Topic           string        `key:"topic" doc:"The topic that they write, or a list of topics, which each producer writes in turn with one buffer.memory. It is required unless a trace names the topics."`
+	Topics          []string      // all of them, if there are several; Topic is then the first
+	Executor        string        `key:"executor" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations|replay" doc:"How load is generated. Without this key it follows from trace, stages, rate, records or vus. Arrival rates and replay are open models: a stall does not lower the offered load."`
+	Rate            Rate          `key:"rate" doc:"Records or bytes a second, for all of the entry's producers together (constant-arrival-rate; the first rate of ramping-arrival-rate)."`
+	Stages          []Stage       `key:"stages" doc:"Rates to ramp to, linearly (ramping-arrival-rate)."`
+	VUs             int64         `key:"vus" min:"1" max:"10000" doc:"Records in flight at a time in each producer (constant-vus)."`
+	ThinkTime       time.Duration `key:"think_time" default:"0s" min:"0s" max:"1h" doc:"Pause after an acknowledgement before the next record (constant-vus)."`
+	Records         int64         `key:"records" min:"1" max:"1000000000000" doc:"Records in total, sent as fast as the cluster accepts them (shared-iterations)."`
+	Trace           string        `key:"trace" doc:"The file to replay, relative to the scenario file: from simrun import --record, or CSV or JSON Lines (replay)."`
+	Speed           Hundredths    `key:"speed" max:"1000" doc:"How many times as fast as it was recorded the trace is replayed, from 0.01 to 1000; 1 without this key (replay)."`
+	Loop            bool          `key:"loop" default:"false" doc:"Starts the trace again when it ends (replay)."`
+	Compressibility *PPM          `key:"compressibility" doc:"The share of each value that compression can remove: 75% shrinks it to a quarter, and 0% is random data. Without this key all values share their bytes and compress to almost nothing."`
+	MessageSize     Size          `key:"message_size" bare:"yes" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
+	Keys            Keys          `key:"keys" short:"distribution" doc:"How keys are chosen. A word is short for distribution."`
+	Tombstones      PPM           `key:"tombstones" default:"0%" doc:"Share of records that have a key and no value, so that compaction removes the key. It needs keys."`
+	BatchRecords    int64         `key:"batch_records" default:"0" min:"0" max:"100000" doc:"Close every batch at this many records; 0 leaves it to batch.size and linger.ms."`
+	Transaction     Transaction   `key:"transaction" short:"every" doc:"Makes each producer send in transactions, with its own name as transactional.id."`
+	StartAt         time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
+	For             time.Duration `key:"for" default:"0s" min:"0s" max:"720h" doc:"How long they send; 0s is until the duration ends."`
+	Config          []KV          `key:"config" doc:"Kafka producer properties, by their Kafka names; see config.md."`
+	Settings        clientconfig.Producer
+}
+
+// LoadEnd is when producers stop to send.
+func (s *Scenario) LoadEnd(p *Producer) time.Duration {
+	if p.For > 0 {
+		return min(s.Duration, p.StartAt+p.For)
+	}
+	return s.Duration
+}
+
+// Stage is one leg of a ramp.
+type Stage struct {
+	Duration time.Duration `key:"duration" need:"yes" min:"1ms" max:"720h" doc:"How long the stage takes."`
+	Target   Rate          `key:"target" need:"yes" doc:"The rate at its end."`
+}
+
+// Transaction says how an application uses transactions; without Every it does not.
+type Transaction struct {
+	Every time.Duration `key:"every" need:"yes" min:"1ms" max:"24h" doc:"How long after its first record a transaction ends. The application waits for the end, and sends the records that became due meanwhile late."`
+	Abort PPM           `key:"abort" default:"0%" doc:"Share of transactions that the application aborts after sending their records. It also aborts failed transactions, and replaces a fenced producer."`
+}
+
+// Keys says how record keys are chosen.
+type Keys struct {
+	Distribution string     `key:"distribution" default:"none" enum:"none|uniform|zipf|sequential|hot" doc:"none sends no key. hot gives one key its share and spreads the rest evenly."`
+	Cardinality  int64      `key:"cardinality" default:"1000" min:"1" max:"100000000" doc:"Number of different keys."`
+	Exponent     Hundredths `key:"exponent" default:"0.99" doc:"How steep zipf is, in steps of 0.01 from 0.01 to 5.00."`
+	Share        PPM        `key:"share" default:"50%" doc:"The hot key's share of all records."`
+}
+
+// Consumer is a group of identical consumers.
+type Consumer struct {
+	Name           string        `key:"name" need:"yes" doc:"The entry's name, which is also the client.id unless config sets one. The clients are named NAME-1, NAME-2 and so on."`
+	Group          string        `key:"group" doc:"The consumer group that they join. It is required unless config has group.id."`
+	Share          bool          `key:"share" default:"false" doc:"Makes it a share group (KIP-932): each record goes to any member with capacity, and is redelivered until one accepts it. The members behave as Java's KafkaShareConsumer."`
+	Release        PPM           `key:"release" default:"0%" doc:"With share: the share of records that the application releases for another attempt. It sets share.acknowledgement.mode: explicit."`
+	Reject         PPM           `key:"reject" default:"0%" doc:"With share: the share of records that the application rejects, which are not delivered again. It sets share.acknowledgement.mode: explicit."`
+	Renew          bool          `key:"renew" default:"false" doc:"With share: the application renews the locks of records that it has not processed yet (KIP-1222), when half of share.record.lock.duration.ms has passed. It sets share.acknowledgement.mode: explicit."`
+	Count          int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many consumers."`
+	Spread         string        `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
+	Zone           string        `key:"zone" doc:"Puts all of them in one zone instead."`
+	Topics         []string      `key:"topic" need:"yes" doc:"The topic that they read, or a list of topics."`
+	CopyTo         string        `key:"copy_to" doc:"A topic to which each consumer copies every record, in the transaction that commits its offsets. This is exactly-once processing with the producer settings of Kafka Streams."`
+	ProcessingTime time.Duration `key:"processing_time" default:"0s" min:"0s" max:"1h" doc:"Time that the application takes for each record."`
+	OnPoisonPill   string        `key:"on_poison_pill" default:"crash" enum:"crash|skip" doc:"What the application does with a record that it cannot deserialize. crash exits, restarts after five seconds and gets the same record again; skip seeks past it."`
+	StartAt        time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
+	StopAt         time.Duration `key:"stop_at" default:"0s" min:"0s" max:"720h" doc:"When they stop and, unless they are static members, leave the group; 0s is never."`
+	Pauses         []Window      `key:"pauses" doc:"Periods in which the deployment is stopped, at most 100. The consumers finish their records and, unless they are static members, leave the group. One that is still running at the end is killed. New processes then join."`
+	Stalls         []Window      `key:"stalls" doc:"Periods in which the application hangs and does not poll. Heartbeats continue until max.poll.interval.ms has passed."`
+	InstanceIDs    bool          `key:"instance_ids" default:"false" doc:"Gives each consumer its own group.instance.id (static membership)."`
+	Racks          bool          `key:"racks" default:"false" doc:"Sets each consumer's client.rack to its zone. With a replica.selector.class on the brokers it then fetches from a replica in that zone. Assignors prefer partitions that have one there."`
+	Config         []KV          `key:"config" doc:"Kafka consumer properties, by their Kafka names; see config.md."`
+	Settings       clientconfig.Consumer
+}
+
+// Window is a span of virtual time.
+type Window struct {
+	At  time.Duration `key:"at" need:"yes" min:"0s" max:"720h" doc:"When it begins."`
+	For time.Duration `key:"for" need:"yes" min:"1ms" max:"720h" doc:"How long it lasts."`
+}
+
+// Checks tunes the checkers; the streaming checks always see every record.
+type Checks struct {
+	Porcupine  PPM   `key:"porcupine" default:"10%" doc:"Share of partitions whose whole history is also checked for linearizability, with porcupine. At least one is, unless this is 0%."`
+	Window     int64 `key:"window" default:"256" min:"16" max:"4096" doc:"Operations in one porcupine window."`
+	SweepEvery int64 `key:"sweep_every" default:"100000" min:"100" max:"1000000000" doc:"Events between two full checks of the cluster's invariants."`
+}
+
+// KV is one Kafka property as written.
+type KV = config.KV

@@ -1,0 +1,213 @@
+package spec
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Assignment lists the broker ids of each partition's replicas, the preferred leader first.
+type Assignment [][]int32
+
+// History is the records that a topic holds when the scenario begins.
+type History struct {
+	Size        Size          `key:"size" need:"yes" min:"1kB" max:"100TiB" doc:"Bytes of the whole topic, one copy, spread evenly over its partitions."`
+	MessageSize Size          `key:"message_size" bare:"yes" min:"32B" max:"16MiB" doc:"Bytes of a record's value; 1KiB without this key."`
+	Age         time.Duration `key:"age" min:"1s" max:"8760h" doc:"Age of the oldest record; the others follow evenly up to the start. Without this key it is an hour, or retention.ms if that is less."`
+}
+
+const (
+	historyMessageDefault = 1 << 10
+	historyAgeDefault     = time.Hour
+	// The brokers and checkers keep a little for each segment and for each 65,536 offsets.
+	historySegmentsMax = 100_000
+	historyRecordsMax  = 200_000_000_000
+)
+
+// HasHistory tells whether any topic begins with records.
+func (s *Scenario) HasHistory() bool {
+	return slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.History.Size > 0 })
+}
+
+// InitialHistory returns the topic's history with the defaults filled in.
+func (t *Topic) InitialHistory() History {
+	h := t.History
+	h.MessageSize = cmp.Or(h.MessageSize, historyMessageDefault)
+	if h.Age == 0 {
+		h.Age = historyAgeDefault
+		if ms := t.Settings.RetentionMillis; ms >= 0 && ms < h.Age.Milliseconds() {
+			h.Age = time.Duration(max(ms, 1)) * time.Millisecond
+		}
+	}
+	return h
+}
+
+// HistorySegmentBytes is how large the full segments of the topic's history are: segment.bytes, or
+// what a partition has received within segment.ms.
+func (t *Topic) HistorySegmentBytes() int64 {
+	h := t.InitialHistory()
+	rolls := max(1, h.Age.Milliseconds()/t.Settings.SegmentMillis)
+	if rolls == 1 {
+		return t.Settings.SegmentBytes
+	}
+	return max(1, min(t.Settings.SegmentBytes, int64(h.Size)/t.Partitions/rolls))
+}
+
+func (l *loader) decodeAssignment(n *node, path string, out *Assignment) *Error {
+	const like = "replicas is a list with a list of brokers for each partition, like [[1, 2, 3], [2, 3, 1]]"
+	if n.kind != nodeSequence || len(n.values) == 0 {
+		return l.failAt(n, like)
+	}
+	for p, list := range n.values {
+		l.places[fmt.Sprintf("%s[%d]", path, p)] = list
+		if list.kind != nodeSequence {
+			return l.failAt(list, like)
+		}
+		var ids []int32
+		for i, item := range list.values {
+			l.places[fmt.Sprintf("%s[%d][%d]", path, p, i)] = item
+			id, err := strconv.ParseInt(strings.TrimPrefix(item.text, "broker-"), 10, 32)
+			if err != nil {
+				return l.failAt(item, "a replica is a broker's number or name, like 2 or broker-2")
+			}
+			ids = append(ids, int32(id))
+		}
+		*out = append(*out, ids)
+	}
+	return nil
+}
+
+func encodeAssignment(a Assignment) *node {
+	out := &node{kind: nodeSequence}
+	for _, ids := range a {
+		list := &node{kind: nodeSequence}
+		for _, id := range ids {
+			list.values = append(list.values, scalar(strconv.Itoa(int(id))))
+		}
+		out.values = append(out.values, list)
+	}
+	return out
+}
+
+// checkTopicStarts checks where topics begin, and with which records.
+func (l *loader) checkTopicStarts(s *Scenario) *Error {
+	var segments, records int64
+	for i := range s.Topics {
+		t, path := &s.Topics[i], fmt.Sprintf("topics[%d]", i)
+		if err := l.checkAssignment(s, t, path+"/replicas"); err != nil {
+			return err
+		}
+		if t.History.Size == 0 {
+			continue
+		}
+		if err := l.checkHistory(s, t, path+"/history"); err != nil {
+			return err
+		}
+		h := t.InitialHistory()
+		segments += int64(h.Size) / max(t.HistorySegmentBytes(), int64(h.MessageSize)) * t.ReplicationFactor
+		records += int64(h.Size / h.MessageSize)
+		if segments > historySegmentsMax {
+			return l.refuse(path+"/history/size", fmt.Sprintf(
+				"the history has more than %d segments, replicas included: lower its size, or raise segment.bytes or segment.ms", historySegmentsMax))
+		}
+		if records > historyRecordsMax {
+			return l.refuse(path+"/history/size", "the history has more than 200 billion records: lower its size, or raise its message_size")
+		}
+	}
+	return l.checkHistoryFits(s)
+}
+
+func (l *loader) checkAssignment(s *Scenario, t *Topic, path string) *Error {
+	if t.Replicas != nil && int64(len(t.Replicas)) != t.Partitions {
+		return l.refuse(path, fmt.Sprintf("replicas lists %d partitions, and the topic has %d", len(t.Replicas), t.Partitions))
+	}
+	brokers := s.Cluster.brokerCount()
+	for p, ids := range t.Replicas {
+		if int64(len(ids)) != t.ReplicationFactor {
+			return l.refuse(fmt.Sprintf("%s[%d]", path, p), fmt.Sprintf("partition %d has %d replicas, and replication.factor is %d", p, len(ids), t.ReplicationFactor))
+		}
+		for i, id := range ids {
+			place := fmt.Sprintf("%s[%d][%d]", path, p, i)
+			if id < 1 || int64(id) > brokers {
+				return l.refuse(place, fmt.Sprintf("no such broker; the cluster starts with brokers 1 to %d", brokers))
+			}
+			if slices.Contains(ids[:i], id) {
+				return l.refuse(place, fmt.Sprintf("partition %d names this broker twice", p))
+			}
+		}
+	}
+	return nil
+}
+
+func (l *loader) checkHistory(s *Scenario, t *Topic, path string) *Error {
+	h, c := t.InitialHistory(), &t.Settings
+	switch {
+	case t.Compacted():
+		return l.refuse(path, "a compacted topic cannot have history, because the checkers must know each key's newest record")
+	case s.HoldsLetters(t.Name):
+		return l.refuse(path, "a dead-letter topic cannot have history")
+	case int64(h.Size) < t.Partitions*int64(h.MessageSize):
+		return l.refuse(path+"/size", fmt.Sprintf("size is less than one record of %s for each of the %d partitions", sizeText(h.MessageSize), t.Partitions))
+	case int64(h.MessageSize) >= min(c.MaxMessageBytes, c.SegmentBytes):
+		return l.refuse(path+"/message_size", "such a record does not fit the topic's max.message.bytes or segment.bytes")
+	case c.RetentionMillis >= 0 && h.Age.Milliseconds() > max(c.RetentionMillis, 1):
+		return l.refuse(path+"/age", "age is more than the topic's retention.ms, so the oldest records would be gone: raise retention.ms")
+	case c.RetentionBytes >= 0 && int64(h.Size)/t.Partitions-c.SegmentBytes > c.RetentionBytes:
+		return l.refuse(path+"/size", "each partition would have more than retention.bytes and one segment, so the oldest records would be gone")
+	}
+	for i := range s.Workload.Consumers {
+		if r := &s.Workload.Consumers[i]; slices.Contains(r.Topics, t.Name) && (r.Share || r.CopyTo != "") {
+			return l.refuse(path, fmt.Sprintf("%s reads this topic as a share group or with copy_to, which the checkers cannot follow through history", r.Name))
+		}
+	}
+	for i := range s.Timeline {
+		if e := &s.Timeline[i]; e.Operator == "recreate_topic" && e.Topic == t.Name {
+			return l.refuse(path, "a topic that recreate_topic deletes cannot have history")
+		}
+	}
+	return nil
+}
+
+// checkHistoryFits refuses history that is larger than a broker's disk.
+func (l *loader) checkHistoryFits(s *Scenario) *Error {
+	first := slices.IndexFunc(s.Topics, func(t Topic) bool { return t.History.Size > 0 })
+	if first < 0 {
+		return nil
+	}
+	brokers := s.Cluster.firstBrokers()
+	held := make([]float64, len(brokers))
+	for i := range s.Topics {
+		if t := &s.Topics[i]; t.History.Size > 0 {
+			for b, share := range spreadOf(t, brokers).replica {
+				held[b] += share * float64(t.History.Size)
+			}
+		}
+	}
+	for b, n := range brokers {
+		if capacity := s.Cluster.Machine(n).Disks.Capacity; capacity > 0 && held[b] >= float64(capacity) {
+			return l.refuse(fmt.Sprintf("topics[%d]/history/size", first),
+				fmt.Sprintf("%s would hold %s of history on a disk of %s", n.Name, roundBytes(held[b]), sizeText(capacity)))
+		}
+	}
+	return nil
+}
+
+// placedInZone is the most replicas of one partition that an explicit assignment puts in a zone.
+func (s *Scenario) placedInZone(zone string) (most int) {
+	nodes := s.Cluster.Nodes()
+	for i := range s.Topics {
+		for _, ids := range s.Topics[i].Replicas {
+			count := 0
+			for _, id := range ids {
+				if nodes[id-1].Zone == zone {
+					count++
+				}
+			}
+			most = max(most, count)
+		}
+	}
+	return most
+}
