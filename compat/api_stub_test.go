@@ -3,6 +3,7 @@ package compat
 import (
 	"fmt"
 	"go/constant"
+	"go/token"
 	"go/types"
 	"maps"
 	"regexp"
@@ -14,12 +15,43 @@ import (
 type stub struct {
 	pkg     *types.Package
 	imports map[string]string // local name by import path
+	faces   faces
+}
+
+// faces maps an internal package to the public package that exports its types through aliases. Such a type is the same
+// to a user wherever it is declared, but apidiff cannot follow it into another package. So a stub declares it in the face.
+type faces map[*types.Package]*types.Package
+
+func facesAmong(public ...*types.Package) faces {
+	found := faces{}
+	for _, pkg := range public {
+		for _, name := range pkg.Scope().Names() {
+			if moved := movedType(pkg.Scope().Lookup(name)); moved != nil {
+				found[moved.Pkg()] = pkg
+			}
+		}
+	}
+	return found
+}
+
+// movedType returns the type of the same name in an internal package for which object is an alias, or nil.
+func movedType(object types.Object) *types.TypeName {
+	alias, isType := object.(*types.TypeName)
+	named, isNamed := types.Unalias(object.Type()).(*types.Named)
+	if isType && isNamed && alias.IsAlias() && named.Obj().Name() == alias.Name() && isInternal(named.Obj().Pkg().Path()) {
+		return named.Obj()
+	}
+	return nil
+}
+
+func isInternal(importPath string) bool {
+	return slices.Contains(strings.Split(importPath, "/"), "internal")
 }
 
 var identifier = regexp.MustCompile(`\w+`)
 
-func stubOf(pkg *types.Package) string {
-	s := stub{pkg: pkg, imports: map[string]string{}}
+func stubOf(pkg *types.Package, faces faces) string {
+	s := stub{pkg: pkg, imports: map[string]string{}, faces: faces}
 	declarations := map[string]string{}
 	var add func(types.Object)
 	add = func(object types.Object) {
@@ -29,7 +61,7 @@ func stubOf(pkg *types.Package) string {
 		text := s.declaration(object)
 		declarations[object.Name()] = text
 		for _, word := range identifier.FindAllString(text, -1) {
-			if mentioned, ok := pkg.Scope().Lookup(word).(*types.TypeName); ok {
+			if mentioned := s.lookupType(word); mentioned != nil {
 				add(mentioned)
 			}
 		}
@@ -49,8 +81,23 @@ func stubOf(pkg *types.Package) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
+// lookupType finds a type of the package, or an unexported one of a package whose face it is.
+// An exported type without an alias stays undeclared, which fails: users could not name it.
+func (s stub) lookupType(name string) *types.TypeName {
+	found, _ := s.pkg.Scope().Lookup(name).(*types.TypeName)
+	for internal, face := range s.faces {
+		if found == nil && face == s.pkg && !token.IsExported(name) {
+			found, _ = internal.Scope().Lookup(name).(*types.TypeName)
+		}
+	}
+	return found
+}
+
 // qualify numbers the imports, since two may have the same name.
 func (s stub) qualify(pkg *types.Package) string {
+	if face := s.faces[pkg]; face != nil {
+		pkg = face
+	}
 	if pkg == s.pkg {
 		return ""
 	}
@@ -76,9 +123,13 @@ func (s stub) declaration(object types.Object) string {
 	case *types.Func:
 		return types.ObjectString(object, s.qualify) + " {}"
 	case *types.TypeName:
-		if named, ok := object.Type().(*types.Named); ok && !object.IsAlias() {
-			return s.namedType(named)
+		if moved := movedType(object); moved != nil {
+			object = moved
 		}
+		if object.IsAlias() {
+			return fmt.Sprintf("type %s = %s", object.Name(), s.typeText(types.Unalias(object.Type())))
+		}
+		return s.namedType(object.Type().(*types.Named))
 	}
 	return types.ObjectString(object, s.qualify)
 }

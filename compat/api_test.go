@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,13 +29,17 @@ func TestAPIOfK6(t *testing.T) { checkAPI(t, "api-k6", "bench/k6") }
 
 func checkAPI(t *testing.T, archive, module string) {
 	if *record {
-		recordAPI(t, archive, released(t, filepath.Join("src", module)))
+		pack(t, archive, writeStubs(t, released(t, filepath.Join("src", module)), "./..."))
 	}
-	api := loadAPI(t, archive, filepath.Join("..", module))
+	moduleDir := filepath.Join("..", module)
+	api := loadAPI(t, unpack(t, archive), moduleDir)
+	today := loadAPI(t, writeStubs(t, moduleDir, slices.Sorted(maps.Keys(api.stubs))...), moduleDir)
 	for _, importPath := range slices.Sorted(maps.Keys(api.stubs)) {
 		old, err := api.Import(importPath)
 		check(t, err)
-		for _, change := range incompatible(old, api.current[importPath]) {
+		now, err := today.Import(importPath)
+		check(t, err)
+		for _, change := range incompatible(old, now) {
 			t.Errorf("%s: %s; keep the released form, if need be as a deprecated forwarder", importPath, change)
 		}
 	}
@@ -60,17 +65,30 @@ type List[T any] struct{ items []T }
 func (l *List[T]) Add(T) {}
 type Sink interface{ Write(Options) }
 func Open(name string, more ...int) *Options { return nil }`
-	compile := func(text string) *types.Package {
+	known := &releasedAPI{current: map[string]*types.Package{}}
+	compileAs := func(importPath, text string) *types.Package {
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, "p.go", text, 0)
 		check(t, err)
-		pkg, err := (&types.Config{IgnoreFuncBodies: true}).Check("p", fset, []*ast.File{file}, nil)
+		pkg, err := (&types.Config{Importer: known, IgnoreFuncBodies: true}).Check(importPath, fset, []*ast.File{file}, nil)
 		check(t, err)
+		known.current[importPath] = pkg
 		return pkg
 	}
-	old := compile(stubOf(compile(source)))
+	compile := func(text string) *types.Package { return compileAs("p", text) }
+	// moved declares the types in an internal package, and everything else as the source does.
+	moved := func(text string) *types.Package {
+		compileAs("p/internal/q", text)
+		rest := regexp.MustCompile(`(?m)^(type|func \().*$`).ReplaceAllString(strings.TrimPrefix(text, "package p"), "")
+		face := compile(`package p; import q "p/internal/q"; type (Options = q.Options; List[T any] = q.List[T]; Sink = q.Sink)` + rest)
+		return compile(stubOf(face, facesAmong(face)))
+	}
+	old := compile(stubOf(compile(source), nil))
 	if got := incompatible(old, compile(source+"\nfunc Added() {}")); got != nil {
 		t.Errorf("an addition is reported: %q", got)
+	}
+	if got := incompatible(old, moved(source)); got != nil {
+		t.Errorf("moving types behind aliases is reported: %q", got)
 	}
 	for from, to := range map[string]string{
 		"= 3": "= 4", "0.25": "0.5", "size int": "size []int", "ID int": "ID int64", "Close": "Stop",
@@ -79,19 +97,27 @@ func Open(name string, more ...int) *Options { return nil }`
 		if incompatible(old, compile(strings.Replace(source, from, to, 1))) == nil {
 			t.Errorf("changing %q to %q is not reported", from, to)
 		}
+		if incompatible(old, moved(strings.Replace(source, from, to, 1))) == nil {
+			t.Errorf("changing %q to %q behind an alias is not reported", from, to)
+		}
 	}
 }
 
-// recordAPI stores each importable package as Go declarations. Unlike export
+// writeStubs writes each importable package as Go declarations into a new directory. Unlike export
 // data, they are small and every later version of Go can read them.
-func recordAPI(t *testing.T, archive, moduleDir string) {
-	dir := t.TempDir()
-	for importPath, pkg := range loadPackages(t, moduleDir, "./...") {
-		if pkg.Name() != "main" && pkg.Scope().Len() > 0 && !slices.Contains(strings.Split(importPath, "/"), "internal") {
-			writeFile(t, filepath.Join(dir, importPath, "api.go"), []byte(stubOf(pkg)))
+func writeStubs(t *testing.T, moduleDir string, patterns ...string) (dir string) {
+	var public []*types.Package
+	for importPath, pkg := range loadPackages(t, moduleDir, patterns...) {
+		if pkg.Name() != "main" && pkg.Scope().Len() > 0 && !isInternal(importPath) {
+			public = append(public, pkg)
 		}
 	}
-	pack(t, archive, dir)
+	dir = t.TempDir()
+	faces := facesAmong(public...)
+	for _, pkg := range public {
+		writeFile(t, filepath.Join(dir, pkg.Path(), "api.go"), []byte(stubOf(pkg, faces)))
+	}
+	return dir
 }
 
 func loadPackages(t *testing.T, dir string, patterns ...string) map[string]*types.Package {
@@ -116,9 +142,8 @@ type releasedAPI struct {
 	current map[string]*types.Package // the same packages today, and what the stubs import
 }
 
-func loadAPI(t *testing.T, archive, moduleDir string) *releasedAPI {
+func loadAPI(t *testing.T, dir, moduleDir string) *releasedAPI {
 	api := &releasedAPI{fset: token.NewFileSet(), stubs: map[string]*ast.File{}, checked: map[string]*types.Package{}}
-	dir := unpack(t, archive)
 	var needed []string
 	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -136,7 +161,7 @@ func loadAPI(t *testing.T, archive, moduleDir string) *releasedAPI {
 		return nil
 	}))
 	if len(api.stubs) == 0 {
-		t.Fatalf("testdata/%s.zip has no package", archive)
+		t.Fatalf("%s has no package", dir)
 	}
 	slices.Sort(needed)
 	api.current = loadPackages(t, moduleDir, slices.Compact(needed)...)
