@@ -54,6 +54,11 @@ linters:
             - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: imports go downward only }
             - { pkg: github.com/windtunnel/windtunnel/reports, desc: imports go downward only }
             - { pkg: github.com/windtunnel/windtunnel/linearizability, desc: imports go downward only }
+        leaves: # the top-level internal directory holds utilities
+          list-mode: lax
+          files: ["${base-path}/internal/**/*.go"]
+          deny:
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a utility knows no scenario; put the code under scenarios/ }
         checkers: # the checkers judge the broker and share no code with it
           list-mode: lax
           files: ["**/linearizability/*.go", "**/reports/*.go"]

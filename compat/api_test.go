@@ -103,12 +103,15 @@ func Open(name string, more ...int) *Options { return nil }`
 	}
 }
 
+// unpromised is the package that docs/go-packages.md leaves out of the promise.
+const unpromised = "/scenarios/hunt"
+
 // writeStubs writes each importable package as Go declarations into a new directory. Unlike export
 // data, they are small and every later version of Go can read them.
 func writeStubs(t *testing.T, moduleDir string, patterns ...string) (dir string) {
 	var public []*types.Package
 	for importPath, pkg := range loadPackages(t, moduleDir, patterns...) {
-		if pkg.Name() != "main" && pkg.Scope().Len() > 0 && !isInternal(importPath) {
+		if pkg.Name() != "main" && pkg.Scope().Len() > 0 && !isInternal(importPath) && !strings.HasSuffix(importPath, unpromised) {
 			public = append(public, pkg)
 		}
 	}

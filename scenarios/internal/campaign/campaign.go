@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/hunt"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
-	"github.com/windtunnel/windtunnel/internal/hunt"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/spf13/cobra"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
-	"github.com/windtunnel/windtunnel/internal/hunt"
+	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )
 

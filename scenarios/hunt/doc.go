@@ -7,4 +7,6 @@
 //
 // The package sees scenarios and results only. It never looks into the simulator, knows no particular bug, and reads
 // no clock.
+//
+// It is importable only so that simrun can use it, and is not covered by the compatibility promise.
 package hunt
