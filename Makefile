@@ -8,7 +8,8 @@ FUZZTIME      ?= 30s
 SOAK          ?= 1h
 SCENARIO      ?= smoke
 N             ?= 200
-RELEASE       ?= 75d17af9
+RELEASES      := compat/testdata/releases.txt
+RELEASE       ?= $(shell tail -n 1 $(RELEASES))
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
 .PHONY: windtunnel-thresholds dist dist-test cross bench-cluster at-size
@@ -55,21 +56,21 @@ lint-detlint: ## deterministic code is deterministic, and the bad fixture is not
 lint-golangci:
 	$(GOLANGCI_LINT) run ./...
 
-lint-nested: ## golangci-lint on the lines of the nested modules that are newer than the release
+lint-nested: ## golangci-lint on the lines of the nested modules that are newer than the first release
 	GOLANGCI_LINT='$(GOLANGCI_LINT)' .ci/lint-nested bench/k6 bench/peers compat conformance examples
 
-apidiff: ## the Go API and the keys of result.json are compatible with the release
+apidiff: ## the Go API and the keys of result.json are compatible with every release
 	cd compat && $(GO) test -count=1 -run '^(TestAPI|TestAPIOfK6|TestResultKeys)$$' .
 
-compat: ## the release's Go API, flags, scenario files, reports and data directory still work
+compat: ## every release's Go API, flags, routes, scenario files, reports, shards, traces and data directory still work
 	cd compat && $(GO) test -count=1 .
 
-upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the release to this tree under load, and lose nothing; needs git history
+upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the last release to this tree under load, and lose nothing; needs git history
 	cd compat && $(GO) test -count=1 -v -run '^TestRollingUpgrade$$' . -release $(RELEASE_DIR)
 
-compat-record: $(RELEASE_DIR)/brokerd ## after a release: record compat/testdata from commit RELEASE
-	cd compat && $(GO) test -count=1 . -record -release $(RELEASE_DIR)
-	.ci/lint-nested -record $(RELEASE_DIR)/src bench/k6 bench/peers conformance
+compat-record: $(RELEASE_DIR)/brokerd ## after a release: guard it too, with RELEASE=COMMIT; needs git history
+	cd compat && $(GO) test -count=1 . -record $(RELEASE) -release $(RELEASE_DIR)
+	grep -qx $(RELEASE) $(RELEASES) || echo $(RELEASE) >>$(RELEASES)
 
 $(RELEASE_DIR)/brokerd:
 	mkdir -p $(RELEASE_DIR)/src

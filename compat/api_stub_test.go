@@ -3,7 +3,6 @@ package compat
 import (
 	"fmt"
 	"go/constant"
-	"go/token"
 	"go/types"
 	"maps"
 	"regexp"
@@ -11,64 +10,87 @@ import (
 	"strings"
 )
 
-// stub prints a package's exported declarations, and the unexported types that they mention.
-type stub struct {
-	pkg     *types.Package
-	imports map[string]string // local name by import path
-	faces   faces
+// stubSet prints the API of some packages as Go declarations.
+//
+// apidiff does not look into a type of another package: it would refuse a type that moves behind an alias, and miss what
+// a type behind an alias loses. A stub therefore declares such a type itself, with its fields and methods.
+type stubSet struct {
+	// hidden reports whether a package is in the module and has no stub.
+	hidden func(*types.Package) bool
+	// aliases has, for a type of a hidden package, the public alias under whose name it is declared.
+	aliases map[*types.TypeName]*types.TypeName
+	// imported has the packages that the stubs import, by path.
+	imported map[string]*types.Package
 }
 
-// faces maps an internal package to the public package that exports its types through aliases. Such a type is the same
-// to a user wherever it is declared, but apidiff cannot follow it into another package. So a stub declares it in the face.
-type faces map[*types.Package]*types.Package
-
-func facesAmong(public ...*types.Package) faces {
-	found := faces{}
-	for _, pkg := range public {
-		for _, name := range pkg.Scope().Names() {
-			if moved := movedType(pkg.Scope().Lookup(name)); moved != nil {
-				found[moved.Pkg()] = pkg
+// newStubSet prefers, of two aliases of one type, the one that defines reports.
+func newStubSet(module string, public map[string]*types.Package, defines func(alias *types.TypeName) bool) *stubSet {
+	set := &stubSet{aliases: map[*types.TypeName]*types.TypeName{}, imported: map[string]*types.Package{}}
+	set.hidden = func(pkg *types.Package) bool {
+		return pkg != nil && public[pkg.Path()] == nil && strings.HasPrefix(pkg.Path(), module+"/")
+	}
+	for _, path := range slices.Sorted(maps.Keys(public)) {
+		scope := public[path].Scope()
+		for _, name := range scope.Names() {
+			alias, _ := scope.Lookup(name).(*types.TypeName)
+			if alias == nil || !alias.Exported() {
+				continue
+			}
+			target := aliasTarget(alias)
+			if target != nil && set.hidden(target.Pkg()) && (set.aliases[target] == nil || defines(alias)) {
+				set.aliases[target] = alias
 			}
 		}
 	}
-	return found
+	return set
 }
 
-// movedType returns the type of the same name in an internal package for which object is an alias, or nil.
-func movedType(object types.Object) *types.TypeName {
-	alias, isType := object.(*types.TypeName)
+// aliasTarget returns the defined type that an alias names. It is nil for an alias of an instance, such as List[int].
+func aliasTarget(object *types.TypeName) *types.TypeName {
+	alias, isAlias := object.Type().(*types.Alias)
 	named, isNamed := types.Unalias(object.Type()).(*types.Named)
-	if isType && isNamed && alias.IsAlias() && named.Obj().Name() == alias.Name() && isInternal(named.Obj().Pkg().Path()) {
-		return named.Obj()
+	if !isAlias || !isNamed || named.TypeArgs().Len() != alias.TypeParams().Len() {
+		return nil
 	}
-	return nil
+	return named.Obj()
 }
 
-func isInternal(importPath string) bool {
-	return slices.Contains(strings.Split(importPath, "/"), "internal")
+// stub prints a package's exported declarations, and the other types that they mention.
+type stub struct {
+	*stubSet
+	pkg     *types.Package
+	imports map[string]string // local name by import path
+	// sources numbers the hidden packages, and adopted has their types that have no alias, by local name.
+	sources []*types.Package
+	adopted map[string]*types.TypeName
 }
 
-var identifier = regexp.MustCompile(`\w+`)
+var (
+	identifier = regexp.MustCompile(`\w+`)
+	hiddenName = regexp.MustCompile(`§(\d+)\.(\w+)`) // what qualify makes of a hidden package's type
+)
 
-func stubOf(pkg *types.Package, faces faces) string {
-	s := stub{pkg: pkg, imports: map[string]string{}, faces: faces}
+func (set *stubSet) stubOf(pkg *types.Package) string {
+	s := &stub{stubSet: set, pkg: pkg, imports: map[string]string{}, adopted: map[string]*types.TypeName{}}
 	declarations := map[string]string{}
-	var add func(types.Object)
-	add = func(object types.Object) {
-		if declarations[object.Name()] != "" {
+	var add func(string, types.Object)
+	add = func(name string, object types.Object) {
+		if declarations[name] != "" {
 			return
 		}
-		text := s.declaration(object)
-		declarations[object.Name()] = text
+		text := hiddenName.ReplaceAllStringFunc(s.declaration(object), s.localName)
+		declarations[name] = text
 		for _, word := range identifier.FindAllString(text, -1) {
-			if mentioned := s.lookupType(word); mentioned != nil {
-				add(mentioned)
+			if mentioned, ok := pkg.Scope().Lookup(word).(*types.TypeName); ok {
+				add(word, mentioned)
+			} else if s.adopted[word] != nil {
+				add(word, s.adopted[word])
 			}
 		}
 	}
 	for _, name := range pkg.Scope().Names() {
 		if object := pkg.Scope().Lookup(name); object.Exported() {
-			add(object)
+			add(name, object)
 		}
 	}
 	lines := []string{"package " + pkg.Name()}
@@ -81,35 +103,42 @@ func stubOf(pkg *types.Package, faces faces) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// lookupType finds a type of the package, or an unexported one of a package whose face it is.
-// An exported type without an alias stays undeclared, which fails: users could not name it.
-func (s stub) lookupType(name string) *types.TypeName {
-	found, _ := s.pkg.Scope().Lookup(name).(*types.TypeName)
-	for internal, face := range s.faces {
-		if found == nil && face == s.pkg && !token.IsExported(name) {
-			found, _ = internal.Scope().Lookup(name).(*types.TypeName)
-		}
-	}
-	return found
-}
-
 // qualify numbers the imports, since two may have the same name.
-func (s stub) qualify(pkg *types.Package) string {
-	if face := s.faces[pkg]; face != nil {
-		pkg = face
-	}
-	if pkg == s.pkg {
+func (s *stub) qualify(pkg *types.Package) string {
+	switch {
+	case pkg == s.pkg:
 		return ""
-	}
-	if s.imports[pkg.Path()] == "" {
+	case s.hidden(pkg):
+		s.sources = append(s.sources, pkg)
+		return fmt.Sprintf("§%d", len(s.sources)-1)
+	case s.imports[pkg.Path()] == "":
 		s.imports[pkg.Path()] = fmt.Sprintf("%s_%d", pkg.Name(), len(s.imports))
+		s.imported[pkg.Path()] = pkg
 	}
 	return s.imports[pkg.Path()]
 }
 
-func (s stub) typeText(t types.Type) string { return types.TypeString(t, s.qualify) }
+// localName returns the name in this stub of a hidden package's type.
+func (s *stub) localName(marked string) string {
+	var source int
+	var name string
+	_, _ = fmt.Sscanf(marked, "§%d.%s", &source, &name) // it has matched hiddenName
+	object := s.sources[source].Scope().Lookup(name).(*types.TypeName)
+	alias := s.aliases[object]
+	switch {
+	case alias == nil:
+		name = fmt.Sprintf("hidden_%s_%s", object.Pkg().Name(), name)
+		s.adopted[name] = object
+		return name
+	case alias.Pkg() == s.pkg:
+		return alias.Name()
+	}
+	return s.qualify(alias.Pkg()) + "." + alias.Name()
+}
 
-func (s stub) declaration(object types.Object) string {
+func (s *stub) typeText(t types.Type) string { return types.TypeString(t, s.qualify) }
+
+func (s *stub) declaration(object types.Object) string {
 	switch object := object.(type) {
 	case *types.Const:
 		value, typeName := object.Val().ExactString(), s.typeText(object.Type())
@@ -123,25 +152,24 @@ func (s stub) declaration(object types.Object) string {
 	case *types.Func:
 		return types.ObjectString(object, s.qualify) + " {}"
 	case *types.TypeName:
-		if moved := movedType(object); moved != nil {
-			object = moved
+		if target := aliasTarget(object); target != nil && s.aliases[target] == object {
+			object = target
 		}
-		if object.IsAlias() {
-			return fmt.Sprintf("type %s = %s", object.Name(), s.typeText(types.Unalias(object.Type())))
+		if named, ok := object.Type().(*types.Named); ok && !object.IsAlias() {
+			return s.namedType(named)
 		}
-		return s.namedType(object.Type().(*types.Named))
 	}
 	return types.ObjectString(object, s.qualify)
 }
 
-func (s stub) namedType(named *types.Named) string {
+func (s *stub) namedType(named *types.Named) string {
 	underlying := named.Underlying()
 	if fields, ok := underlying.(*types.Struct); ok {
 		underlying = hideFields(fields)
 	}
 	text := fmt.Sprintf("type %s %s", s.typeText(named), s.typeText(underlying))
 	for method := range named.Methods() {
-		if method.Exported() || s.isInInterface(method) {
+		if method.Exported() || isInInterface(method) {
 			signature := strings.TrimPrefix(s.typeText(method.Signature()), "func")
 			text += fmt.Sprintf("\nfunc (%s) %s%s {}", s.typeText(method.Signature().Recv().Type()), method.Name(), signature)
 		}
@@ -150,10 +178,11 @@ func (s stub) namedType(named *types.Named) string {
 }
 
 // isInInterface reports whether a method may help its type to satisfy an interface of the package.
-func (s stub) isInInterface(method *types.Func) bool {
-	return slices.ContainsFunc(s.pkg.Scope().Names(), func(name string) bool {
-		t := s.pkg.Scope().Lookup(name).Type()
-		return types.IsInterface(t) && types.NewMethodSet(t).Lookup(s.pkg, method.Name()) != nil
+func isInInterface(method *types.Func) bool {
+	scope := method.Pkg().Scope()
+	return slices.ContainsFunc(scope.Names(), func(name string) bool {
+		t := scope.Lookup(name).Type()
+		return types.IsInterface(t) && types.NewMethodSet(t).Lookup(method.Pkg(), method.Name()) != nil
 	})
 }
 

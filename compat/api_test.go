@@ -11,9 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -21,168 +19,221 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
+const module = "github.com/windtunnel/windtunnel"
+
 // No importable package of the root module has changed incompatibly.
-func TestAPI(t *testing.T) { checkAPI(t, "api", ".") }
+func TestAPI(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { checkAPI(t, r, "api", ".") })
+}
 
 // Nor has the package of the k6 module, which xk6 builds import.
-func TestAPIOfK6(t *testing.T) { checkAPI(t, "api-k6", "bench/k6") }
+func TestAPIOfK6(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { checkAPI(t, r, "api-k6", "bench/k6") })
+}
 
-func checkAPI(t *testing.T, archive, module string) {
-	if *record {
-		pack(t, archive, writeStubs(t, released(t, filepath.Join("src", module)), "./..."))
+func checkAPI(t *testing.T, r release, archive, moduleDir string) {
+	if r.recording() {
+		recordAPI(t, r, archive, released(t, filepath.Join("src", moduleDir)))
 	}
-	moduleDir := filepath.Join("..", module)
-	api := loadAPI(t, unpack(t, archive), moduleDir)
-	today := loadAPI(t, writeStubs(t, moduleDir, slices.Sorted(maps.Keys(api.stubs))...), moduleDir)
-	for _, importPath := range slices.Sorted(maps.Keys(api.stubs)) {
-		old, err := api.Import(importPath)
-		check(t, err)
-		now, err := today.Import(importPath)
-		check(t, err)
-		for _, change := range incompatible(old, now) {
-			t.Errorf("%s: %s; keep the released form, if need be as a deprecated forwarder", importPath, change)
-		}
+	old, today := loadAPI(t, r, archive, filepath.Join("..", moduleDir))
+	for _, change := range incompatible(t, old, today) {
+		t.Errorf("%s; keep the released form, if need be as a deprecated forwarder", change)
 	}
 }
 
-func incompatible(old, now *types.Package) (messages []string) {
-	for _, change := range apidiff.Changes(old, now).Changes {
-		if !change.Compatible {
-			messages = append(messages, change.Message)
+func incompatible(t *testing.T, old, today *api) (messages []string) {
+	for _, importPath := range slices.Sorted(maps.Keys(old.files)) {
+		was, err := old.Import(importPath)
+		check(t, err)
+		now, err := today.Import(importPath)
+		check(t, err)
+		for _, change := range apidiff.Changes(was, now).Changes {
+			if !change.Compatible {
+				messages = append(messages, importPath+": "+change.Message)
+			}
 		}
 	}
 	return messages
 }
 
-// A stub keeps everything that apidiff needs to notice a breaking change, and allows additions.
-func TestAPIStubsShowBreakingChanges(t *testing.T) {
-	const source = `package p
+const sampleTypes = `
 const Max, Ratio = 3, 0.25
-type Options struct{ Name string; size int; base }
+type Options struct{ Name string; size int; base; Inner Inner }
+type Inner struct{ Depth int }
 type base struct{ ID int }
 func (*base) Close() {}
 type List[T any] struct{ items []T }
 func (l *List[T]) Add(T) {}
 type Sink interface{ Write(Options) }
 func Open(name string, more ...int) *Options { return nil }`
-	known := &releasedAPI{current: map[string]*types.Package{}}
-	compileAs := func(importPath, text string) *types.Package {
-		fset := token.NewFileSet()
-		file, err := parser.ParseFile(fset, "p.go", text, 0)
-		check(t, err)
-		pkg, err := (&types.Config{Importer: known, IgnoreFuncBodies: true}).Check(importPath, fset, []*ast.File{file}, nil)
-		check(t, err)
-		known.current[importPath] = pkg
-		return pkg
-	}
-	compile := func(text string) *types.Package { return compileAs("p", text) }
-	// moved declares the types in an internal package, and everything else as the source does.
-	moved := func(text string) *types.Package {
-		compileAs("p/internal/q", text)
-		rest := regexp.MustCompile(`(?m)^(type|func \().*$`).ReplaceAllString(strings.TrimPrefix(text, "package p"), "")
-		face := compile(`package p; import q "p/internal/q"; type (Options = q.Options; List[T any] = q.List[T]; Sink = q.Sink)` + rest)
-		return compile(stubOf(face, facesAmong(face)))
-	}
-	old := compile(stubOf(compile(source), nil))
-	if got := incompatible(old, compile(source+"\nfunc Added() {}")); got != nil {
+
+var breakingEdits = map[string]string{
+	"= 3": "= 4", "0.25": "0.5", "size int": "size []int", "ID int": "ID int64", "Close": "Stop", "Name string;": "",
+	"Depth": "Level", "Add(T)": "Add(*T)", "Write(Options)": "Write(Options); Flush()", "...int": "[]int",
+}
+
+// sampleAPI returns the stub of a package p. Its source may import the package that has the declarations in hidden.
+func sampleAPI(t *testing.T, source, hidden string) *api {
+	compiled, err := parseAPI(t, map[string]string{"m/p": "package p\n" + source, "m/internal/q": "package q\n" + hidden}).Import("m/p")
+	check(t, err)
+	stubs := newStubSet("m", map[string]*types.Package{"m/p": compiled}, noPreference)
+	return parseAPI(t, map[string]string{"m/p": stubs.stubOf(compiled)})
+}
+
+// A stub keeps everything that apidiff needs to notice a breaking change, and allows additions.
+func TestAPIStubsShowBreakingChanges(t *testing.T) {
+	old := sampleAPI(t, sampleTypes, "")
+	if got := incompatible(t, old, sampleAPI(t, sampleTypes+"\nfunc Added() {}", "")); got != nil {
 		t.Errorf("an addition is reported: %q", got)
 	}
-	if got := incompatible(old, moved(source)); got != nil {
-		t.Errorf("moving types behind aliases is reported: %q", got)
-	}
-	for from, to := range map[string]string{
-		"= 3": "= 4", "0.25": "0.5", "size int": "size []int", "ID int": "ID int64", "Close": "Stop",
-		"Add(T)": "Add(*T)", "Write(Options)": "Write(Options); Flush()", "...int": "[]int",
-	} {
-		if incompatible(old, compile(strings.Replace(source, from, to, 1))) == nil {
+	for from, to := range breakingEdits {
+		if incompatible(t, old, sampleAPI(t, strings.Replace(sampleTypes, from, to, 1), "")) == nil {
 			t.Errorf("changing %q to %q is not reported", from, to)
 		}
-		if incompatible(old, moved(strings.Replace(source, from, to, 1))) == nil {
-			t.Errorf("changing %q to %q behind an alias is not reported", from, to)
+	}
+}
+
+// Types may move into an internal package behind aliases, also under new names. What they lose there is still noticed,
+// whether the release had them in the public package or behind the aliases.
+func TestAPIFollowsAliases(t *testing.T) {
+	const face = `import "m/internal/q"
+const Max, Ratio = q.Max, q.Ratio
+type (Options = q.Settings; Inner = q.Inner; List[T any] = q.List[T]; Sink = q.Sink)
+var Open = q.Open`
+	moved := func(declarations string) *api {
+		return sampleAPI(t, face, strings.ReplaceAll(declarations, "Options", "Settings"))
+	}
+	for _, old := range []*api{sampleAPI(t, sampleTypes, ""), moved(sampleTypes)} {
+		if got := incompatible(t, old, moved(sampleTypes)); got != nil {
+			t.Errorf("the move is reported: %q", got)
+		}
+		for from, to := range breakingEdits {
+			if incompatible(t, old, moved(strings.Replace(sampleTypes, from, to, 1))) == nil {
+				t.Errorf("changing %q to %q behind the aliases is not reported", from, to)
+			}
 		}
 	}
 }
 
-// unpromised is the package that docs/go-packages.md leaves out of the promise.
-const unpromised = "/scenarios/hunt"
+func noPreference(*types.TypeName) bool { return false }
 
-// writeStubs writes each importable package as Go declarations into a new directory. Unlike export
+// recordAPI stores each importable package as Go declarations. Unlike export
 // data, they are small and every later version of Go can read them.
-func writeStubs(t *testing.T, moduleDir string, patterns ...string) (dir string) {
-	var public []*types.Package
-	for importPath, pkg := range loadPackages(t, moduleDir, patterns...) {
-		if pkg.Name() != "main" && pkg.Scope().Len() > 0 && !isInternal(importPath) && !strings.HasSuffix(importPath, unpromised) {
-			public = append(public, pkg)
-		}
+func recordAPI(t *testing.T, r release, archive, moduleDir string) {
+	modulePath, public := loadPackages(t, moduleDir, "./...")
+	maps.DeleteFunc(public, func(importPath string, pkg *types.Package) bool {
+		return pkg.Name() == "main" || pkg.Scope().Len() == 0 || slices.Contains(strings.Split(importPath, "/"), "internal")
+	})
+	stubs, dir := newStubSet(modulePath, public, noPreference), t.TempDir()
+	for importPath, pkg := range public {
+		writeFile(t, filepath.Join(dir, importPath, "api.go"), []byte(stubs.stubOf(pkg)))
 	}
-	dir = t.TempDir()
-	faces := facesAmong(public...)
-	for _, pkg := range public {
-		writeFile(t, filepath.Join(dir, pkg.Path(), "api.go"), []byte(stubOf(pkg, faces)))
-	}
-	return dir
+	r.pack(t, archive, dir)
 }
 
-func loadPackages(t *testing.T, dir string, patterns ...string) map[string]*types.Package {
+func loadPackages(t *testing.T, dir string, patterns ...string) (modulePath string, byPath map[string]*types.Package) {
 	t.Helper()
-	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedTypes}, patterns...)
+	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedTypes | packages.NeedModule}, patterns...)
 	check(t, err)
-	byPath := map[string]*types.Package{}
+	byPath = map[string]*types.Package{}
 	for _, pkg := range loaded {
 		if len(pkg.Errors) > 0 {
 			t.Fatalf("%s is gone or does not compile: %v", pkg.PkgPath, pkg.Errors)
 		}
 		byPath[pkg.PkgPath] = pkg.Types
+		if pkg.Module != nil && pkg.Module.Main {
+			modulePath = pkg.Module.Path
+		}
 	}
-	return byPath
+	return modulePath, byPath
 }
 
-// releasedAPI type-checks the recorded stubs on demand.
-type releasedAPI struct {
+// api type-checks stubs on demand.
+type api struct {
 	fset    *token.FileSet
-	stubs   map[string]*ast.File
+	files   map[string]*ast.File // by import path
 	checked map[string]*types.Package
-	current map[string]*types.Package // the same packages today, and what the stubs import
+	others  map[string]*types.Package // what the stubs import from other modules, as it is today
 }
 
-func loadAPI(t *testing.T, dir, moduleDir string) *releasedAPI {
-	api := &releasedAPI{fset: token.NewFileSet(), stubs: map[string]*ast.File{}, checked: map[string]*types.Package{}}
-	var needed []string
+func parseAPI(t *testing.T, sources map[string]string) *api {
+	a := &api{fset: token.NewFileSet(), files: map[string]*ast.File{}, checked: map[string]*types.Package{}}
+	for importPath, source := range sources {
+		file, err := parser.ParseFile(a.fset, importPath, source, 0)
+		check(t, err)
+		a.files[importPath] = file
+	}
+	return a
+}
+
+// loadAPI returns the stubs of a release, and those of the same packages today.
+func loadAPI(t *testing.T, r release, archive, moduleDir string) (old, today *api) {
+	old = parseAPI(t, readStubs(t, r.unpack(t, archive)))
+	modulePath, loaded := loadPackages(t, moduleDir, old.importPaths()...)
+	public := maps.Clone(loaded)
+	maps.DeleteFunc(public, func(importPath string, _ *types.Package) bool { return old.files[importPath] == nil })
+	old.others = loaded
+	stubs := newStubSet(modulePath, public, func(alias *types.TypeName) bool {
+		pkg, err := old.Import(alias.Pkg().Path())
+		check(t, err)
+		was, _ := pkg.Scope().Lookup(alias.Name()).(*types.TypeName)
+		return was != nil && !was.IsAlias()
+	})
+	sources := map[string]string{}
+	for importPath, pkg := range public {
+		sources[importPath] = stubs.stubOf(pkg)
+	}
+	today = parseAPI(t, sources)
+	today.others = stubs.imported
+	return old, today
+}
+
+func readStubs(t *testing.T, dir string) map[string]string {
+	sources := map[string]string{}
 	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		file, err := parser.ParseFile(api.fset, filepath.Join(dir, name), nil, 0)
-		check(t, err)
-		api.stubs[path.Dir(name)] = file
-		needed = append(needed, path.Dir(name))
-		for _, spec := range file.Imports {
-			imported, err := strconv.Unquote(spec.Path.Value)
-			check(t, err)
-			needed = append(needed, imported)
-		}
-		return nil
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		sources[path.Dir(name)] = string(text)
+		return err
 	}))
-	if len(api.stubs) == 0 {
-		t.Fatalf("%s has no package", dir)
+	if len(sources) == 0 {
+		t.Fatal("the recorded API has no package")
 	}
-	slices.Sort(needed)
-	api.current = loadPackages(t, moduleDir, slices.Compact(needed)...)
-	return api
+	return sources
 }
 
-// Import returns a package as it was released, or today's if it belongs to another module.
-func (a *releasedAPI) Import(importPath string) (*types.Package, error) {
-	stub := a.stubs[importPath]
-	if stub == nil {
-		return a.current[importPath], nil
-	}
-	if a.checked[importPath] == nil {
-		pkg, err := (&types.Config{Importer: a, IgnoreFuncBodies: true}).Check(importPath, a.fset, []*ast.File{stub}, nil)
-		if err != nil {
-			return nil, fmt.Errorf("the recorded API of %s: %w", importPath, err)
+// importPaths lists the stubs and what they import.
+func (a *api) importPaths() []string {
+	paths := slices.Collect(maps.Keys(a.files))
+	for _, file := range a.files {
+		for _, spec := range file.Imports {
+			paths = append(paths, strings.Trim(spec.Path.Value, `"`))
 		}
-		a.checked[importPath] = pkg
 	}
-	return a.checked[importPath], nil
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// Import returns the package of a stub, or today's package of another module.
+func (a *api) Import(importPath string) (*types.Package, error) {
+	file := a.files[importPath]
+	if file == nil {
+		return a.others[importPath], nil
+	}
+	pkg, seen := a.checked[importPath]
+	switch {
+	case pkg != nil:
+		return pkg, nil
+	case seen:
+		return nil, fmt.Errorf("the stub of %s imports itself: alias an internal type in the lowest package that uses it", importPath)
+	}
+	a.checked[importPath] = nil
+	pkg, err := (&types.Config{Importer: a, IgnoreFuncBodies: true}).Check(importPath, a.fset, []*ast.File{file}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("the stub of %s: %w", importPath, err)
+	}
+	a.checked[importPath] = pkg
+	return pkg, nil
 }

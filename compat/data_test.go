@@ -3,7 +3,6 @@ package compat
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,15 +18,17 @@ import (
 )
 
 // contentsFile lists what the release served from the recorded data directory.
-const contentsFile = "testdata/data.txt"
+const contentsFile = "data.txt"
 
 // A data directory that the release wrote opens with everything in it, and work continues where it stopped.
-func TestDataDirectory(t *testing.T) {
-	if *record {
-		recordData(t)
+func TestDataDirectory(t *testing.T) { eachRelease(t, checkDataDirectory) }
+
+func checkDataDirectory(t *testing.T, r release) {
+	if r.recording() {
+		recordData(t, r)
 	}
-	b := openData(t, current(t, "brokerd"), unpack(t, "data"))
-	want, err := os.ReadFile(contentsFile)
+	b := openData(t, current(t, "brokerd"), r.unpack(t, "data"))
+	want, err := os.ReadFile(r.path(contentsFile))
 	check(t, err)
 	if diff := cmp.Diff(string(want), b.contents(t)); diff != "" {
 		t.Errorf("contents (-release +today):\n%s", diff)
@@ -47,14 +48,6 @@ func TestDataDirectory(t *testing.T) {
 	b.transact(t, kgo.TryCommit, "after-the-upgrade")
 	if got := readTopic(t, b.address, "payments", kgo.ReadCommitted())[0]; len(got) != 3 {
 		t.Errorf("payments has %d committed records after a third commit", len(got))
-	}
-	for _, route := range []string{"/metrics", "/healthz", "/readyz", "/debug/pprof/"} {
-		response, err := http.Get("http://" + b.admin + route)
-		check(t, err)
-		check(t, response.Body.Close())
-		if response.StatusCode != http.StatusOK {
-			t.Errorf("GET %s: %s", route, response.Status)
-		}
 	}
 	b.stop(t)
 }
@@ -90,7 +83,7 @@ const (
 	ordersPerPartition = 5
 )
 
-func recordData(t *testing.T) {
+func recordData(t *testing.T, r release) {
 	dir := t.TempDir()
 	b := openData(t, released(t, "brokerd"), dir)
 	password := filepath.Join(t.TempDir(), "password")
@@ -119,9 +112,9 @@ func recordData(t *testing.T) {
 	if snapshots, _ := filepath.Glob(filepath.Join(dir, "__cluster_metadata*", "*.checkpoint")); len(snapshots) == 0 {
 		t.Fatal("the release wrote no snapshot of the metadata")
 	}
-	pack(t, "data", dir)
-	b = openData(t, released(t, "brokerd"), unpack(t, "data"))
-	writeFile(t, contentsFile, []byte(b.contents(t)))
+	r.pack(t, "data", dir)
+	b = openData(t, released(t, "brokerd"), r.unpack(t, "data"))
+	writeFile(t, r.path(contentsFile), []byte(b.contents(t)))
 	b.stop(t)
 }
 

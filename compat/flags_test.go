@@ -8,13 +8,14 @@ import (
 	"testing"
 )
 
-// commandsFile has a line for each command of the release, with every flag set to a sample value.
-const commandsFile = "testdata/commands.txt"
-
 // Every command of the release exists and parses all its flags, long and short.
 // --help stops a command after parsing.
-func TestFlags(t *testing.T) {
-	if *record {
+func TestFlags(t *testing.T) { eachRelease(t, checkFlags) }
+
+func checkFlags(t *testing.T, r release) {
+	// It has a line for each command, with every flag set to a sample value, and then the variables that its help names.
+	commandsFile := r.path("commands.txt")
+	if r.recording() {
 		var lines []string
 		for _, program := range []string{"bench", "brokerctl", "brokerd", "simrun"} {
 			lines = append(lines, recordCommand(t, []string{program})...)
@@ -43,9 +44,12 @@ func TestFlags(t *testing.T) {
 var (
 	flagLine     = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)( \S+)?`)
 	commandList  = regexp.MustCompile(`(?s)Available Commands:\n(.*?)\n\n`)
-	variableName = regexp.MustCompile(`\bBROKERCTL_\w+`)
+	variableName = regexp.MustCompile(`\b(?:BROKERCTL|KAFKA|SIMRUN|WINDTUNNEL|CLUSTER)_\w+`)
 	// samples are tried in turn until the release accepts one.
-	samples = []string{"1", "1s", "json", "1MB", "a=b", "literal", "gzip", "all", "share", "SCRAM-SHA-512", "1:1", "2026-01-01T00:00:00Z"}
+	samples = []string{
+		"1", "1s", "json", "1MB", "a=b", "literal", "gzip", "all", "share", "SCRAM-SHA-512", "1:1", "2026-01-01T00:00:00Z",
+		"1/2", "1GB", "kafka", "anything", "a=1,2",
+	}
 )
 
 // recordCommand returns the lines of a command and of its subcommands.
@@ -73,8 +77,9 @@ func recordCommand(t *testing.T, path []string) []string {
 			words = append(words, short+value)
 		}
 	}
-	if variables := variableName.FindAllString(flags, -1); variables != nil {
-		words = append(append(words, "#"), variables...)
+	if variables := variableName.FindAllString(text, -1); variables != nil {
+		slices.Sort(variables)
+		words = append(append(words, "#"), slices.Compact(variables)...)
 	}
 	lines := []string{strings.Join(words, " ")}
 	if list := commandList.FindStringSubmatch(text); list != nil {

@@ -1,10 +1,11 @@
-// Package compat checks today's code against what the last release recorded in
-// testdata: its Go API, command lines, scenario files, reports and a data directory.
-// It imports none of today's packages, and only the upgrade test needs the release itself.
+// Package compat checks today's code against what each release recorded in testdata: its Go API, command lines,
+// scenario keys and files, reports, shard results, a traffic trace and a data directory.
+// It imports none of today's packages, and only the upgrade test needs a release itself.
+//
+// To guard a new release, run make compat-record RELEASE=COMMIT and commit testdata.
 package compat
 
 import (
-	"archive/zip"
 	"errors"
 	"flag"
 	"fmt"
@@ -14,11 +15,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-)
-
-var (
-	release = flag.String("release", "", "`directory` with the release's programs, and its source in src/")
-	record  = flag.Bool("record", false, "write testdata again from -release")
 )
 
 // binDir holds today's programs, each built when a test first needs it.
@@ -55,17 +51,6 @@ func current(t *testing.T, program string) string {
 	return path
 }
 
-// released returns the path of a file of the release.
-func released(t *testing.T, name string) string {
-	t.Helper()
-	if *release == "" {
-		t.Fatal("-release DIR is missing; make upgrade and make compat-record pass it")
-	}
-	path, err := filepath.Abs(filepath.Join(*release, name))
-	check(t, err)
-	return path
-}
-
 // command prepares a program that sees none of the tester's settings or profiles.
 func command(t *testing.T, program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), program, args...)
@@ -95,25 +80,6 @@ func succeed(t *testing.T, cmd *exec.Cmd) string {
 		t.Fatalf("%s: exit status %d\n%s", cmd, status, out)
 	}
 	return out
-}
-
-// pack stores a directory as testdata/NAME.zip.
-func pack(t *testing.T, name, dir string) {
-	t.Helper()
-	file, err := os.Create(filepath.Join("testdata", name+".zip"))
-	check(t, err)
-	archive := zip.NewWriter(file)
-	check(t, errors.Join(archive.AddFS(os.DirFS(dir)), archive.Close(), file.Close()))
-}
-
-// unpack extracts testdata/NAME.zip into a temporary directory.
-func unpack(t *testing.T, name string) string {
-	t.Helper()
-	archive, err := zip.OpenReader(filepath.Join("testdata", name+".zip"))
-	check(t, err)
-	dir := t.TempDir()
-	check(t, errors.Join(os.CopyFS(dir, archive), archive.Close()))
-	return dir
 }
 
 func writeFile(t *testing.T, path string, data []byte) {

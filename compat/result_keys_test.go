@@ -7,17 +7,21 @@ import (
 	"testing"
 )
 
-const reportsPackage = "github.com/windtunnel/windtunnel/reports"
+const reportsPackage = module + "/reports"
 
 // Every key of the release's result.json is still written, with the same type.
 // apidiff does not look at struct tags.
-func TestResultKeys(t *testing.T) {
-	api := loadAPI(t, "api", "..")
-	old, err := api.Import(reportsPackage)
+func TestResultKeys(t *testing.T) { eachRelease(t, checkResultKeys) }
+
+func checkResultKeys(t *testing.T, r release) {
+	releasedAPI, todaysAPI := loadAPI(t, r, "api", "..")
+	old, err := releasedAPI.Import(reportsPackage)
+	check(t, err)
+	today, err := todaysAPI.Import(reportsPackage)
 	check(t, err)
 	was, now := map[string]jsonKey{}, map[string]jsonKey{}
 	collectKeys(was, "", old.Scope().Lookup("Result").Type())
-	collectKeys(now, "", api.current[reportsPackage].Scope().Lookup("Result").Type())
+	collectKeys(now, "", today.Scope().Lookup("Result").Type())
 	if was[".latency.produce.whole.p99"].kind != "float64" {
 		t.Fatalf("the release's keys were not found: %v", was)
 	}
@@ -40,6 +44,8 @@ func collectKeys(keys map[string]jsonKey, path string, of types.Type) (kind stri
 		return collectKeys(keys, path, of.Elem())
 	case *types.Slice:
 		return "list of " + collectKeys(keys, path, of.Elem())
+	case *types.Map:
+		return "map of " + collectKeys(keys, path+".*", of.Elem())
 	case *types.Struct:
 		for i := range of.NumFields() {
 			name, options, _ := strings.Cut(reflect.StructTag(of.Tag(i)).Get("json"), ",")

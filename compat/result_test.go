@@ -11,49 +11,67 @@ import (
 )
 
 // The keys of result.json keep their meaning. Each scenario of testdata/runs has
-// figures that follow from its text, whatever the timing. They must hold in the
+// figures that follow from its text, whatever the timing. They must hold in each
 // release's result and in today's.
 func TestResultMeaning(t *testing.T) {
-	if *record {
-		recordReports(t)
-	}
-	recorded := unpack(t, "reports")
-	for name, known := range knownFigures {
-		t.Run(name, func(t *testing.T) {
-			today := t.TempDir()
-			out, status := simulate(t, current(t, "simrun"), name, today)
-			if status != exitStatus[readResult(t, today).text("verdict")] {
+	eachRelease(t, func(t *testing.T, r release) {
+		if r.recording() {
+			recordReports(t, r)
+		}
+		recorded := r.unpack(t, "reports")
+		for name := range knownFigures {
+			t.Run(name, func(t *testing.T) { checkFigures(t, name, filepath.Join(recorded, name)) })
+		}
+	})
+	for name := range knownFigures {
+		t.Run("today/"+name, func(t *testing.T) {
+			dir := t.TempDir()
+			out, status := simulate(t, current(t, "simrun"), name, dir)
+			if status != exitStatus[readResult(t, dir).text("verdict")] {
 				t.Errorf("exit status %d does not match the verdict:\n%s", status, out)
 			}
-			for build, dir := range map[string]string{"release": filepath.Join(recorded, name), "today": today} {
-				t.Run(build, func(t *testing.T) {
-					r := readResult(t, dir)
-					r.is("scenario", name)
-					r.is("file", name+".yaml")
-					everyRun(r)
-					known(r)
-				})
-			}
+			checkFigures(t, name, dir)
 		})
 	}
 }
 
+func checkFigures(t *testing.T, name, dir string) {
+	r := readResult(t, dir)
+	r.is("scenario", name)
+	r.is("file", name+".yaml")
+	everyRun(r)
+	knownFigures[name](r)
+}
+
 var exitStatus = map[string]int{"pass": 0, "fail": 1, "inconclusive": 3}
 
-// A report directory of the release opens in replay, which names the other build.
-// The trace may differ.
-func TestReplayOfAReleasedReport(t *testing.T) {
-	out, status := run(t, command(t, current(t, "simrun"), "replay", filepath.Join(unpack(t, "reports"), wholeReport)))
-	if status > 1 || !strings.Contains(strings.Join(strings.Fields(out), " "), "made by another build") {
-		t.Errorf("exit status %d:\n%s", status, out)
-	}
-	t.Log(out)
+// A report directory of a release opens in compare, and in replay, which names the other build. The trace may differ.
+// Today's report still has each of its files.
+func TestReportDirectory(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		recorded, today := filepath.Join(r.unpack(t, "reports"), wholeReport), t.TempDir()
+		out, status := run(t, command(t, current(t, "simrun"), "replay", recorded, "--out", today))
+		sameBuild := readResult(t, today).text("build") == readResult(t, recorded).root.(map[string]any)["build"]
+		if status > 1 || !sameBuild && !strings.Contains(strings.Join(strings.Fields(out), " "), "made by another build") {
+			t.Errorf("replay: exit status %d:\n%s", status, out)
+		}
+		if out, status := run(t, command(t, current(t, "simrun"), "compare", recorded, today)); status > 1 {
+			t.Errorf("compare: exit status %d:\n%s", status, out)
+		}
+		files, err := os.ReadDir(recorded)
+		check(t, err)
+		for _, file := range files {
+			if _, err := os.Stat(filepath.Join(today, file.Name())); err != nil {
+				t.Errorf("today's report lacks %s", file.Name())
+			}
+		}
+	})
 }
 
 // wholeReport is recorded with all its files; of the other runs only result.json is kept.
 const wholeReport = "outage"
 
-func recordReports(t *testing.T) {
+func recordReports(t *testing.T, r release) {
 	dir := t.TempDir()
 	for name := range knownFigures {
 		out := t.TempDir()
@@ -66,7 +84,7 @@ func recordReports(t *testing.T) {
 		check(t, err)
 		writeFile(t, filepath.Join(dir, name, "result.json"), text)
 	}
-	pack(t, "reports", dir)
+	r.pack(t, "reports", dir)
 }
 
 func simulate(t *testing.T, simrun, name, out string) (output string, status int) {

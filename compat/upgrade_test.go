@@ -24,7 +24,7 @@ const (
 // Three nodes go from the release to today's code, one at a time, under an acks=all
 // producer and a consumer group. Every record is acknowledged, stored once, in order, and delivered.
 func TestRollingUpgrade(t *testing.T) {
-	if *release == "" || *record {
+	if *releaseDir == "" || *record != "" {
 		t.Skip("make upgrade runs it")
 	}
 	old, upgraded := released(t, "brokerd"), current(t, "brokerd")
