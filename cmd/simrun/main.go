@@ -23,7 +23,7 @@ func main() {
 		os.Exit(embedded.Node(os.Args[2:]))
 	}
 	memory.Tune()
-	app := cli.App{Engine: engine, World: world{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
+	app := cli.App{Engine: runner.Run, World: world{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
 	os.Exit(app.Main(os.Args[1:]))
 }
 
@@ -71,18 +71,4 @@ func findBrokerd(named string) (path string, args []string, err error) {
 	}
 	path, err = real.FindBrokerd(named)
 	return path, nil, err
-}
-
-func engine(s *scenarios.Scenario, o cli.Options) (*cli.Outcome, error) {
-	out, err := runner.Run(s, runner.Options{
-		Seed:        o.Seed,
-		TraceTo:     o.TraceTo,
-		Progress:    func(p runner.Progress) bool { return o.Progress(cli.Progress(p)) },
-		StopAtEvent: o.StopAtEvent,
-		MaxMemory:   o.MaxMemory,
-	})
-	if err != nil {
-		return nil, err
-	}
-	return &cli.Outcome{Result: out.Result, Files: out.Files, Checkpoints: out.Checkpoints}, nil
 }

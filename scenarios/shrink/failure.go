@@ -30,6 +30,7 @@ type Failure struct {
 var failingReasons = []reports.ReasonKind{
 	reports.GuaranteeViolated, reports.KafkaBehavior, reports.ThresholdMissed, reports.InvariantViolated, reports.RecordsLost,
 	reports.LossMispredicted, reports.MetadataLost, reports.InjectedDamage, reports.NoProgress, reports.BootstrapLost, reports.ProgramFailed,
+	reports.Crashed, reports.NotDeterministic, reports.NotReproduced,
 }
 
 // Failures lists why a run did not pass: its reasons in their order, then each violated invariant that they omit.
@@ -53,6 +54,8 @@ func Failures(r *reports.Result) (list []Failure) {
 		case reason.Kind == reports.InvariantViolated && len(r.Anomalies) > 0:
 			f.Subject, f.Text = r.Anomalies[0].Kind, f.Text+" ("+r.Anomalies[0].Text+")"
 			f.explain(r, reports.Symptom{Kind: reports.SymptomFinding, Name: f.Subject})
+		case reason.Kind == reports.Crashed:
+			f.Subject = Kind(reason.Text)
 		case reason.Kind == reports.RecordsLost:
 			if promised { // a different failure from a loss that the configuration permits
 				f.Subject = lin.ClaimNoLostAcks
@@ -61,7 +64,7 @@ func Failures(r *reports.Result) (list []Failure) {
 		}
 		list = append(list, f)
 	}
-	for _, text := range r.Reasons[min(len(r.TypedReasons), len(r.Reasons)):] { // such as a crash of the simulator
+	for _, text := range r.Reasons[min(len(r.TypedReasons), len(r.Reasons)):] { // of a result that no run has made
 		list = append(list, Failure{Signature: Signature{Subject: Kind(text)}, Text: text, Inconclusive: r.Verdict != reports.Fail})
 	}
 	for _, a := range r.Anomalies {

@@ -5,7 +5,6 @@ package campaign
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -140,7 +139,8 @@ func (o *Outcome) consider(t *hunt.Trial) error {
 func simulate(s *scenarios.Scenario, proceed func(events uint64) bool) (result *reports.Result, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			result, err = &reports.Result{Verdict: reports.Fail, Reasons: []string{fmt.Sprint("the simulator crashed: ", p)}}, nil
+			result, err = new(reports.Result), nil
+			runner.Amend(result, runner.Crash(p))
 		}
 	}()
 	out, err := runner.Run(s, runner.Options{Seed: uint64(s.Seed), Progress: func(p runner.Progress) bool { return proceed(p.Events) }})

@@ -1,6 +1,5 @@
-// Package cli owns simrun's command line: which runs to start and in which processes, what to
-// print, and the exit status. It never decides a verdict, except that two runs of one seed must
-// be identical.
+// Package cli owns simrun's command line: the flags, what to print, and the exit status. It decides no verdict, and
+// leaves the scheduling of simulations to the packages pool, verify and hunter.
 package cli
 
 import (
@@ -11,18 +10,10 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
-)
-
-// Exit statuses. Of several runs the worst counts: bad input, then failed, then
-// inconclusive. An interrupted program exits as shells expect.
-const (
-	exitPass         = 0
-	exitFail         = 1
-	exitInput        = 2
-	exitInconclusive = 3
-	exitSignal       = 128 // plus the number of the signal
 )
 
 // Progress is shown in place on a terminal and as lines elsewhere.
@@ -33,7 +24,7 @@ const (
 
 // App is the program with what it needs from outside.
 type App struct {
-	Engine Engine
+	Engine pool.Engine
 	// World carries a scenario out for --real; nil is a program that cannot.
 	World  World
 	Stdin  io.Reader
@@ -43,10 +34,11 @@ type App struct {
 	// is no terminal; 0 is ten seconds.
 	ProgressEvery time.Duration
 
-	color     bool // of stdout
-	status    int
-	stdoutErr error // the first failure to write to stdout
-	stop      *interrupt
+	color          bool // of stdout
+	status         int
+	detailedStatus bool
+	stdoutErr      error // the first failure to write to stdout
+	stop           *interrupt
 
 	scenarioFlags scenarioFlags
 	commandNames  []string // a mistyped one looks like a file
@@ -56,6 +48,8 @@ type App struct {
 func (a *App) Main(args []string) int {
 	a.color = isTerminal(a.Stdout) && os.Getenv("NO_COLOR") == ""
 	root := a.rootCommand()
+	root.PersistentFlags().BoolVar(&a.detailedStatus, detailedStatusFlag, false, detailedStatusHelp)
+	a.detailedStatus = wantsDetailedStatus(args)
 	root.SetArgs(args)
 	root.SetIn(a.Stdin)
 	root.SetOut(a.Stdout)
@@ -65,11 +59,11 @@ func (a *App) Main(args []string) int {
 		if a.stop != nil && a.stop.stopped() {
 			return a.stop.status()
 		}
-		return exitInput
+		return a.exitStatus(troubleOf(err), reports.Inconclusive)
 	}
 	if a.stdoutErr != nil {
 		a.complain(fmt.Errorf("print to stdout: %w", a.stdoutErr))
-		return exitInput
+		return a.exitStatus(ioError, reports.Inconclusive)
 	}
 	return a.status
 }

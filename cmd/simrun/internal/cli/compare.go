@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
@@ -72,7 +73,7 @@ func (a *App) compareReports(args []string, f *outputFlags) error {
 			if err != nil {
 				return err
 			}
-			text, _ := readBounded(filepath.Join(dir, fileScenario)) // the figures need no scenario
+			text, _ := readBounded(filepath.Join(dir, pool.FileScenario)) // the figures need no scenario
 			at := slices.IndexFunc(groups[first:], func(g *reportGroup) bool { return g.name == r.Scenario && g.real == r.Real && g.text == string(text) })
 			if at < 0 {
 				at, groups = len(groups)-first, append(groups, &reportGroup{&reports.Variant{Name: dir}, r.Scenario, string(text), r.Real, dir})
@@ -174,7 +175,7 @@ func comparisonOf(groups []*reportGroup) *reports.Comparison {
 func differingSettings(groups []*reportGroup) (paths []string, values []map[string]string) {
 	listed := map[string]bool{"name": true, "description": true, "seed": true, "runs": true} // not what is simulated
 	for _, g := range groups {
-		s, err := scenarios.Load([]byte(g.text), filepath.Join(g.firstDir, fileScenario))
+		s, err := scenarios.Load([]byte(g.text), filepath.Join(g.firstDir, pool.FileScenario))
 		if err != nil {
 			return nil, nil
 		}

@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/spf13/cobra"
 )
 
@@ -142,7 +144,7 @@ func (a *App) execSeed(ctx context.Context, one loaded, command []string, f *exe
 	if dir == "" {
 		return res, nil
 	}
-	return res, writeReport(dir, &job{Source: one.text}, &Outcome{Result: res})
+	return res, pool.WriteReport(dir, &pool.Job{Source: one.text}, &runner.Outcome{Result: res})
 }
 
 // execSeeds is the closing table of several runs. It counts by verdict and by what was found in the program.

@@ -37,3 +37,10 @@ func TestFullDisk(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// Goal: with --detailed-status a full disk is not taken for bad input, in this process or in a child.
+func TestFullDiskIsAnIOError(t *testing.T) {
+	good := scenarioFile(t, "good", "pass")
+	simrun(t, "--detailed-status", "--trace", "/dev/full", good).want(t, exitDetailedIO, "no space left on device")
+	simrun(t, "--detailed-status", good, scenarioFile(t, "full", "full disk")).want(t, exitDetailedIO, "no space left on device")
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/hunter"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/hunt"
@@ -129,13 +130,6 @@ type huntPlan struct {
 	KeptEvents int `json:"kept_events,omitempty"`
 }
 
-// huntLine is one line of a shard's journal.
-type huntLine struct {
-	hunt.Trial
-	// Elapsed is the real time that the shard had used, over all of its attempts.
-	Elapsed time.Duration `json:"elapsed"`
-}
-
 func (a *App) hunt(one loaded, f *huntFlags) error {
 	a.warnOfOverloads(one)
 	if err := pinTraces(one.scenario); err != nil {
@@ -145,7 +139,7 @@ func (a *App) hunt(one loaded, f *huntFlags) error {
 	if f.seed.given {
 		seed = f.seed.value
 	}
-	h, err := hunt.New(one.scenario, hunt.Options{Seed: seed, Budget: hunt.Budget(f.budget), Gap: f.gap, Verbs: f.faults}, a.result)
+	h, err := hunt.New(one.scenario, hunt.Options{Seed: seed, Budget: hunt.Budget(f.budget), Gap: f.gap, Verbs: f.faults}, a.Engine.Simulate)
 	if err != nil {
 		return fmt.Errorf("%s: %w", one.name, err)
 	}
@@ -159,21 +153,34 @@ func (a *App) hunt(one loaded, f *huntFlags) error {
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
-	d := newHuntDriver(a, h, f)
+	show := &huntProgress{app: a, flags: f, inPlace: isTerminal(a.Stderr), shown: time.Now()}
+	searches := hunter.New(h, hunter.Options{
+		Parallel: int(f.jobs), Runs: f.runs, Limit: f.limit, Shard: f.shard, Stopped: a.stop.stopped, Observer: show,
+	})
 	if f.shard.Count > 0 {
-		if err := d.openJournal(one, &plan); err != nil {
+		journal, err := openHuntShard(one, &plan, f)
+		if err != nil {
 			return err
 		}
-		defer func() { _ = d.journal.Close() }() // every line has been synced
+		defer func() { _ = journal.Close() }() // every line has been synced
+		earlier, err := searches.Resume(journal)
+		if err != nil {
+			return err
+		}
+		if earlier > 0 {
+			show.say("Resuming %s after %s.\n", shellQuote(journal.Path()), countOf(earlier, "run"))
+		}
 	}
-	d.say("Hunting in %s: %s, seed %s.\n", shellQuote(one.name), plan.Budget, reports.SeedText(seed))
-	if err := d.run(); err != nil {
+	show.say("Hunting in %s: %s, seed %s.\n", shellQuote(one.name), plan.Budget, reports.SeedText(seed))
+	report, err := searches.Run()
+	show.say("")
+	if err != nil {
 		return fmt.Errorf("%s: %w", one.name, err)
 	}
-	if d.journal == nil {
-		err = a.reportHunt(&plan, d.report, &f.outputFlags)
+	if f.shard.Count == 0 {
+		err = a.reportHunt(&plan, report, &f.outputFlags)
 	} else {
-		err = a.finishHuntShard(&plan, d)
+		err = a.reportHuntShard(newHuntSummary(&plan, report), show)
 	}
 	if a.stop.stopped() {
 		a.status = a.stop.status()
@@ -183,50 +190,26 @@ func (a *App) hunt(one loaded, f *huntFlags) error {
 
 func huntDirectory(file string) string { return bareName(file) + ".hunt" }
 
-// openJournal opens the shard's journal, and takes over what an earlier attempt has done.
-func (d *huntDriver) openJournal(one loaded, plan *huntPlan) error {
-	f := d.flags
+func openHuntShard(one loaded, plan *huntPlan, f *huntFlags) (*shard.Journal, error) {
 	encoded, err := json.Marshal(plan)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	d.journal, err = openShard(f.out, f.shard, shard.Header{
+	return openShard(f.out, f.shard, shard.Header{
 		Kind: kindHunt, Build: build.ID(), Scenarios: []shard.Scenario{{File: one.name, Text: string(one.text)}}, Plan: encoded,
 		Options: []string{
 			"--budget " + shellQuote(plan.Budget), "--faults " + strings.Join(plan.Faults, ","), "--gap " + f.gap.String(),
 			"--seed " + reports.SeedText(plan.Seed), fmt.Sprintf("--runs %d", f.runs),
 		},
 	})
-	if err != nil {
-		return err
-	}
-	elapsed := time.Duration(0)
-	for record, err := range shard.Records[huntLine](d.journal.Earlier) {
-		if err != nil {
-			return errors.Join(err, d.journal.Close())
-		}
-		d.report.Add(record.Data.Trial)
-		d.earlier[record.Unit] = append(d.earlier[record.Unit], record.Data.Trial)
-		elapsed = max(elapsed, record.Data.Elapsed)
-	}
-	if d.began = d.began.Add(-elapsed); d.report.Runs > 0 {
-		d.say("Resuming %s after %s.\n", shellQuote(d.journal.Path()), countOf(d.report.Runs, "run"))
-	}
-	return nil
 }
 
-// finishHuntShard writes no scenarios, because the shards of a hunt may share a directory.
-func (a *App) finishHuntShard(plan *huntPlan, d *huntDriver) error {
-	f := d.flags
-	if !a.stop.stopped() {
-		if err := d.journal.Finish(); err != nil {
-			return err
-		}
-	}
-	summary := newHuntSummary(plan, d.report)
+// reportHuntShard writes no scenarios, because the shards of a hunt may share a directory.
+func (a *App) reportHuntShard(summary *huntSummary, show *huntProgress) error {
+	f := show.flags
 	if a.status = summary.status(); f.runs > 0 && (f.shard.Index-1)*hunt.SearchRuns >= f.runs {
 		a.status = exitPass
-		d.say("This shard has nothing to do: a hunt is split into searches of %d runs.\n", hunt.SearchRuns)
+		show.say("This shard has nothing to do: a hunt is split into searches of %d runs.\n", hunt.SearchRuns)
 	}
 	if f.format == "json" {
 		return a.printHuntJSON(summary)
@@ -241,12 +224,9 @@ func (a *App) mergeHunt(set *shard.Set, f *outputFlags) error {
 	if err := json.Unmarshal(set.Header.Plan, &plan); err != nil {
 		return fmt.Errorf("read the header of the shards: %w", err)
 	}
-	report := hunt.NewReport()
-	for record, err := range shard.Records[huntLine](set) {
-		if err != nil {
-			return err
-		}
-		report.Add(record.Data.Trial)
+	report, err := hunter.Merge(set)
+	if err != nil {
+		return err
 	}
 	f.out = cmp.Or(f.out, huntDirectory(plan.File))
 	if err := probeDirectory(f.out); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/internal/importer"
 	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/internal/connect"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/spf13/cobra"
@@ -161,6 +162,6 @@ func (a *App) recordTraffic(ctx context.Context, client *connect.Client, cluster
 			a.warn("simrun: recording, %d of %d offsets read\n", done, total)
 		}
 	}
-	file := &replacement{path: r.File}
-	return file.finish(cluster.Record(ctx, client.Client, r, file))
+	file := &pool.Replacement{Path: r.File}
+	return file.Finish(cluster.Record(ctx, client.Client, r, file))
 }

@@ -6,7 +6,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
 )
@@ -27,11 +27,11 @@ func (a *App) validateCommand() *cobra.Command {
 				one, err := a.load(name)
 				if err != nil {
 					a.complain(err)
-					a.status = exitInput
+					a.status = a.exitStatus(badInput, reports.Inconclusive)
 					continue
 				}
 				a.warnOfOverloads(one)
-				if a.warnOfMemory(one, memory.DefaultLimit()); !quiet {
+				if a.warnOfMemory(one, 0); !quiet {
 					a.print("%s: valid\n  %s\n", name, costText(estimate.Of(one.scenario)))
 				}
 			}

@@ -16,12 +16,15 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -104,10 +107,10 @@ func (toyVisit) End(number int) error {
 
 // toyEngine runs 100 events, 10 ms of virtual time apart. The scenario's
 // description tells it what else to do.
-func toyEngine(s *scenarios.Scenario, o Options) (*Outcome, error) {
+func toyEngine(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
 	const events, between = 100, 10 * time.Millisecond
 	behaviour := s.Description
-	out := &Outcome{Files: map[string][]byte{"window.html": []byte("a picture")}}
+	out := &runner.Outcome{Files: map[string][]byte{"window.html": []byte("a picture")}}
 	r := &reports.Result{Scenario: s.Name, Seed: o.Seed, Verdict: reports.Pass}
 	out.Result = r
 	hash := o.Seed
@@ -141,8 +144,9 @@ func toyEngine(s *scenarios.Scenario, o Options) (*Outcome, error) {
 			out.Checkpoints = append(out.Checkpoints, sim.Checkpoint{Events: event, Time: clock.Instant(at + scenarios.WarmUp), Hash: hash})
 		}
 		r.Events, r.VirtualSeconds = event, at.Seconds()
-		if !o.Progress(Progress{Events: event, Virtual: at, Total: events * between, Acked: int64(event)}) && behaviour != "deaf" {
-			r.Partial, r.Verdict, r.Reasons = true, reports.Inconclusive, []string{"interrupted"}
+		if !o.Progress(runner.Progress{Events: event, Virtual: at, Total: events * between, Acked: int64(event)}) && behaviour != "deaf" {
+			r.Partial = true
+			runner.Amend(r, pool.Doubt(reports.Interrupted, "interrupted"))
 			break
 		}
 	}
@@ -160,14 +164,35 @@ func behave(behaviour string, seed uint64, r *reports.Result) error {
 		r.Verdict, r.Reasons = reports.Inconclusive, []string{"undecided"}
 	case "cannot be built":
 		return errors.New("too many brokers")
+	case "full disk":
+		return &os.PathError{Op: "write", Path: "spill", Err: syscall.ENOSPC}
 	case "crash":
 		panic("the high watermark fell from 7 to 3")
 	case "killed":
 		os.Exit(137)
+	case "second process dies", "fails and the second process dies", "first process dies and the second fails", "second process stops early":
+		differInProcesses(behaviour, r)
 	case "judged by threads":
 		r.ProduceRetries = int64(runtime.GOMAXPROCS(0))
 	}
 	return nil
+}
+
+// differInProcesses tells the two processes of --verify apart by their number of threads.
+func differInProcesses(behaviour string, r *reports.Result) {
+	process := "second process "
+	if runtime.GOMAXPROCS(0) == 1 {
+		process = "first process "
+	}
+	switch {
+	case strings.Contains(behaviour, process+"dies"):
+		os.Exit(137)
+	case strings.Contains(behaviour, process+"stops early"):
+		r.Partial = true
+		runner.Amend(r, pool.Doubt(reports.MemoryLimit, "too large"))
+	case strings.Contains(behaviour, "fails"):
+		runner.Amend(r, runner.Amendment{Failures: []reports.Reason{{Kind: reports.RecordsLost, Text: "lost"}}})
+	}
 }
 
 // scenarioFile writes a scenario with this behaviour and returns its path.

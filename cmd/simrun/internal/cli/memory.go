@@ -1,14 +1,13 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/units"
 	"github.com/spf13/pflag"
@@ -45,25 +44,9 @@ func (m *memoryFlag) Set(text string) error {
 	return nil
 }
 
-// each is the limit of one run, when a number of processes simulate at a time.
-func (m memoryFlag) each(processes int) int64 {
-	return cmp.Or(int64(m), memory.DefaultLimit()/int64(max(1, processes)))
-}
-
-// limitMemory gives each job its limit.
-func (f *runFlags) limitMemory(jobs []job) {
-	processes := len(jobs)
-	if f.verify {
-		processes *= 2
-	}
-	limit := f.maxMemory.each(min(processes, int(f.jobs)))
-	for i := range jobs {
-		jobs[i].MaxMemory = limit
-	}
-}
-
-// warnOfMemory says before a run that it will probably be stopped at a limit; 0 is none.
-func (a *App) warnOfMemory(one loaded, limit int64) {
+// warnOfMemory says before a run that it will probably be stopped at its limit.
+func (a *App) warnOfMemory(one loaded, flag memoryFlag) {
+	limit := (&pool.Pool{MaxMemory: int64(flag)}).MemoryEach(1)
 	cost := estimate.Of(one.scenario)
 	if limit == 0 || cost.Memory <= limit {
 		return

@@ -15,9 +15,6 @@ func TestMemoryFlag(t *testing.T) {
 			t.Errorf("%q is %d bytes, want %d: %v", text, m, want, err)
 		}
 	}
-	if one, each := memoryFlag(0).each(1), memoryFlag(0).each(4); one == 0 || each != one/4 || memoryFlag(1e9).each(4) != 1e9 {
-		t.Errorf("the default is %d bytes for one run and %d for each of four", one, each)
-	}
 }
 
 // Goal: a scenario that no machine can hold gets a warning that names the cause.

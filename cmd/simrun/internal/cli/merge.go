@@ -8,8 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/spf13/cobra"
 )
 
@@ -52,7 +54,7 @@ func (a *App) merge(paths []string, f *outputFlags) error {
 	}
 	switch set.Header.Kind {
 	case kindRuns:
-		jobs := make([]job, set.Header.Units)
+		jobs := make([]pool.Job, set.Header.Units)
 		return a.mergeJobs(set, jobs, f, a.newPrinter(f, jobs))
 	case kindSweep:
 		return a.mergeSweep(set, f)
@@ -76,42 +78,48 @@ func (a *App) mergeSweep(set *shard.Set, f *outputFlags) error {
 		slices.ContainsFunc(plan.Variants, func(values []string) bool { return len(values) != len(plan.Paths) }) {
 		return errors.New("the first line of the shards does not list the variants of the sweep; run the shards again")
 	}
-	jobs := make([]job, set.Header.Units)
+	jobs := make([]pool.Job, set.Header.Units)
 	return a.mergeJobs(set, jobs, f, a.newSweepTable(&plan, f, jobs))
 }
 
 // mergeJobs fills in each job from its record and passes its outcome to the sink, as runJobs does.
-func (a *App) mergeJobs(set *shard.Set, jobs []job, f *outputFlags, results sink) error {
+func (a *App) mergeJobs(set *shard.Set, jobs []pool.Job, f *outputFlags, results sink) error {
 	progress := a.mergeProgress("merging run", f)
 	rebuilt := 0
 	for unit := range jobs {
 		progress(unit, len(jobs))
-		record, _, err := shard.Last[runRecord](set, unit) // Read has found every unit
+		record, _, err := shard.Last[pool.Record](set, unit) // Read has found every unit
 		if err != nil {
 			return err
 		}
 		run, j := &record.Data, &jobs[unit]
-		if !run.isValid(len(set.Header.Scenarios)) {
+		if !run.IsValid(len(set.Header.Scenarios)) {
 			return fmt.Errorf("the record of unit %d in %s is damaged; delete the file of its shard and run that again", unit, record.Dir)
 		}
-		done := run.finished()
-		j.scenario = run.Scenario
+		done := run.Finished()
+		j.Name = set.Header.Scenarios[run.Scenario].File // for a record that does not name its job
+		if run.Job != nil {
+			*j = *run.Job
+		}
+		j.Scenario = run.Scenario
 		from := filepath.Join(record.Dir, filepath.FromSlash(run.Report))
 		_, absent := os.Stat(filepath.Join(from, reports.FileResult))
 		if f.out != "" {
-			j.out = filepath.Join(f.out, filepath.FromSlash(run.Report))
+			j.Out = filepath.Join(f.out, filepath.FromSlash(run.Report))
 		} else if absent == nil {
-			j.out = from
+			j.Out = from
 		}
 		switch {
-		case f.out == "" || run.Result == nil || absent != nil && run.Retry:
+		case f.out == "" || run.Result == nil:
+		case absent != nil && run.Retry:
+			done.StandIn = true
 		case absent == nil:
-			err = copyReport(from, j.out)
+			err = copyReport(from, j.Out)
 		default:
 			rebuilt++
-			err = writeReport(j.out, &job{Source: []byte(set.Header.Scenarios[run.Scenario].Text)}, &Outcome{Result: run.Result})
+			err = pool.WriteReport(j.Out, &pool.Job{Source: []byte(set.Header.Scenarios[run.Scenario].Text)}, &runner.Outcome{Result: run.Result})
 		}
-		done.err = errors.Join(done.err, err)
+		done.Err = errors.Join(done.Err, err)
 		results.add(unit, done)
 	}
 	if rebuilt > 0 {
@@ -119,16 +127,6 @@ func (a *App) mergeJobs(set *shard.Set, jobs []job, f *outputFlags, results sink
 	}
 	a.status = results.close(0)
 	return nil
-}
-
-func (r *runRecord) isValid(scenarios int) bool {
-	if r.Scenario < 0 || r.Scenario >= scenarios || !filepath.IsLocal(filepath.FromSlash(r.Report)) {
-		return false
-	}
-	if r.Result == nil {
-		return r.Error != ""
-	}
-	return slices.Contains([]reports.Verdict{reports.Pass, reports.Fail, reports.Inconclusive}, r.Result.Verdict)
 }
 
 // copyReport copies result.json last, because it marks a report as complete.

@@ -4,49 +4,34 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 
-	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 )
-
-// fileScenario is the copy of the scenario in a report's directory, from which
-// replay repeats the run even if the original has changed since.
-const fileScenario = "scenario.yaml"
-
-// writeReport puts everything about a run into a directory.
-func writeReport(dir string, j *job, out *Outcome) error {
-	files := map[string][]byte{fileScenario: j.Source}
-	maps.Copy(files, out.Files)
-	if err := reports.Write(dir, out.Result, files); err != nil {
-		return err
-	}
-	return copyTraces(j, filepath.Join(dir, fileScenario))
-}
 
 // placeReports gives each job its directory: the one that was named or, of
 // several runs, one for each below it.
-func placeReports(jobs []job, dir string) error {
+func placeReports(jobs []pool.Job, dir string) error {
 	if dir == "" {
 		return nil
 	}
 	if len(jobs) == 1 {
-		jobs[0].out = dir
+		jobs[0].Out = dir
 		return nil
 	}
 	taken := map[string]string{}
 	for i := range jobs {
 		j := &jobs[i]
-		name := fmt.Sprintf("%s-%d", j.name, j.Seed)
+		name := fmt.Sprintf("%s-%d", j.Name, j.Seed)
 		if other, twice := taken[name]; twice {
 			return fmt.Errorf("%s and %s would both be written to %s; give them different names, or run them with different directories for --out",
 				other, j.File, filepath.Join(dir, name))
 		}
 		taken[name] = j.File
-		j.out = filepath.Join(dir, name)
+		j.Out = filepath.Join(dir, name)
 	}
 	return nil
 }
@@ -110,5 +95,5 @@ func explain(what, path, flag string, err error) error {
 		}
 	}
 	reason, _, _ := strings.Cut(err.Error(), "\n")
-	return fmt.Errorf("cannot %s %s: %s (%s)", what, path, reason, cure)
+	return &pool.Failure{Text: fmt.Sprintf("cannot %s %s: %s (%s)", what, path, reason, cure), IO: pool.IsIOError(err)}
 }

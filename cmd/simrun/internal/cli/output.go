@@ -1,17 +1,20 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // sink receives the outcomes of jobs, in order.
 type sink interface {
-	add(index int, f finished)
+	add(index int, f pool.Finished)
 	// close returns the exit status. left is the number of jobs that never started.
 	close(left int) int
 }
@@ -20,51 +23,66 @@ type sink interface {
 type tally struct {
 	app     *App
 	flags   *outputFlags
-	jobs    []job
+	jobs    []pool.Job
 	results int
-	errors  int // jobs without a result, and files that could not be written
+	trouble trouble
 	ended   int // so many jobs completed before the first that was interrupted
 	junit   []*reports.Result
 }
 
-func (t *tally) count(index int, f finished) {
-	if t.ended == index && (f.result == nil || !f.result.Partial) {
+func (t *tally) count(index int, f pool.Finished) {
+	if t.ended == index && (f.Result == nil || !f.Result.Partial) {
 		t.ended++
 	}
-	if f.result != nil {
+	if f.Result != nil {
 		t.results++
 	}
-	t.report(f.err)
+	if f.CutShort() {
+		t.trouble = max(t.trouble, runCutShort)
+	}
+	t.report(f.Err)
 }
 
 // report prints an error, if there is one, and makes it count in the exit status.
 func (t *tally) report(err error) {
 	if err != nil {
-		t.errors++
+		t.trouble = max(t.trouble, troubleOf(err))
 		t.app.complain(err)
 	}
 }
 
-// keepForJUnit keeps a run without its bulky parts.
-func (t *tally) keepForJUnit(r *reports.Result, suite string) {
-	small := *r
-	small.Scenario, small.Series, small.Timeline, small.Histograms = suite, nil, nil, nil
+// keepForJUnit keeps a run without its bulky parts. A job that ended with an error is an error there too.
+// If suite is "", it is the scenario's name.
+func (t *tally) keepForJUnit(j *pool.Job, f pool.Finished, suite string) {
+	small := j.StandIn(runner.Amendment{})
+	if f.Result != nil {
+		*small = *f.Result
+	}
+	if f.Err != nil {
+		runner.Amend(small, pool.Doubt(reports.RunErrored, f.Err.Error()))
+	}
+	small.Scenario = cmp.Or(suite, small.Scenario)
+	small.Series, small.Timeline, small.Histograms = nil, nil, nil
 	small.Unavailability, small.PartitionLatency, small.Nodes = nil, nil, nil
-	t.junit = append(t.junit, &small)
+	t.junit = append(t.junit, small)
 }
 
-// finish writes the JUnit file and returns the exit status.
-func (t *tally) finish(verdict reports.Verdict) int {
+// finish writes the JUnit file and returns the exit status. left is the number of jobs that never started.
+func (t *tally) finish(verdict reports.Verdict, left int) int {
+	if len(t.junit) > 0 && left > 0 {
+		why := pool.Doubt(reports.Interrupted, fmt.Sprintf("interrupted: this run and the %d after it did not start", left-1))
+		t.junit = append(t.junit, t.jobs[len(t.jobs)-left].StandIn(why))
+	}
 	if len(t.junit) > 0 {
 		t.report(t.writeJUnit())
 	}
-	switch {
-	case t.ended < len(t.jobs) && t.app.stop != nil && t.app.stop.stopped():
+	if t.ended < len(t.jobs) && t.app.stop != nil && t.app.stop.stopped() {
 		return t.app.stop.status()
-	case t.errors > 0 || t.results == 0:
-		return exitInput
 	}
-	return statusOf(verdict)
+	if t.results == 0 && t.trouble < ioError {
+		t.trouble = badInput
+	}
+	return t.app.exitStatus(t.trouble, verdict)
 }
 
 // printer prints each result as it arrives, and a summary of several.
@@ -75,23 +93,24 @@ type printer struct {
 	ofShard bool
 }
 
-func (a *App) newPrinter(f *outputFlags, jobs []job) *printer {
+func (a *App) newPrinter(f *outputFlags, jobs []pool.Job) *printer {
 	return &printer{tally: tally{app: a, flags: f, jobs: jobs}}
 }
 
-func (p *printer) add(i int, f finished) {
-	if r := f.result; r != nil {
+func (p *printer) add(i int, f pool.Finished) {
+	if r := f.Result; r != nil {
 		p.summary.Add(r)
-		f.err = errors.Join(f.err, p.print(&p.jobs[i], f))
-		if len(p.jobs) > 1 && p.flags.out != "" && !p.ofShard {
-			p.keepForJUnit(r, r.Scenario)
-		}
+		f.Err = errors.Join(f.Err, p.print(&p.jobs[i], f))
+	}
+	// The report of a single run has its own JUnit file.
+	if p.flags.out != "" && !p.ofShard && (len(p.jobs) > 1 || f.Result == nil || f.StandIn) {
+		p.keepForJUnit(&p.jobs[i], f, "")
 	}
 	p.count(i, f)
 }
 
-func (p *printer) print(j *job, f finished) error {
-	r, text := f.result, ""
+func (p *printer) print(j *pool.Job, f pool.Finished) error {
+	r, text := f.Result, ""
 	switch {
 	case p.flags.format == "json":
 		line, err := reports.JSONLine(r)
@@ -105,19 +124,19 @@ func (p *printer) print(j *job, f finished) error {
 	default:
 		text = reports.Text(r, p.app.color) + p.reportHint(j, f)
 	}
-	if f.note != "" {
-		text += f.note + "\n"
+	if f.Note != "" {
+		text += f.Note + "\n"
 	}
 	p.app.print("%s", text)
 	return nil
 }
 
 // reportHint says where the report is, or how to get it.
-func (p *printer) reportHint(j *job, f finished) string {
+func (p *printer) reportHint(j *pool.Job, f pool.Finished) string {
 	switch {
-	case j.out != "" && f.err == nil:
-		return fmt.Sprintf("\nReport         %s\n", j.out)
-	case j.out == "" && f.result.Verdict != reports.Pass:
+	case j.Out != "" && f.Err == nil && !f.StandIn:
+		return fmt.Sprintf("\nReport         %s\n", j.Out)
+	case j.Out == "" && f.Result.Verdict != reports.Pass:
 		return "\nAdd --out DIR to the command above for the full report.\n"
 	}
 	return ""
@@ -130,7 +149,7 @@ func (p *printer) close(left int) int {
 	if left > 0 && !p.ofShard {
 		p.app.warn("simrun: interrupted: %d of %d runs did not start%s\n", left, len(p.jobs), p.continueHint())
 	}
-	return p.finish(p.summary.Verdict())
+	return p.finish(p.summary.Verdict(), left)
 }
 
 // continueHint names the command that runs what an interrupt has left, if there is one.
@@ -141,17 +160,6 @@ func (p *printer) continueHint() string {
 		return ""
 	}
 	return fmt.Sprintf("; continue with: %s --runs %d", first.Replay, len(left))
-}
-
-// statusOf is the exit status of a verdict.
-func statusOf(v reports.Verdict) int {
-	switch v {
-	case reports.Pass:
-		return exitPass
-	case reports.Fail:
-		return exitFail
-	}
-	return exitInconclusive
 }
 
 // writeJUnit writes one file for all runs, which is what CI servers want. It removes the report

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -19,11 +20,11 @@ type display struct {
 	every   time.Duration
 	last    time.Time
 	shown   bool // there is a line to be written over
-	jobs    []job
+	jobs    []pool.Job
 	first   int // the first job that goes on
 }
 
-func (a *App) newDisplay(f *outputFlags, jobs []job) *display {
+func (a *App) newDisplay(f *outputFlags, jobs []pool.Job) *display {
 	d := &display{jobs: jobs, every: progressLines, last: time.Now()}
 	if f.quiet || f.format == "json" {
 		return d
@@ -37,27 +38,25 @@ func (a *App) newDisplay(f *outputFlags, jobs []job) *display {
 	return d
 }
 
-// watch returns the function that shows the progress of a job.
-func (d *display) watch(index int) func(childProgress) {
-	return func(p childProgress) {
-		d.mutex.Lock()
-		defer d.mutex.Unlock()
-		now := time.Now()
-		if d.w == nil || index != d.first || now.Sub(d.last) < d.every {
-			return
-		}
-		d.last = now
-		line := reports.Progress(reports.ProgressState{
-			Scenario: d.jobs[index].name, Seed: d.jobs[index].Seed, Run: index + 1, Runs: len(d.jobs), Events: p.Events,
-			VirtualSeconds: p.Virtual.Seconds(), TotalSeconds: p.Total.Seconds(), CPUSeconds: p.CPUSeconds, Acked: p.Acked,
-		})
-		if d.inPlace {
-			_, _ = fmt.Fprintf(d.w, "\r%s\x1b[K", line) // as warn
-			d.shown = true
-			return
-		}
-		_, _ = fmt.Fprintln(d.w, line)
+// progress shows the progress of a job.
+func (d *display) progress(index int, p pool.Progress) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	now := time.Now()
+	if d.w == nil || index != d.first || now.Sub(d.last) < d.every {
+		return
 	}
+	d.last = now
+	line := reports.Progress(reports.ProgressState{
+		Scenario: d.jobs[index].Name, Seed: d.jobs[index].Seed, Run: index + 1, Runs: len(d.jobs), Events: p.Events,
+		VirtualSeconds: p.Virtual.Seconds(), TotalSeconds: p.Total.Seconds(), CPUSeconds: p.CPUSeconds, Acked: p.Acked,
+	})
+	if d.inPlace {
+		_, _ = fmt.Fprintf(d.w, "\r%s\x1b[K", line) // as warn
+		d.shown = true
+		return
+	}
+	_, _ = fmt.Fprintln(d.w, line)
 }
 
 // clear removes the line, so that something else can be printed.

@@ -7,8 +7,10 @@ import (
 	"path/filepath"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // runReal carries each scenario out twice, simulated and on real processes, and
@@ -77,7 +79,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	o := a.worldOptions(one, f)
 	o.Seed = seed
 	o.Progress("simulating")
-	simulated, err := a.engage(short, Options{Seed: seed, Progress: func(Progress) bool { return !a.stop.stopped() }})
+	simulated, err := a.Engine.Run(short, runner.Options{Seed: seed, Progress: func(runner.Progress) bool { return !a.stop.stopped() }})
 	if err != nil {
 		return err
 	}
@@ -106,23 +108,23 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	if note != "" {
 		text = scenarios.Marshal(short) // what both worlds have run
 	}
-	return a.writeWorlds(&job{File: one.name, Source: text, Seed: seed, name: short.Name}, simulated, real, note, f)
+	return a.writeWorlds(&pool.Job{File: one.name, Source: text, Seed: seed, Name: short.Name}, simulated, real, note, f)
 }
 
 // writeWorlds leaves a report of each world, and both side by side.
-func (a *App) writeWorlds(j *job, simulated *Outcome, real *reports.Result, note string, f *runFlags) error {
-	dir := filepath.Join(f.out, j.name+"-simulated")
+func (a *App) writeWorlds(j *pool.Job, simulated *runner.Outcome, real *reports.Result, note string, f *runFlags) error {
+	dir := filepath.Join(f.out, j.Name+"-simulated")
 	simulated.Result.File, simulated.Result.Replay = j.File, "simrun replay "+shellQuote(dir)
-	if err := writeReport(dir, j, simulated); err != nil {
+	if err := pool.WriteReport(dir, j, simulated); err != nil {
 		return err
 	}
 	worlds := map[string][]byte{fileWorlds: []byte(reports.Worlds(simulated.Result, real, note, false))}
-	dir = filepath.Join(f.out, j.name+"-real")
-	if err := writeReport(dir, j, &Outcome{Result: real, Files: worlds}); err != nil {
+	dir = filepath.Join(f.out, j.Name+"-real")
+	if err := pool.WriteReport(dir, j, &runner.Outcome{Result: real, Files: worlds}); err != nil {
 		return err
 	}
 	if f.format != "json" {
-		a.print("\nReports        %s\n", filepath.Join(f.out, j.name+"-{simulated,real}"))
+		a.print("\nReports        %s\n", filepath.Join(f.out, j.Name+"-{simulated,real}"))
 	}
 	return nil
 }

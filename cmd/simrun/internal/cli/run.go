@@ -3,9 +3,11 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"runtime"
+
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/verify"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/spf13/cobra"
 )
 
 // run is the command without a subcommand. It checks all input before the first run starts.
@@ -25,7 +27,7 @@ func (a *App) run(files []string, f *runFlags) error {
 		return errors.New("--brokerd needs --real")
 	}
 	for _, one := range all {
-		a.warnOfMemory(one, f.maxMemory.each(1))
+		a.warnOfMemory(one, f.maxMemory)
 	}
 	jobs, err := jobsOf(all, f)
 	if err != nil {
@@ -63,74 +65,61 @@ func (f *runFlags) checkConflicts(runs int) error {
 
 // runJobs runs the jobs, passes their results to the sink in order and sets the exit status.
 // journal is nil unless the jobs are a shard.
-func (a *App) runJobs(jobs []job, f *runFlags, results sink, journal *runJournal) error {
+func (a *App) runJobs(jobs []pool.Job, f *runFlags, results sink, journal *pool.Journal) error {
+	if len(jobs) == 1 && !f.verify && journal == nil {
+		return a.runOne(jobs, f, results, nil)
+	}
 	if err := probeDirectory(f.out); err != nil {
 		return err
 	}
-	f.limitMemory(jobs)
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	show := a.newDisplay(&f.outputFlags, jobs)
-	each := func(i int, done finished) {
+	batch := pool.Batch{Jobs: jobs, Journal: journal, Progress: show.progress, Each: func(i int, done pool.Finished) {
 		show.ended(i)
 		results.add(i, done)
-	}
-	if len(jobs) == 1 && !f.verify && journal == nil {
-		record, err := startRecording(&f.outputFlags)
-		if err != nil {
-			return err
-		}
-		each(0, a.runHere(&jobs[0], record, show.watch(0)))
-		a.status = results.close(0)
-		return nil
-	}
-	parallel := int(f.jobs)
-	one := func(i int) finished { return a.runInChild(&jobs[i], procsEach(parallel, len(jobs)), show.watch(i)) }
+	}}
+	p := a.newPool(f)
 	if f.verify {
-		// A pair takes two processes at a time, unless only one is allowed.
-		pair := parallel > 1
-		if pair {
-			parallel /= 2
-		}
-		one = func(i int) finished { return a.runTwice(&jobs[i], pair, show.watch(i)) }
+		verify.Twice(p, &batch)
 	}
-	if journal != nil {
-		one = journal.wrap(one)
-	}
-	a.status = results.close(a.inOrder(jobs, parallel, one, each))
+	a.status = results.close(p.Run(batch))
 	return nil
 }
 
-// procsEach divides the processors among child processes, unless the user has set GOMAXPROCS.
-// A run has one thread; more only help its garbage collector.
-func procsEach(parallel, jobs int) int {
-	if os.Getenv("GOMAXPROCS") != "" {
-		return 0
+// runOne runs a single job in this process, where it can be traced and profiled. check may be nil.
+func (a *App) runOne(jobs []pool.Job, f *runFlags, results sink, check func(*reports.Result) (note string)) error {
+	if err := probeDirectory(f.out); err != nil {
+		return err
 	}
-	return max(1, runtime.NumCPU()/min(parallel, jobs))
+	a.stop = watchInterrupt(a.Stderr)
+	defer a.stop.close()
+	record, err := startRecording(&f.outputFlags)
+	if err != nil {
+		return err
+	}
+	show := a.newDisplay(&f.outputFlags, jobs)
+	watcher := pool.Watcher{Progress: func(p pool.Progress) { show.progress(0, p) }, Check: check}
+	if record.trace != nil { // a nil *bufio.Writer would not be a nil Writer
+		watcher.TraceTo = record.trace
+	}
+	done := a.newPool(f).RunHere(a.Engine, &jobs[0], watcher)
+	done.Err = errors.Join(done.Err, record.finish())
+	show.ended(0)
+	results.add(0, done)
+	a.status = results.close(0)
+	return nil
 }
 
-// runHere runs a job in this process.
-func (a *App) runHere(j *job, record *recording, progress func(childProgress)) finished {
-	var traceTo io.Writer // a nil *bufio.Writer would not be a nil Writer
-	if record.trace != nil {
-		traceTo = record.trace
+func (a *App) newPool(f *runFlags) *pool.Pool {
+	return &pool.Pool{Processes: int(f.jobs), MaxMemory: int64(f.maxMemory), Stop: a.stop.first, Stderr: a.Stderr}
+}
+
+func (a *App) childCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    pool.ChildCommand,
+		Hidden: true,
+		Args:   cobra.NoArgs,
+		RunE:   func(*cobra.Command, []string) error { return pool.Serve(a.Engine, a.Stdin, a.Stdout, a.Stderr) },
 	}
-	out, err := a.execute(j, watcher{
-		stopped:  a.stop.stopped,
-		progress: func(p Progress) { progress(childProgress{p, cpuSeconds()}) },
-		traceTo:  traceTo,
-	})
-	err = errors.Join(err, record.finish())
-	if out == nil {
-		return finished{err: err}
-	}
-	note := ""
-	if j.check != nil {
-		note = j.check(out.Result)
-	}
-	if j.out != "" {
-		err = errors.Join(err, writeReport(j.out, j, out))
-	}
-	return finished{result: out.Result, note: note, err: err}
 }

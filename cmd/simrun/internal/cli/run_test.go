@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -223,7 +224,7 @@ func TestReportsOfBothWorlds(t *testing.T) {
 		if res.Real != (dir == real) || res.File != file || res.Replay == "" {
 			t.Errorf("%s: %+v", dir, res)
 		}
-		s := scenariotest.Open(t, filepath.Join(dir, fileScenario))
+		s := scenariotest.Open(t, filepath.Join(dir, pool.FileScenario))
 		if before := scenariotest.Open(t, file).Duration; s.Duration != before/2 {
 			t.Errorf("%s: a scenario of %v; it was half of %v", dir, s.Duration, before)
 		}
@@ -260,7 +261,7 @@ func TestReplay(t *testing.T) {
 	}
 	simrun(t, "replay", dir).want(t, exitPass, "Replayed: identical to the report")
 
-	path := filepath.Join(dir, fileScenario)
+	path := filepath.Join(dir, pool.FileScenario)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -6,37 +6,18 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
-// The kinds of shard whose units are jobs, and whose records are runRecords.
+// The kinds of shard whose units are jobs, and whose records are pool.Records.
 const (
 	kindRuns  = "runs"
 	kindSweep = "sweep"
 )
-
-// runRecord is the outcome of one job in a shard's journal.
-type runRecord struct {
-	Scenario int    `json:"scenario"` // index in the header
-	Report   string `json:"report"`   // directory, relative to the journal
-	// Retry is set if the machine may be at fault, so that a resumed shard runs the job again.
-	Retry  bool            `json:"retry,omitempty"`
-	Error  string          `json:"error,omitempty"`
-	Note   string          `json:"note,omitempty"`
-	Result *reports.Result `json:"result,omitempty"`
-}
-
-func (r *runRecord) finished() finished {
-	f := finished{result: r.Result, note: r.Note}
-	if r.Error != "" {
-		f.err = errors.New(r.Error)
-	}
-	return f
-}
 
 func shardHeader(kind string, all []loaded, f *runFlags, jobs int) shard.Header {
 	h := shard.Header{Kind: kind, Build: build.ID(), Units: jobs}
@@ -68,75 +49,32 @@ func openShard(out string, spec shard.Spec, header shard.Header) (*shard.Journal
 
 // runShard runs this shard's share of the jobs, except those that its journal already has.
 // The exit status covers all of the shard's runs.
-func (a *App) runShard(all []job, header shard.Header, f *runFlags) error {
+func (a *App) runShard(all []pool.Job, header shard.Header, f *runFlags) error {
 	file, err := openShard(f.out, f.shard, header)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = file.Close() }() // every line was synced
-	journal := &runJournal{app: a, file: file, out: f.out}
-	for unit := range all {
-		if f.shard.Owns(unit) {
-			journal.jobs, journal.units = append(journal.jobs, all[unit]), append(journal.units, unit)
-		}
-	}
+	journal := pool.NewJournal(file, f.shard, all)
 	if file.Earlier.Len() > 0 && !f.quiet {
 		a.warn("simrun: resuming shard %s from %s\n", &f.shard, file.Path())
 	}
-	if len(journal.jobs) > 0 {
-		results := a.newPrinter(&f.outputFlags, journal.jobs)
+	if len(journal.Jobs) > 0 {
+		results := a.newPrinter(&f.outputFlags, journal.Jobs)
 		results.ofShard = true
-		if err := a.runJobs(journal.jobs, f, results, journal); err != nil {
+		if err := a.runJobs(journal.Jobs, f, results, journal); err != nil {
 			return err
 		}
 	}
-	if done := int(journal.recorded.Load()); done < len(journal.jobs) {
-		a.warn("simrun: shard %s has finished %d of its %d runs; run the same command again to resume it\n", &f.shard, done, len(journal.jobs))
+	if done := journal.Recorded(); done < len(journal.Jobs) {
+		a.warn("simrun: shard %s has finished %d of its %d runs; run the same command again to resume it\n", &f.shard, done, len(journal.Jobs))
 		return nil
 	}
 	if err := file.Finish(); err != nil {
 		return explain("write", file.Path(), "--out", err)
 	}
 	if f.format != "json" {
-		a.print("\nShard %s is complete, with %d of the %d runs. Join all shards with: simrun merge %s\n", &f.shard, len(journal.jobs), len(all), shellQuote(f.out))
+		a.print("\nShard %s is complete, with %d of the %d runs. Join all shards with: simrun merge %s\n", &f.shard, len(journal.Jobs), len(all), shellQuote(f.out))
 	}
 	return nil
-}
-
-// runJournal records the jobs of a shard.
-type runJournal struct {
-	app      *App
-	file     *shard.Journal
-	out      string
-	jobs     []job
-	units    []int // of the jobs
-	recorded atomic.Int64
-}
-
-// wrap returns a function that takes a job's outcome from the journal, or else runs the job and
-// records it at once: a job that ends before an earlier one must survive a kill too.
-func (r *runJournal) wrap(run func(index int) finished) func(index int) finished {
-	return func(index int) finished {
-		j, unit := &r.jobs[index], r.units[index]
-		if earlier, found, err := shard.Last[runRecord](r.file.Earlier, unit); err == nil && found && !earlier.Data.Retry {
-			r.recorded.Add(1)
-			return earlier.Data.finished()
-		}
-		f := run(index)
-		incomplete := f.err != nil || f.lost || f.result.Partial
-		if incomplete && r.app.stop.stopped() {
-			return f
-		}
-		report, _ := filepath.Rel(r.out, j.out) // j.out was joined to r.out
-		record := runRecord{Scenario: j.scenario, Report: filepath.ToSlash(report), Retry: incomplete, Note: f.note, Result: f.result}
-		if f.err != nil {
-			record.Error = f.err.Error()
-		}
-		if err := shard.Append(r.file, unit, record); err != nil {
-			f.err = errors.Join(f.err, explain("write", r.file.Path(), "--out", err))
-			return f
-		}
-		r.recorded.Add(1)
-		return f
-	}
 }

@@ -131,23 +131,11 @@ func (a *App) smallest(s *scenarios.Scenario, failure shrink.Failure, quiet bool
 
 // failures runs a scenario and returns why it does not pass; none if it does.
 func (a *App) failures(s *scenarios.Scenario) ([]shrink.Failure, error) {
-	result, err := a.result(s, func(uint64) bool { return !a.stop.stopped() })
+	result, err := a.Engine.Simulate(s, func(uint64) bool { return !a.stop.stopped() })
 	if err != nil {
 		return nil, err
 	}
 	return shrink.Failures(result), nil
-}
-
-// result runs a scenario with its own seed for as long as proceed returns true. A crash is a failed run.
-func (a *App) result(s *scenarios.Scenario, proceed func(events uint64) bool) (*reports.Result, error) {
-	out, err := a.engage(s, Options{Seed: uint64(s.Seed), Progress: func(p Progress) bool { return proceed(p.Events) }})
-	if c, ok := err.(*crash); ok {
-		return &reports.Result{Verdict: reports.Fail, Reasons: []string{c.Error()}}, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return out.Result, nil
 }
 
 // describeFailure is the reason and its cause, one line each. The cause is indented.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
@@ -83,12 +84,12 @@ func (a *App) sweep(file string, axes varyFlag, f *runFlags) error {
 		return err
 	}
 	// Seed by seed, so that an interrupted sweep still compares like with like.
-	slices.SortStableFunc(jobs, func(x, y job) int { return cmp.Compare(x.Seed, y.Seed) })
+	slices.SortStableFunc(jobs, func(x, y pool.Job) int { return cmp.Compare(x.Seed, y.Seed) })
 	if f.out != "" {
 		digits := len(strconv.Itoa(len(variants)))
 		for i := range jobs {
 			j := &jobs[i]
-			j.out = filepath.Join(f.out, fmt.Sprintf("variant-%0*d", digits, j.scenario+1), fmt.Sprintf("seed-%d", j.Seed))
+			j.Out = filepath.Join(f.out, fmt.Sprintf("variant-%0*d", digits, j.Scenario+1), fmt.Sprintf("seed-%d", j.Seed))
 		}
 	}
 	if f.shard.Count == 0 {
@@ -151,7 +152,7 @@ func (a *App) loadVariants(src source, grid [][]scenarios.Setting, plan *sweepPl
 			}
 			continue
 		}
-		text := firstLine(err.Error())
+		text, _, _ := strings.Cut(err.Error(), "\n")
 		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
 			text = wrong.Setting.Path + wrong.Message // a wrong path is wrong with every value
 		}
@@ -173,7 +174,7 @@ type sweepTable struct {
 	comparison reports.Comparison
 }
 
-func (a *App) newSweepTable(plan *sweepPlan, f *outputFlags, jobs []job) *sweepTable {
+func (a *App) newSweepTable(plan *sweepPlan, f *outputFlags, jobs []pool.Job) *sweepTable {
 	t := &sweepTable{tally: tally{app: a, flags: f, jobs: jobs}, plan: plan, comparison: reports.Comparison{Title: plan.Title, Paths: plan.Paths}}
 	for _, values := range plan.Variants {
 		t.comparison.Variants = append(t.comparison.Variants, &reports.Variant{Values: values})
@@ -181,16 +182,16 @@ func (a *App) newSweepTable(plan *sweepPlan, f *outputFlags, jobs []job) *sweepT
 	return t
 }
 
-func (t *sweepTable) add(i int, f finished) {
+func (t *sweepTable) add(i int, f pool.Finished) {
 	j := &t.jobs[i]
-	if f.result != nil {
-		t.comparison.Variants[j.scenario].Add(f.result, pageLink(t.flags.out, j.out))
-		if t.flags.out != "" {
-			t.keepForJUnit(f.result, t.plan.Title+" "+t.plan.label(j.scenario))
-		}
+	if f.Result != nil {
+		t.comparison.Variants[j.Scenario].Add(f.Result, pageLink(t.flags.out, j.Out))
 	}
-	if f.err != nil {
-		f.err = fmt.Errorf("%s: %w", t.plan.label(j.scenario), f.err)
+	if t.flags.out != "" {
+		t.keepForJUnit(j, f, t.plan.Title+" "+t.plan.label(j.Scenario))
+	}
+	if f.Err != nil {
+		f.Err = fmt.Errorf("%s: %w", t.plan.label(j.Scenario), f.Err)
 	}
 	t.count(i, f)
 }
@@ -200,5 +201,5 @@ func (t *sweepTable) close(left int) int {
 		t.comparison.Notes = append(t.comparison.Notes, fmt.Sprintf("The sweep is incomplete: %d of its %d runs have no result.", missing, len(t.jobs)))
 	}
 	t.report(t.app.showComparison(&t.comparison, "sweep", t.flags))
-	return t.finish(t.comparison.Verdict())
+	return t.finish(t.comparison.Verdict(), left)
 }

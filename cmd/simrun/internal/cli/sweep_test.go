@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -48,7 +49,7 @@ func TestSweepRunsTheGridOnTheSameSeeds(t *testing.T) {
 	if diff := cmp.Diff(want, got.variants(t)); diff != "" {
 		t.Error(diff)
 	}
-	if s := scenariotest.Open(t, filepath.Join(out, "variant-2", "seed-8", fileScenario)); s.Duration.Seconds() != 60 || s.Topics[0].Partitions != 5 {
+	if s := scenariotest.Open(t, filepath.Join(out, "variant-2", "seed-8", pool.FileScenario)); s.Duration.Seconds() != 60 || s.Topics[0].Partitions != 5 {
 		t.Errorf("variant 2 lasts %v and has %d partitions", s.Duration, s.Topics[0].Partitions)
 	}
 	if page, err := os.ReadFile(filepath.Join(out, "sweep.html")); err != nil || !strings.Contains(string(page), `href="variant-4/seed-7/report.html"`) {

@@ -10,6 +10,9 @@ import (
 	"sync"
 )
 
+// ErrBusy is the error of opening a journal that is in use.
+var ErrBusy = errors.New("another process is already running")
+
 // Journal is the file to which one shard appends. It is safe for concurrent use.
 type Journal struct {
 	// Earlier has the records that the file held when it was opened.
@@ -41,7 +44,7 @@ func Open(dir string, spec Spec, header Header) (*Journal, error) {
 
 func (j *Journal) resume(spec Spec, header *Header) error {
 	if !tryLock(j.file) {
-		return fmt.Errorf("another process is already running shard %s into %s", &spec, j.Path())
+		return fmt.Errorf("%w shard %s into %s", ErrBusy, &spec, j.Path())
 	}
 	found, err := scan(j.file, j.Path())
 	if err != nil {

@@ -1,44 +1,34 @@
-package cli
+package pool
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
-// replacement is a file that takes the place of another only once it is complete. It is created by the first write.
-type replacement struct {
-	path string
-	file *os.File
-}
+// FileScenario is the copy of the scenario in a report's directory, from which
+// replay repeats the run even if the original has changed since.
+const FileScenario = "scenario.yaml"
 
-func (r *replacement) Write(b []byte) (n int, err error) {
-	if r.file == nil {
-		if r.file, err = os.Create(r.path + ".partial"); err != nil {
-			return 0, err
-		}
-	}
-	return r.file.Write(b)
-}
-
-// finish puts the file in place, or removes it if writing has failed.
-func (r *replacement) finish(err error) error {
-	if r.file == nil {
+// WriteReport puts everything about a run into a directory.
+func WriteReport(dir string, j *Job, out *runner.Outcome) error {
+	files := map[string][]byte{FileScenario: j.Source}
+	maps.Copy(files, out.Files)
+	if err := reports.Write(dir, out.Result, files); err != nil {
 		return err
 	}
-	if err = errors.Join(err, r.file.Close()); err != nil {
-		return errors.Join(err, os.Remove(r.file.Name()))
-	}
-	return os.Rename(r.file.Name(), r.path)
+	return copyTraces(j, filepath.Join(dir, FileScenario))
 }
 
 // copyTraces puts the traces that a job replays beside a copy of its scenario, which then runs without the originals.
-func copyTraces(j *job, scenarioCopy string) error {
+func copyTraces(j *Job, scenarioCopy string) error {
 	if j.File == "" || !bytes.Contains(bytes.ToLower(bytes.ReplaceAll(j.Source, []byte{0}, nil)), []byte("trace")) {
 		return nil
 	}
@@ -67,7 +57,7 @@ func copyFile(from, to string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
-	out := &replacement{path: to}
+	out := &Replacement{Path: to}
 	_, err = io.Copy(out, in)
-	return out.finish(err)
+	return out.Finish(err)
 }

@@ -1,4 +1,4 @@
-package cli
+package pool
 
 import (
 	"os"
@@ -16,11 +16,11 @@ cluster: { zones: 1, controllers: 1, brokers: 1 }
 topics: { t: { partitions: 1, replication.factor: 1 } }
 workload: { producers: [{ name: p, topic: t, trace: ../load.csv }] }
 `)
-	trace, copied := filepath.Join(dir, "load.csv"), filepath.Join(t.TempDir(), fileScenario)
+	trace, copied := filepath.Join(dir, "load.csv"), filepath.Join(t.TempDir(), FileScenario)
 	if err := os.WriteFile(trace, []byte("timestamp_ms,size\n0,100\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := copyTraces(&job{File: filepath.Join(dir, "scenarios", "replayed.yaml"), Source: text}, copied); err != nil {
+	if err := copyTraces(&Job{File: filepath.Join(dir, "scenarios", "replayed.yaml"), Source: text}, copied); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(trace); err != nil {

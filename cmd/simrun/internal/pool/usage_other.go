@@ -1,6 +1,6 @@
 //go:build !unix
 
-package cli
+package pool
 
 // Where there is no getrusage the two figures are not known.
 func cpuSeconds() float64 { return 0 }

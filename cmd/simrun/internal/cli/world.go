@@ -2,18 +2,10 @@ package cli
 
 import (
 	"context"
-	"io"
-	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/sim"
 )
-
-// Engine carries out a scenario with one seed. An error means that the scenario
-// cannot be built; everything that happens within the run is in the result. It
-// is a parameter so that the command line is tested without a simulation.
-type Engine func(s *scenarios.Scenario, o Options) (*Outcome, error)
 
 // World is the real one: Shorten makes a scenario short enough to wait for, and
 // Run carries it out on real processes.
@@ -52,32 +44,4 @@ type Visit interface {
 	// number, or all if it is 0.
 	Begin(text []byte) (number int, what string, err error)
 	End(number int) error
-}
-
-// Options are what one run needs besides its scenario.
-type Options struct {
-	Seed uint64
-	// TraceTo receives one line for each thing that happens, in one call of Write
-	// each, opening with the virtual time in seconds; nil is none.
-	TraceTo io.Writer
-	// Progress is called every now and then; if it returns false the run ends
-	// early and its result is partial.
-	Progress    func(Progress) bool
-	StopAtEvent uint64 // the run ends after that many events; 0 is never
-	MaxMemory   int64  // the run ends when the process occupies more bytes; 0 is never
-}
-
-// Progress is how far a run has come.
-type Progress struct {
-	Events  uint64        `json:"events"`
-	Virtual time.Duration `json:"virtual"`
-	Total   time.Duration `json:"total"` // virtual time of the whole run
-	Acked   int64         `json:"acked"` // records
-}
-
-// Outcome is what a run leaves behind.
-type Outcome struct {
-	Result      *reports.Result
-	Files       map[string][]byte // further files for the output directory
-	Checkpoints []sim.Checkpoint
 }

@@ -1,0 +1,78 @@
+package pool
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+	"github.com/windtunnel/windtunnel/sim"
+)
+
+// Attempt is a job that has run in a child process. The process waits until Finish.
+type Attempt struct {
+	// Err is set if the job could not run, and Result otherwise.
+	Err         error
+	Result      *reports.Result
+	Checkpoints []sim.Checkpoint
+	// Died is set if the process ended without a result, for which Result then stands in.
+	Died bool
+
+	process    *process // nil unless it is alive
+	stderr     io.Writer
+	amendments []runner.Amendment
+}
+
+// Start runs a job in a child process and waits for its result. threads is the child's GOMAXPROCS, 0 for what it inherits.
+func (p *Pool) Start(j *Job, threads int, progress func(Progress)) *Attempt {
+	child, err := startChild(assignment{Job: j}, threads)
+	if err != nil {
+		return &Attempt{Err: err}
+	}
+	responded := make(chan struct{})
+	defer close(responded)
+	go func() {
+		select {
+		case <-p.Stop:
+			_ = child.order(order{Stop: true}) // if it is gone it needs no order
+		case <-responded:
+		}
+	}()
+	got, err := child.await(progress)
+	if err == nil {
+		return &Attempt{Err: got.err(), Result: got.Result, Checkpoints: got.Checkpoints, process: child, stderr: p.Stderr}
+	}
+	why := fmt.Sprintf("the process of this run ended without a result (%v); was it killed, or out of memory?", child.cmd.ProcessState)
+	if line := child.stderr.firstLine(); line != "" {
+		why += " Its output: " + line
+		_, _ = fmt.Fprintf(p.Stderr, "%s\n", bytes.TrimSpace(child.stderr.kept)) // a failure there cannot be reported
+	}
+	return &Attempt{Result: j.StandIn(Doubt(reports.ProcessDied, why)), Died: true}
+}
+
+// Amend amends the result, here and in the report that Finish writes.
+func (a *Attempt) Amend(amendment runner.Amendment) {
+	runner.Amend(a.Result, amendment)
+	a.amendments = append(a.amendments, amendment)
+}
+
+// Finish has the child write its report into a directory, unless that is "", and ends it.
+func (a *Attempt) Finish(out string) Finished {
+	f := Finished{Result: a.Result, Err: a.Err, StandIn: a.Died}
+	if a.process == nil {
+		return f
+	}
+	if out != "" && a.Err == nil {
+		_ = a.process.order(order{Report: &reportOrder{out, a.amendments}}) // if the child is gone, its response is missing
+		got, err := a.process.await(func(Progress) {})
+		if err != nil {
+			f.Err = &Failure{Text: fmt.Sprintf("write the report into %s: the process ended: %v", out, err), IO: true}
+			return f
+		}
+		f.Err = got.err()
+	}
+	_ = a.process.dismiss()                      // its last response has arrived
+	_, _ = a.stderr.Write(a.process.stderr.kept) // for example the stack of a crash
+	return f
+}

@@ -1,0 +1,52 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+)
+
+// Replay fails a result that is not what was reported. Otherwise it returns a note that says so.
+func Replay(want, got *reports.Result) (note string) {
+	if want.Partial {
+		got.Partial = true
+	}
+	sameBuild := want.Build == got.Build
+	origin := "the report was made by this build, so it or its copy of the scenario was changed"
+	if !sameBuild {
+		origin = fmt.Sprintf("the report was made by another build (%s); this is %s", cmp.Or(want.Build, "an older one"), got.Build)
+	}
+	// An interrupt falls between events and adds its own reason, so only a partial run's trace is compared.
+	reported, now, differ := firstDifferentLine(ofTheRun(want), ofTheRun(got))
+	differ = differ && !want.Partial
+	replayed := "Replayed: identical to the report, trace " + got.TraceHash
+	var why string
+	switch {
+	case got.TraceHash != want.TraceHash:
+		why = fmt.Sprintf("not the reported run: trace hash %s after %d events, the report has %s after %d",
+			got.TraceHash, got.Events, want.TraceHash, want.Events)
+	case got.Verdict != want.Verdict && !want.Partial:
+		why = fmt.Sprintf("the trace is the same, but the report's verdict is %s", want.Verdict)
+	case sameBuild && differ:
+		why = fmt.Sprintf("the trace is the same, but the report says %q and this run %q", strings.TrimSpace(reported), strings.TrimSpace(now))
+	case sameBuild:
+		return replayed
+	case differ: // builds may count the same events differently
+		return replayed + "\nOther fields of result.json differ: " + origin
+	default:
+		return replayed + "\nNote: " + origin
+	}
+	runner.Amend(got, runner.Amendment{Failures: []reports.Reason{{Kind: reports.NotReproduced, Text: why + "; " + origin}}})
+	return ""
+}
+
+// ofTheRun encodes a result without how it was requested and which build made it.
+func ofTheRun(r *reports.Result) []byte {
+	same := *r
+	same.File, same.Replay, same.Build = "", "", ""
+	same.SetSweeps("")
+	return measured(&same)
+}

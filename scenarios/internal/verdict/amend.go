@@ -1,0 +1,40 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// Amendment is what became known after a run was decided, or in place of a result.
+type Amendment struct {
+	// Failures fail the run. They come before its other reasons, which may all follow from them.
+	Failures []reports.Reason `json:"failures,omitempty"`
+	// Doubts make the run inconclusive, unless it has failed.
+	Doubts []reports.Reason `json:"doubts,omitempty"`
+}
+
+// Amend adds reasons to a result. Its verdict can only get worse, and a failure stays one.
+func Amend(result *reports.Result, a Amendment) {
+	switch {
+	case len(a.Failures) > 0:
+		result.Verdict = reports.Fail
+	case len(a.Doubts) > 0 && result.Verdict != reports.Fail:
+		result.Verdict = reports.Inconclusive
+	}
+	result.TypedReasons = slices.Concat(a.Failures, result.TypedReasons, a.Doubts)
+	result.Reasons = slices.Concat(textsOf(a.Failures), result.Reasons, textsOf(a.Doubts))
+}
+
+// Crash is the amendment for a run that panicked with a value.
+func Crash(value any) Amendment {
+	return Amendment{Failures: []reports.Reason{{Kind: reports.Crashed, Text: fmt.Sprint("the simulator crashed: ", value)}}}
+}
+
+func textsOf(reasons []reports.Reason) (texts []string) {
+	for _, reason := range reasons {
+		texts = append(texts, reason.Text)
+	}
+	return texts
+}
