@@ -8,10 +8,17 @@ scenarios=()
 while read -r line; do
 	line=${line%$'\r'}
 	[ -n "$line" ] || continue
+	# Without globstar, ** would match one directory only, and the other scenarios would be skipped silently.
+	if [[ $line == *'**'* ]] && ! shopt -s globstar 2>/dev/null; then
+		echo "The pattern '$line' needs bash 4 or later for **: install it, or list each directory." >&2
+		exit 2
+	fi
 	before=${#scenarios[@]}
-	while IFS= read -r file; do
-		scenarios+=("$file")
-	done < <(compgen -G "$line" | sort)
+	IFS= # expand the pattern, but do not split it
+	for file in $line; do
+		[ -f "$file" ] && scenarios+=("$file")
+	done
+	unset IFS
 	if [ "${#scenarios[@]}" = "$before" ]; then
 		scenarios+=("$line") # a built-in name, or an error that simrun explains
 	fi

@@ -78,6 +78,19 @@ func (in installed) testAction(t *testing.T) {
 	wantText(t, readFile(t, in.work, "out", "starter-7", "report.html"), "starter")
 }
 
+// Goal: ** in a pattern of the Action matches files at every depth, and no directory.
+func TestActionExpandsDoubleStar(t *testing.T) {
+	in := installed{work: t.TempDir()}
+	in.shell(t, 0, `mkdir -p "my kafka/a/b/dir.yaml" && cd "my kafka" && touch top.yaml a/mid.yaml "a/b/deep one.yaml" a/notes.txt`)
+	in.shell(t, 0, `printf '#!/bin/sh\nprintf "[%%s]" "$@"' >simrun && chmod +x simrun`)
+	script, err := filepath.Abs("action.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := in.shell(t, 0, `"$ACTION"`, "ACTION="+script, "SIMRUN=./simrun", "OUT=out", "SCENARIOS=my kafka/**/*.yaml\nsmoke\nno/*.yaml")
+	wantText(t, out, "[--][my kafka/a/b/deep one.yaml][my kafka/a/mid.yaml][my kafka/top.yaml][smoke][no/*.yaml]")
+}
+
 // composeFile is what the test needs of compose.yaml.
 type composeFile struct {
 	Services map[string]struct {

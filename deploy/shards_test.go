@@ -137,7 +137,7 @@ func (in installed) testMatrix(t *testing.T) {
 }
 
 // testKubernetes: the containers' commands, with directories in place of volumes. A failed run
-// must fail the merge and not the pod, which Kubernetes would start again.
+// must fail the merge and not the pod, which Kubernetes would start again. A run whose process died must fail the pod.
 func (in installed) testKubernetes(t *testing.T) {
 	in = in.fresh(t)
 	writeFile(t, filepath.Join(in.work, "scenario.yaml"), failingScenario)
@@ -159,9 +159,44 @@ func (in installed) testKubernetes(t *testing.T) {
 		return append(container.Command, container.Args...)
 	}
 	script := command("shards.yaml")[2] // behind sh -c
-	in.shell(t, 2, script, "SHARDS=2", "RUNS=none", "JOB_COMPLETION_INDEX=0")
+	in.shell(t, 64, script, "SHARDS=2", "RUNS=none", "JOB_COMPLETION_INDEX=0")
+	// The kernel kills the process of this long run at its limit of CPU time.
+	writeFile(t, filepath.Join(in.work, "scenario.yaml"), strings.Replace(failingScenario, "duration: 2s", "duration: 100h", 1))
+	wantText(t, in.shell(t, 75, "ulimit -t 2\n"+script, "SHARDS=1", "RUNS=1", "JOB_COMPLETION_INDEX=0"), "ended without a result")
+	in.shell(t, 0, "rm -r results")
+	writeFile(t, filepath.Join(in.work, "scenario.yaml"), failingScenario)
 	for _, index := range []string{"0", "1"} {
 		in.shell(t, 0, script, "SHARDS=2", "RUNS=3", "JOB_COMPLETION_INDEX="+index)
 	}
 	wantText(t, in.shell(t, 1, strings.Join(command("merge.yaml"), " ")), "3 failed")
+}
+
+// fakeKubectl is a cluster on which each Job needs two polls to end, with the condition in SHARDS_END or MERGE_END.
+const fakeKubectl = `kubectl() {
+	echo "$*" >>calls
+	case $1 in
+	get)
+		[ "$(grep -cF -- "$*" calls)" -gt 2 ] || return 0
+		case $2 in *shards) echo "$SHARDS_END" ;; *) echo "$MERGE_END" ;; esac ;;
+	logs) [ "$(grep -c 'get job/simrun-merge' calls)" -gt 2 ] && echo "the summary" ;;
+	esac
+}
+sleep() { :; }
+`
+
+// Goal: the kubectl commands of ci.md wait for either end of each Job, show the merge's log once it is there, and exit
+// with its verdict.
+func TestKubectlCommands(t *testing.T) {
+	script := fakeKubectl + codeBlocks(t, "ci.md", "shell")[0]
+	for _, c := range []struct {
+		shards, merge string
+		status        int
+	}{
+		{"SuccessCriteriaMet Complete", "SuccessCriteriaMet Complete", 0},
+		{"Complete", "FailureTarget Failed", 1},
+		{"FailureTarget Failed", "Failed", 1},
+	} {
+		in := installed{work: t.TempDir()}
+		wantText(t, in.shell(t, c.status, script, "SHARDS_END="+c.shards, "MERGE_END="+c.merge), "the summary")
+	}
 }

@@ -56,6 +56,9 @@ func TestManifests(t *testing.T) {
 		rules[1].Action != batchv1.PodFailurePolicyActionFailJob || *rules[1].OnExitCodes.ContainerName != container.Name {
 		t.Errorf("the failure policy is %v", rules)
 	}
+	if codes := rules[1].OnExitCodes.Values; !slices.Equal(codes, []int32{64}) || *shards.Spec.BackoffLimitPerIndex == 0 {
+		t.Errorf("the Job gives up on the exit statuses %v; only bad input (64) must not be repeated", codes)
+	}
 	for _, job := range []*batchv1.Job{shards, merge} {
 		pod := job.Spec.Template.Spec
 		if pod.RestartPolicy != corev1.RestartPolicyNever || pod.Containers[0].Image != container.Image {

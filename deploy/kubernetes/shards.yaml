@@ -18,13 +18,13 @@ spec:
   completionMode: Indexed
   completions: 4 # SHARDS below must be the same
   parallelism: 4
-  backoffLimit: 12
+  backoffLimitPerIndex: 3 # a shard that keeps failing does not stop the others
   podFailurePolicy:
     rules:
       - action: Ignore # an evicted pod is replaced, and the new one resumes
         onPodConditions: [{ type: DisruptionTarget, status: "True" }]
       - action: FailJob # bad input does not get better with another try
-        onExitCodes: { containerName: simrun, operator: In, values: [2] }
+        onExitCodes: { containerName: simrun, operator: In, values: [64] }
   template:
     spec:
       restartPolicy: Never
@@ -39,10 +39,11 @@ spec:
           command: [sh, -c]
           args:
             # Kubernetes counts from 0, and simrun from 1. A shard with a failed (1) or
-            # inconclusive (3) run is complete; the merge reports the verdict.
+            # inconclusive (3) run is complete; the merge reports the verdict. After an I/O
+            # error (74), a run whose process died (75) or a crash (2), a new pod resumes it.
             - |
               trap 'exit 143' TERM
-              simrun /scenario/scenario.yaml --runs "$RUNS" --jobs 1 --quiet \
+              simrun /scenario/scenario.yaml --runs "$RUNS" --jobs 1 --quiet --detailed-status \
                 --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --out /results &
               wait $!
               status=$?
