@@ -12,14 +12,13 @@ RELEASES      := compat/testdata/releases.txt
 RELEASE       ?= $(shell tail -n 1 $(RELEASES))
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
 
-.PHONY: windtunnel-thresholds dist dist-test cross bench-cluster at-size
-.PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench bench-console bench-packages bench-peers bench-kafka \
+.PHONY: windtunnel-thresholds dist dist-test cross at-size
+.PHONY: help build test race lint lint-detlint lint-golangci sim verify swarm soak fuzz bench \
 	k6 k6-test k6-smoke k6-zone-failure callgrind callgrind-update conformance conformance-python conformance-jvm kill-loop golden diverge docs ci
-.PHONY: bench-release bench-growth bench-memory
 .PHONY: lint-nested apidiff compat compat-record upgrade
 
 help: ## this list
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | expand -t 20
+	@grep -hE '^[a-z0-9-]+:.*## ' Makefile | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | expand -t 20
 
 build: ## every command into bin/
 	$(GO) build -o bin/ ./cmd/...
@@ -105,49 +104,13 @@ fuzz: ## each fuzz target for FUZZTIME
 	    echo "$$pkg $$target"; $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) $$pkg; \
 	  done; done
 
-bench: ## speed, memory and allocations of whole runs, a minute or two
-	$(GO) test -run '^$$' -bench '^Benchmark(Smoke|Idle|Batches|Singles|Memory|Allocations)$$' -benchtime 1x ./bench
+include bench/benchmarks.mk
 
-.PHONY: bench-scale
-bench-scale: ## 1/20 scale models beside the full runs of three capacity-bound scenarios
-	$(GO) test -run '^$$' -bench ScaleModels -benchtime 1x ./scenarios/runner
+bench: bench/$(or $(B),runs) ## the benchmark B; make bench B=list shows them
 
-.PHONY: bench-recording
-bench-recording: ## CPU time with and without the recorder of causes, as a ratio, and the memory that it holds
-	$(GO) test -run '^$$' -bench Recording -benchtime 1x ./scenarios/runner
-
-bench-release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, twenty minutes; needs git history
-	$(GO) test -run '^$$' -bench '^BenchmarkAgainstRelease$$' -benchtime 1x -timeout 0 ./bench -release $(RELEASE_DIR)
-
-bench-growth: ## what ten times the partitions, brokers or topics add, and the cost of a scale model, four minutes
-	$(GO) test -run '^$$' -bench '^Benchmark(Growth|ScaleModel)$$' -benchtime 1x -timeout 0 ./bench
-
-bench-memory: ## peak memory of the longest runs against their limits, an hour and a half
-	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 0 ./bench
-
-bench-console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
-	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
-
-.PHONY: bench-kafkatest test-kafkatest
-bench-kafkatest: ## the start of a cluster inside a test, beside kfake's, and ten virtual minutes with a zone outage
-	$(GO) test -run '^$$' -bench . -benchtime 5x ./scenarios/kafkatest
-
+.PHONY: test-kafkatest
 test-kafkatest: ## the package kafkatest with the race detector, and its tests that need franz-go's build tag
 	$(GO) test -race -tags synctests ./scenarios/kafkatest -rapid.checks=3 $(ARGS)
-
-bench-packages: ## what single packages cost
-	$(GO) test -run '^$$' -bench . -benchmem $$($(GO) list ./... | grep -v /bench$$)
-
-bench-peers: build ## brokerd against kfake and NATS JetStream on this machine, interleaved
-	PEERS="kfake jetstream" OUT=results/bench-peers bench/peers/compare.sh
-
-bench-kafka: build ## brokerd against Apache Kafka on this machine, interleaved; needs Java 17 and Maven
-	PEERS=kafka OUT=results/bench-kafka bench/peers/compare.sh
-
-bench-cluster: build ## three nodes of brokerd and of Apache Kafka, replicated, and a restart with 10,000 partitions; needs Linux, Java 17 and Maven
-	cd bench/peers && $(GO) build -o ../../bin/bench-cluster ./cluster
-	mvn -q -B -f conformance/jvm/pom.xml dependency:build-classpath -Dmdep.outputFile=$(CURDIR)/bin/kafka.classpath
-	bin/bench-cluster --kafka-classpath bin/kafka.classpath $(ARGS)
 
 at-size: ## 5,000 partitions under a limit of 1,024 open files: write, restart, catch up, delete; needs Linux
 	$(GO) test -count=1 -v -run '^TestMorePartitionsThanDescriptors$$' ./cmd/brokerd -partitions 5000 -descriptors 1024
@@ -178,7 +141,7 @@ conformance-python: ## clients for Python against real brokers; needs Python 3
 
 conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, its answers and its speed beside ours; needs Java 17 and Maven
 	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle|OnKafka' .
-	$(MAKE) bench-kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
+	$(MAKE) bench B=kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
 .PHONY: against-kafka calibrate
 EXAMPLE_RUNS ?= 20

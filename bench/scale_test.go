@@ -81,7 +81,7 @@ func reportCost(b *testing.B, r *reports.Result) {
 // BenchmarkAgainstRelease runs a scenario with the release and then with this tree. Each has its own shipped scenarios.
 func BenchmarkAgainstRelease(b *testing.B) {
 	if *release == "" {
-		b.Skip("run make bench-release")
+		b.Skip("run make bench B=release")
 	}
 	for _, c := range [][2]string{{"production-10s", scenarioFile(b, production("10s", ""))}, {"zone-failure", "zone-failure"}, {"billion", "billion"}} {
 		b.Run(c[0], func(b *testing.B) {

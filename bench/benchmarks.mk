@@ -1,0 +1,48 @@
+# The benchmarks of make bench B=NAME. The Makefile at the root includes this file.
+
+BENCHMARKS := runs scale recording release growth memory console kafkatest packages peers kafka cluster
+.PHONY: $(addprefix bench/,list $(BENCHMARKS)) $(addprefix bench-,$(BENCHMARKS))
+
+# make bench-NAME is an alias.
+$(addprefix bench-,$(BENCHMARKS)): bench-%: bench/%
+
+bench/list:
+	@sed -nE 's|^bench/([a-z]+):.*## |\1\t|p' bench/benchmarks.mk | expand -t 12
+
+bench/runs: ## speed, memory and allocations of whole runs, a minute or two
+	$(GO) test -run '^$$' -bench '^Benchmark(Smoke|Idle|Batches|Singles|Memory|Allocations)$$' -benchtime 1x ./bench
+
+bench/scale: ## 1/20 scale models beside the full runs of three capacity-bound scenarios
+	$(GO) test -run '^$$' -bench ScaleModels -benchtime 1x ./scenarios/runner
+
+bench/recording: ## CPU time with and without the recorder of causes, as a ratio, and the memory that it holds
+	$(GO) test -run '^$$' -bench Recording -benchtime 1x ./scenarios/runner
+
+bench/release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, twenty minutes; needs git history
+	$(GO) test -run '^$$' -bench '^BenchmarkAgainstRelease$$' -benchtime 1x -timeout 0 ./bench -release $(RELEASE_DIR)
+
+bench/growth: ## what ten times the partitions, brokers or topics add, and the cost of a scale model, four minutes
+	$(GO) test -run '^$$' -bench '^Benchmark(Growth|ScaleModel)$$' -benchtime 1x -timeout 0 ./bench
+
+bench/memory: ## peak memory of the longest runs against their limits, an hour and a half
+	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 0 ./bench
+
+bench/console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
+	$(GO) test -run '^$$' -bench Pages -benchtime 10x ./cmd/brokerctl/internal/console
+
+bench/kafkatest: ## the start of a cluster inside a test, beside kfake's, and ten virtual minutes with a zone outage
+	$(GO) test -run '^$$' -bench . -benchtime 5x ./scenarios/kafkatest
+
+bench/packages: ## what single packages cost
+	$(GO) test -run '^$$' -bench . -benchmem $$($(GO) list ./... | grep -v /bench$$)
+
+bench/peers: build ## brokerd against kfake and NATS JetStream on this machine, interleaved
+	PEERS="kfake jetstream" OUT=results/bench-peers bench/peers/compare.sh
+
+bench/kafka: build ## brokerd against Apache Kafka on this machine, interleaved; needs Java 17 and Maven
+	PEERS=kafka OUT=results/bench-kafka bench/peers/compare.sh
+
+bench/cluster: build ## three nodes of brokerd and of Apache Kafka, replicated, and a restart with 10,000 partitions; needs Linux, Java 17 and Maven
+	cd bench/peers && $(GO) build -o ../../bin/bench-cluster ./cluster
+	mvn -q -B -f conformance/jvm/pom.xml dependency:build-classpath -Dmdep.outputFile=$(CURDIR)/bin/kafka.classpath
+	bin/bench-cluster --kafka-classpath bin/kafka.classpath $(ARGS)
