@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,6 +30,13 @@ func TestMain(m *testing.M) {
 		// They wait for processes more than they compute. The command line's -parallel is read later.
 		if err := flag.Set("test.parallel", "4"); err != nil {
 			panic(err)
+		}
+		// Under nohup or in the background, children would inherit that these signals are ignored, and tests would wait for
+		// ever for them to end. A signal that this process handles has its default effect in a child.
+		for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT} {
+			if signal.Ignored(s) {
+				signal.Notify(make(chan os.Signal, 1), s)
+			}
 		}
 		dir, err := os.MkdirTemp("", "brokerd")
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -36,6 +37,9 @@ const aliveFIFO = "SIMRUN_TEST_ALIVE"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) == "" {
+		if signal.Ignored(os.Interrupt) { // as in a background job; a child must not inherit that
+			signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+		}
 		os.Exit(m.Run())
 	}
 	app := App{Engine: toyEngine, World: toyWorld{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, ProgressEvery: 1}
