@@ -1,13 +1,11 @@
 package kafkatest
 
 import (
-	"bytes"
-	"encoding/binary"
-	"io"
 	"net"
 	"sync"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/frame"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
 )
 
@@ -61,29 +59,17 @@ func (x *conn) wait(holds func() bool) {
 }
 
 func (x *conn) forwardRequests() {
-	var frame bytes.Buffer
-	for readFrame(x.socket, &frame) {
-		x.send(frame.Bytes())
+	var request []byte
+	for {
+		var err error
+		if request, err = frame.Read(x.socket, request, requestBytesMax); err != nil {
+			break
+		}
+		x.send(request)
 	}
 	x.cluster.lock()
 	defer x.cluster.unlock()
 	x.close()
-}
-
-// readFrame reads a request with its prefix. Memory follows the bytes that arrive, not the length that is announced.
-func readFrame(r io.Reader, frame *bytes.Buffer) bool {
-	var prefix [prefixBytes]byte
-	if _, err := io.ReadFull(r, prefix[:]); err != nil {
-		return false
-	}
-	size := binary.BigEndian.Uint32(prefix[:])
-	if size > requestBytesMax {
-		return false
-	}
-	frame.Reset()
-	frame.Write(prefix[:])
-	_, err := io.CopyN(frame, r, int64(size))
-	return err == nil
 }
 
 // send waits until the simulated socket has room. A request on a link that has ended is dropped.
