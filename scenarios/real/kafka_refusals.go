@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/javaload"
+	"github.com/windtunnel/windtunnel/scenarios/internal/realfault"
 )
 
 // kafkaNodesMax bounds the JVMs that a run starts on one machine.
@@ -61,27 +63,11 @@ func producerRefusal(p *scenarios.Producer) string {
 	return ""
 }
 
-// hasQuotas reports whether clients of one name must share their client id.
-func hasQuotas(s *scenarios.Scenario) bool {
-	return len(s.Quotas) > 0 || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "alter_quota" })
-}
-
 func sharedIDRefusal(s *scenarios.Scenario, count int64) string {
-	if count > 1 && hasQuotas(s) && (hasDistances(&s.Cluster) || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.HitsClients() })) {
+	if count > 1 && javaload.SharesClientIDs(s) && (realfault.HasDistances(&s.Cluster) || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.HitsClients() })) {
 		return "quotas need one client.id for all of them, and then the proxies cannot tell them apart for network faults and latencies; use count: 1"
 	}
 	return ""
-}
-
-func hasDistances(c *scenarios.Cluster) bool {
-	for _, from := range c.Zones {
-		for _, to := range c.Zones {
-			if l := linkBetween(&c.Network, from, to); l.Latency+l.Jitter > 2*distanceMin || l.Loss > 0 || len(l.Delays) > 0 {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 func eventRefusal(e *scenarios.Event) string {

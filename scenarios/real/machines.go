@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 var errHistory = errors.New("a topic's history exists in the simulation only: a real cluster would have to write all of it. Remove the key history")
@@ -34,13 +33,4 @@ func machinesNotChecked(s *scenarios.Scenario) []string {
 		return nil
 	}
 	return []string{"the effect of " + strings.Join(keys, ", ") + ": real processes run on this machine as it is."}
-}
-
-// placeReplicas puts a topic's explicit replicas into the request that creates it.
-func placeReplicas(request *kmsg.CreateTopicsRequestTopic, t *scenarios.Topic) {
-	for p, replicas := range t.Replicas {
-		a := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
-		a.Partition, a.Replicas = int32(p), replicas
-		request.ReplicaAssignment, request.NumPartitions, request.ReplicationFactor = append(request.ReplicaAssignment, a), -1, -1
-	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,43 +67,5 @@ timeline:
 	if w := res.Program.Work[0]; res.Verdict != reports.Fail || !strings.Contains(res.Reasons[0], res.Faults[0].Target+" committed orders/") ||
 		*w.Done+*w.Missing != res.Records.Acked || *res.Program.Skipped != 0 {
 		t.Error(reports.Text(res, false))
-	}
-}
-
-type positionList struct {
-	all []string
-}
-
-func (l *positionList) Processed(topic string, partition int32, offset int64) {
-	l.all = append(l.all, fmt.Sprint(topic, " ", partition, " ", offset))
-}
-
-// Goal: positions are read as people print them, and what is none is reported with its line.
-func TestPositionsFile(t *testing.T) {
-	for _, x := range []struct {
-		text   string
-		killed bool
-		want   []string
-		err    string
-	}{
-		{text: "\ufefforders 3 17\r\n\norders-2/0/5\norders-v2-1@9\nmy.topic,1, 2\nt[4]@6\n('t', 1, 3)\nt-1-2\nt:0:1",
-			want: []string{"orders 3 17", "orders-2 0 5", "orders-v2 1 9", "my.topic 1 2", "t 4 6", "t 1 3", "t 1 2", "t 0 1"}},
-		{text: "t 0 1\nt 0 2", killed: true, want: []string{"t 0 1"}},
-		{text: "t 0 1\n3 17\n", want: []string{"t 0 1"}, err: `:2: "3 17" is not a position`},
-		{text: "t 0 -1\n", err: ":1:"},
-		{text: strings.Repeat("x", 1<<16) + "\nt 0 1\n", want: []string{"t 0 1"}, err: ":1:"},
-	} {
-		var got positionList
-		p, err := createPositionsFile(filepath.Join(t.TempDir(), "processed"), &got)
-		if err == nil {
-			err = os.WriteFile(p.path, []byte(x.text), 0o644)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = p.close(x.killed)
-		if !slices.Equal(got.all, x.want) || (err == nil) != (x.err == "") || err != nil && !strings.Contains(err.Error(), x.err) {
-			t.Errorf("%.80q: %q, %v", x.text, got.all, err)
-		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 )
 
 // Limits say how long a stretch of a scenario lasts in a shortened one. Kafka's
@@ -82,7 +83,7 @@ func Shorten(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note s
 
 // claimsMade are the claims that a scenario's configuration allows, by name and topics.
 func claimsMade(s *scenarios.Scenario) (made []string) {
-	for _, c := range s.Claims(cleanerPass) {
+	for _, c := range s.Claims(journal.CleanerPass) {
 		if c.Made {
 			made = append(made, strings.Join(append([]string{c.Name}, c.Topics...), " "))
 		}

@@ -23,3 +23,20 @@ func refuseSimulatedOnly(s *scenarios.Scenario) error {
 	}
 	return nil
 }
+
+// refuseKubernetes names a setting of the cluster that only the simulator has the means for.
+func refuseKubernetes(c *scenarios.Cluster) error {
+	for _, x := range []struct {
+		set      bool
+		key, why string
+	}{
+		{c.Network.IdleTimeout > 0, "network.idle_timeout", "the proxies keep idle connections"},
+		{c.Brokers.LivenessProbe.KillUnlessServingAfter > 0, "brokers.liveness_probe", "a start takes as long as this machine's disk needs, not the scenario's"},
+		{c.Brokers.AdvertiseAddresses, "brokers.config advertised.listeners", "every broker keeps its loopback address"},
+	} {
+		if x.set {
+			return fmt.Errorf("cluster.%s is for the simulator: in a real run %s; leave it out", x.key, x.why)
+		}
+	}
+	return nil
+}

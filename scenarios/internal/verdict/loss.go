@@ -44,7 +44,7 @@ func (d *decision) reportRPO() {
 	if d.log.Lost == 0 {
 		return
 	}
-	var missing Missing
+	missing := Missing{Window: d.LossWindow}
 	if d.Inside != nil {
 		missing = d.Inside.MissingData()
 	}

@@ -37,6 +37,8 @@ type Run struct {
 
 	// Damage describes the stored bytes that faults have changed; "" if none.
 	Damage string
+	// LossWindow is Missing.Window in a real run.
+	LossWindow time.Duration
 
 	// What the driver has noticed:
 	RootCauses []reports.Reason // fail the run, and explain its other reasons

@@ -1,0 +1,110 @@
+// Package load is the applications of a real run: producers that send at the scenario's pace, in transactions or not, and
+// consumers that start, stall and stop on its schedule. They run on any Library, and write what they observe to the
+// journal. kgo.Record serves as the plain type of a record; no client is made here.
+package load
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+)
+
+// WarmUp is how long before the load consumers start to join their groups.
+const WarmUp = 8 * time.Second
+
+// Workload is the scenario's clients.
+type Workload struct {
+	Scenario *scenarios.Scenario
+	Journal  *journal.Journal
+	Seed     uint64
+
+	lives     *lives
+	library   Library
+	clients   []Client
+	consuming sync.WaitGroup
+	producing sync.WaitGroup
+}
+
+// New returns a workload that has not started. Every client ends with ctx.
+func New(ctx context.Context, s *scenarios.Scenario, j *journal.Journal, seed uint64) *Workload {
+	return &Workload{Scenario: s, Journal: j, Seed: seed, lives: newLives(ctx)}
+}
+
+// Topic is the index of a topic; -1 if it is none of the scenario's.
+func (w *Workload) Topic(name string) int32 { return int32(w.Scenario.TopicIndex(name)) }
+
+// Partition is the checkers' name for a partition.
+func (w *Workload) Partition(topic string, index int32) lin.Partition {
+	return lin.Partition{Topic: w.Topic(topic), Index: index}
+}
+
+// ClientName is the name of a client by its index within its entry: shop-1 is the first.
+func ClientName(entry string, index int) string { return fmt.Sprintf("%s-%d", entry, index+1) }
+
+// Start starts every client on a library. Consumers read until reading ends. Producers end by themselves, or with loading.
+func (w *Workload) Start(library Library, reading, loading context.Context) error {
+	w.library = library
+	w.startConsumers(reading)
+	return w.startProducers(loading)
+}
+
+func (w *Workload) addClient(entry, zone string, index int) Client {
+	c := Client{Name: ClientName(entry, index), Zone: w.Scenario.Cluster.ClientZone(zone, index)}
+	w.clients = append(w.clients, c)
+	return c
+}
+
+func (w *Workload) startConsumers(ctx context.Context) {
+	number := 0
+	for g := range w.Scenario.Workload.Consumers {
+		group := &w.Scenario.Workload.Consumers[g]
+		for i := range int(group.Count) {
+			spec := ConsumerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group, Reader: w.Journal.Member(number)}
+			number++
+			consumer := w.library.NewConsumer(spec)
+			w.consuming.Go(func() { w.consume(ctx, spec, consumer) })
+		}
+	}
+}
+
+func (w *Workload) startProducers(ctx context.Context) error {
+	number := 0
+	for g := range w.Scenario.Workload.Producers {
+		group := &w.Scenario.Workload.Producers[g]
+		for i := range int(group.Count) {
+			number++
+			spec := ProducerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group}
+			p := &producer{Sender: w.newSender(group, number), Workload: w, spec: spec, index: i}
+			if err := p.connect(ctx); err != nil {
+				return err
+			}
+			w.producing.Go(func() { p.run(ctx) })
+		}
+	}
+	return nil
+}
+
+// Clients lists the clients that have been started.
+func (w *Workload) Clients() []Client { return w.clients }
+
+// Kill ends the processes of clients, and returns what lets others start. met is how many were running.
+func (w *Workload) Kill(names []string) (start func(), met int) {
+	start, met = w.lives.kill(names)
+	if met > 0 {
+		for _, name := range names {
+			w.library.Kill(name)
+		}
+	}
+	return start, met
+}
+
+// AwaitProducers returns when every record has its outcome.
+func (w *Workload) AwaitProducers() { w.producing.Wait() }
+
+// AwaitConsumers returns when every consumer has stopped.
+func (w *Workload) AwaitConsumers() { w.consuming.Wait() }

@@ -1,0 +1,133 @@
+package realadmin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// AwaitReaders waits until every group has finished with what was acknowledged, and every transaction has ended.
+func (a *Admin) AwaitReaders(ctx context.Context, j *journal.Journal, limit time.Duration) error {
+	for deadline := time.Now().Add(limit); ; {
+		if err := a.checkAtRest(ctx, j); err == nil || time.Now().After(deadline) || !wait.Sleep(ctx, 100*time.Millisecond) {
+			return err
+		}
+	}
+}
+
+// checkAtRest goes in the order in which records travel: what is copied in transactions is read by others in turn.
+func (a *Admin) checkAtRest(ctx context.Context, j *journal.Journal) error {
+	if err := a.checkCopied(ctx, j); err != nil {
+		return err
+	}
+	ends, err := a.ListOffsets(ctx, HighWatermark)
+	if err != nil {
+		return err
+	}
+	if err := a.checkStable(ctx, ends); err != nil {
+		return err
+	}
+	if err := a.checkDelivered(j, ends); err != nil {
+		return err
+	}
+	return a.checkAcknowledged(ctx)
+}
+
+// checkCopied checks that groups that copy have committed what was acknowledged, and writes their offsets to the journal.
+func (a *Admin) checkCopied(ctx context.Context, j *journal.Journal) error {
+	committed, left := map[journal.GroupPartition]int64{}, int64(0)
+	for g := range a.scenario.Workload.Consumers {
+		group := &a.scenario.Workload.Consumers[g]
+		if group.CopyTo == "" {
+			continue
+		}
+		offsets, err := kadm.NewClient(a.Client).FetchOffsets(kadm.RequireStable(ctx), group.Group)
+		if err = errors.Join(err, offsets.Error()); err != nil {
+			return fmt.Errorf("fetch the offsets of %s: %w", group.Group, err)
+		}
+		ends, err := a.ListOffsets(ctx, HighWatermark)
+		if err != nil {
+			return err
+		}
+		for _, p := range a.partitionsOf(group) {
+			o, _ := offsets.Lookup(a.scenario.Topics[p.Topic].Name, p.Index)
+			at := max(0, o.At) // without a commit it stands at the start
+			committed[journal.GroupPartition{Group: group.Group, Partition: p}] = at
+			if group.StopAt == 0 {
+				left += j.Behind(p, history.Offsets{From: at, To: ends[p]})
+			}
+		}
+	}
+	j.CopiersCommitted(committed)
+	if left > 0 {
+		return fmt.Errorf("groups have not copied %d records", left)
+	}
+	return nil
+}
+
+// checkStable checks that no transaction is open any more.
+func (a *Admin) checkStable(ctx context.Context, ends map[lin.Partition]int64) error {
+	if load.TransactionTimeout(a.scenario) == 0 {
+		return nil
+	}
+	stable, err := a.ListOffsets(ctx, LastStableOffset)
+	if err == nil && !maps.Equal(ends, stable) {
+		err = errors.New("not every transaction has ended")
+	}
+	return err
+}
+
+// checkDelivered checks that groups that still read have received all acknowledged records. More is
+// asked of those that copy, and of share groups.
+func (a *Admin) checkDelivered(j *journal.Journal, ends map[lin.Partition]int64) error {
+	left := int64(0)
+	for g := range a.scenario.Workload.Consumers {
+		group := &a.scenario.Workload.Consumers[g]
+		if group.StopAt > 0 || group.CopyTo != "" || group.Share {
+			continue
+		}
+		for _, p := range a.partitionsOf(group) {
+			left += j.Behind(p, history.Offsets{From: j.Reached(group.Group, p), To: ends[p]})
+		}
+	}
+	if left > 0 {
+		return fmt.Errorf("groups have not received %d records", left)
+	}
+	return nil
+}
+
+// checkAcknowledged checks that share groups have nothing left to do, as their brokers say.
+func (a *Admin) checkAcknowledged(ctx context.Context) error {
+	left := int64(0)
+	for g := range a.scenario.Workload.Consumers {
+		group := &a.scenario.Workload.Consumers[g]
+		if !group.Share || group.StopAt > 0 {
+			continue
+		}
+		described, err := kadm.NewClient(a.Client).DescribeShareGroupOffsets(ctx, group.Group)
+		if err = errors.Join(err, described.Error()); err != nil {
+			return fmt.Errorf("describe the offsets of %s: %w", group.Group, err)
+		}
+		for _, topic := range described[group.Group].Offsets {
+			for _, p := range topic {
+				if p.Err != nil || p.Lag < 0 {
+					return fmt.Errorf("the lag of %s in %s-%d is unknown", group.Group, p.Topic, p.Partition)
+				}
+				left += p.Lag
+			}
+		}
+	}
+	if left > 0 {
+		return fmt.Errorf("share groups have not acknowledged %d records", left)
+	}
+	return nil
+}

@@ -1,0 +1,283 @@
+// Package realfault runs the timeline of a real run: faults with signals and proxies, and operators' actions with the
+// requests that Kafka's tools send. No other code injects faults into real processes.
+package realfault
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/process"
+	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
+	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
+	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
+)
+
+// Config is the run that an Injector acts on.
+type Config struct {
+	Scenario *scenarios.Scenario
+	Seed     uint64
+	Cluster  *process.Cluster
+	Network  *proxy.Network
+	Admin    *realadmin.Admin
+	Workload *load.Workload
+	Journal  *journal.Journal
+	// Clients are those of the workload, and the instances of the program.
+	Clients []load.Client
+	// Poison makes the next record of a partition a poison pill.
+	Poison  func(p lin.Partition, from int64)
+	Program *supervisor.Supervisor // nil without a program of the user's
+	Loading context.Context        // once it is over no event begins, and what lasts heals
+	Say     func(text string)
+}
+
+// Injector runs the timeline on processes and proxies.
+type Injector struct {
+	Config
+	pending   atomic.Int64 // the timeline's events that are not over
+	requested requestedEvents
+
+	rolls sync.Mutex // held while the software of nodes changes
+
+	mu       sync.Mutex
+	random   *rand.Rand
+	orders   orders
+	done     []reports.Fault
+	injected int              // those of done that are faults, and no operator's actions
+	missed   []reports.Reason // events that did not run, or had no effect
+	notes    []string         // what was run differently, each once
+}
+
+// New returns an injector whose timeline has not started.
+func New(c Config) *Injector {
+	return &Injector{Config: c, random: rand.New(rand.NewPCG(c.Seed, 0)), requested: requestedEvents{active: map[int]func() error{}}}
+}
+
+// Report is what became of the events.
+type Report struct {
+	Done     []reports.Fault
+	Injected int              // those of Done that are faults, and no operator's actions
+	Missed   []reports.Reason // events that did not run, or had no effect
+	Notes    []string         // what was run differently than in the simulation
+}
+
+// Report returns the events so far.
+func (f *Injector) Report() Report {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return Report{Done: append([]reports.Fault{}, f.done...), Injected: f.injected, Missed: slices.Clone(f.missed), Notes: slices.Clone(f.notes)}
+}
+
+// action begins a fault and returns whom it hit and how it heals; nil heal is an
+// instant, or a fault that lasts.
+type action func(ctx context.Context) (target string, heal func() error, err error)
+
+func (f *Injector) plan(e *scenarios.Event, index int) (action, error) {
+	if f.Scenario.IsProgram(&e.Target) && (e.Fault == "kill" || e.Fault == "pause" || e.Operator != "") {
+		return f.hitProgram(e), nil
+	}
+	if e.Target.Kind == scenarios.TargetClients {
+		switch e.Fault {
+		case "kill":
+			return f.killClients(e), nil
+		case "pause":
+			return nil, errors.New("the built-in clients run inside simrun and cannot be paused; use stalls")
+		}
+	}
+	if e.LosesPower() {
+		f.note("A power loss runs as kill -9, so unsynced data survives in the page cache.")
+	}
+	if e.ChangeIP && e.Operator != "" {
+		return nil, errors.New("a real node restarts on the same loopback address; leave out change_ip")
+	}
+	if e.TakesDown() {
+		return f.onNodes(e, f.kill), nil
+	}
+	switch e.Verb() {
+	case "pause":
+		return f.onNodes(e, f.pause), nil
+	case "zone_outage":
+		return f.isolate(e), nil
+	case "partition":
+		return f.partition(e)
+	case "link":
+		return f.slowLink(e)
+	case "disk":
+		if !e.Full || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 {
+			return nil, errors.New("a real run supports only a full disk, because brokerd writes to this machine's file system")
+		}
+		f.note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")
+		return f.onNodes(e, f.fill), nil
+	case "poison_pill":
+		return f.poison(e)
+	case "reset_connections":
+		return f.resetConnections(e), nil
+	case "dns":
+		return f.dns(e), nil
+	case "stress":
+		f.note("CPU stress pauses the process for its share of every 20 ms.")
+		return f.onNodes(e, func(_ context.Context, nodes []*process.Node) (func() error, error) {
+			return process.Stress(nodes, e.CPU), nil
+		}), nil
+	case "restore_backup":
+		return f.onNodes(e, func(_ context.Context, nodes []*process.Node) (func() error, error) {
+			return nil, f.restoreBackup(nodes, index)
+		}), nil
+	case "rolling_restart":
+		return f.onNodes(e, func(ctx context.Context, nodes []*process.Node) (func() error, error) {
+			return nil, f.rollingRestart(ctx, e, nodes)
+		}), nil
+	case "restart":
+		return f.onNodes(e, func(ctx context.Context, nodes []*process.Node) (func() error, error) {
+			return nil, f.restart(ctx, nodes, e.DownFor)
+		}), nil
+	case "hold_rpc":
+		return f.holdRPC(e), nil
+	case "add_partitions":
+		return f.addPartitions(e), nil
+	case "alter_config":
+		return f.alterConfig(e), nil
+	case "alter_quota":
+		return f.alterQuota(e), nil
+	case "reset_offsets":
+		return f.resetOffsets(e), nil
+	case "delete_records":
+		return f.deleteRecords(e), nil
+	case "upgrade", "downgrade":
+		if e.Software != "" {
+			return f.changeSoftware(e), nil
+		}
+		return f.changeLevels(e), nil
+	case "admin_storm":
+		return f.storm(e, index), nil
+	case "add_brokers":
+		return f.addBrokers(index), nil
+	case "decommission":
+		return f.onNodes(e, f.decommission), nil
+	case "reassign":
+		return f.reassign(e), nil
+	case "move_leader":
+		return f.moveLeader(e), nil
+	case "recreate_topic":
+		return nil, ErrRecreated
+	case "clock":
+		return nil, errors.New("a real run cannot change clocks: all processes use this machine's")
+	}
+	return nil, errors.New("only the simulator supports it")
+}
+
+// ErrRecreated: clients name topics, and do not say which of two they mean.
+var ErrRecreated = errors.New("recreate_topic is for the simulator: real clients do not say which of the two topics they wrote or read")
+
+func (f *Injector) note(text string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !slices.Contains(f.notes, text) {
+		f.notes = append(f.notes, text)
+	}
+}
+
+// onNodes resolves the target when the event begins.
+func (f *Injector) onNodes(e *scenarios.Event, apply func(context.Context, []*process.Node) (func() error, error)) action {
+	return func(ctx context.Context) (string, func() error, error) {
+		nodes, err := f.resolve(ctx, &e.Target)
+		if err != nil {
+			return "", nil, err
+		}
+		if needsLife(e) && !slices.ContainsFunc(nodes, (*process.Node).Running) {
+			return "", nil, noEffect(names(nodes) + " was not running")
+		}
+		heal, err := apply(ctx, nodes)
+		if e.For == 0 && e.RestartAfter == 0 {
+			heal = nil // it lasts
+		}
+		return names(nodes), heal, err
+	}
+}
+
+// onParties does the same for a fault of those whom the network knows.
+func (f *Injector) onParties(e *scenarios.Event, apply func(parties []string, target string) (func() error, error)) action {
+	return func(ctx context.Context) (string, func() error, error) {
+		parties, err := f.hit(ctx, &e.Target)
+		if err != nil {
+			return "", nil, err
+		}
+		target := strings.Join(parties, ",")
+		heal, err := apply(parties, target)
+		return target, heal, err
+	}
+}
+
+// needsLife tells whether an event means nothing to a process that has ended; a disk
+// is still full when it starts again.
+func needsLife(e *scenarios.Event) bool {
+	return e.Fault != "" && e.Fault != "disk" || e.Operator == "restart"
+}
+
+func names(nodes []*process.Node) string {
+	var out []string
+	for _, n := range nodes {
+		out = append(out, n.Name)
+	}
+	return strings.Join(out, ",")
+}
+
+func (f *Injector) kill(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		n.Kill()
+	}
+	for _, n := range nodes {
+		if err := n.Wait(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return func() error {
+		var err error
+		for _, n := range nodes {
+			err = errors.Join(err, n.Start())
+		}
+		return err
+	}, nil
+}
+
+func (f *Injector) pause(_ context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		n.Pause()
+	}
+	return func() error {
+		for _, n := range nodes {
+			n.Resume()
+		}
+		return nil
+	}, nil
+}
+
+// fill lets every write of the nodes fail for want of space. A node that halts
+// for it finds the same when it starts again.
+func (f *Injector) fill(_ context.Context, nodes []*process.Node) (func() error, error) {
+	bound := func(more ...string) (err error) {
+		for _, n := range nodes {
+			err = errors.Join(err, n.Configure(more...))
+			n.Signal(syscall.SIGHUP)
+		}
+		return err
+	}
+	return func() error { return bound() }, bound("windtunnel.log.dirs.max.bytes=1")
+}
+
+// stopLimit bounds a controlled shutdown, and syncLimit what follows it.
+const (
+	stopLimit = time.Minute
+	syncLimit = 2 * time.Minute
+)

@@ -1,0 +1,291 @@
+package real
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/franzload"
+	"github.com/windtunnel/windtunnel/scenarios/internal/javaload"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/process"
+	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
+	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
+	"github.com/windtunnel/windtunnel/scenarios/internal/realfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// settleTime is how long everything may take to come to rest after the load, and consumers to catch up.
+const settleTime = 45 * time.Second
+
+// run is the parts of one real run.
+type run struct {
+	ctx      context.Context
+	scenario *scenarios.Scenario
+	options  Options
+	dir      string
+
+	network  *proxy.Network
+	cluster  *process.Cluster
+	admin    *realadmin.Admin
+	replicas *realadmin.ReplicaWatch
+	journal  *journal.Journal
+	workload *load.Workload
+	franz    *franzload.Library
+	java     *javaload.Library      // nil unless the run is on Apache Kafka
+	program  *supervisor.Supervisor // nil without a program of the user's
+	faults   *realfault.Injector
+
+	closers  []func()
+	watchers sync.WaitGroup
+	watchErr error // of the reader of compacted topics
+}
+
+func (r *run) run() (*reports.Result, error) {
+	defer r.close()
+	if err := r.startCluster(); err != nil {
+		return nil, err
+	}
+	if err := r.prepareClients(); err != nil {
+		return nil, err
+	}
+	if r.options.BeforeLoad != nil {
+		r.options.BeforeLoad()
+	}
+	loading, endLoad := context.WithCancel(r.ctx)
+	defer endLoad()
+	reading, stopReading := context.WithCancel(r.ctx)
+	defer stopReading()
+	if err := r.startClients(reading, loading); err != nil {
+		return nil, err
+	}
+	r.runTimeline(endLoad)
+	var unsettled []string
+	if r.ctx.Err() == nil {
+		unsettled = r.settle()
+	}
+	var checked *reports.Program
+	if r.program != nil {
+		checked = r.program.Check()
+	}
+	stopReading()
+	r.workload.AwaitConsumers()
+	r.watchers.Wait()
+	if r.watchErr != nil {
+		return nil, r.watchErr
+	}
+	return r.result(append(unsettled, r.kafkaFailures()...), checked)
+}
+
+func (r *run) onClose(release func()) { r.closers = append(r.closers, release) }
+
+func (r *run) close() {
+	for _, release := range slices.Backward(r.closers) {
+		release()
+	}
+}
+
+// startCluster returns when the nodes serve the scenario's topics.
+func (r *run) startCluster() (err error) {
+	o := &r.options
+	var server process.Server = process.Brokerd{Path: o.Brokerd, Args: o.BrokerdArgs, Program: o.Guest != nil}
+	var nodeOf func(clientID string) string
+	if o.Kafka != nil {
+		server, nodeOf = process.Kafka{Installation: o.Kafka.jvm}, process.KafkaParty
+	}
+	r.network = proxy.New(o.Seed, nodeOf)
+	r.onClose(r.network.Close)
+	if r.cluster, err = process.NewCluster(r.scenario, server, r.dir, r.network); err != nil {
+		return err
+	}
+	r.onClose(r.cluster.Close)
+	o.Progress("starting the cluster")
+	if err := r.cluster.StartAll(r.ctx); err != nil {
+		return err
+	}
+	if r.admin, err = r.newAdmin(); err != nil {
+		return err
+	}
+	if err := r.admin.Prepare(r.ctx, r.cluster); err != nil {
+		return fmt.Errorf("%w\n%s", err, r.cluster.LastWords())
+	}
+	return nil
+}
+
+func (r *run) newAdmin() (*realadmin.Admin, error) {
+	reach := franzload.Cluster{Seeds: r.cluster.Seeds(), Network: r.network}
+	client, err := kgo.NewClient(reach.Options(realadmin.ClientID)...)
+	if err != nil {
+		return nil, fmt.Errorf("create the admin client: %w", err)
+	}
+	r.onClose(client.Close)
+	return realadmin.New(r.scenario, client), nil
+}
+
+// prepareClients readies the client libraries.
+func (r *run) prepareClients() (err error) {
+	if r.journal, err = journal.New(r.scenario, journal.Options{Dir: r.dir, Guest: r.options.Guest != nil}); err != nil {
+		return err
+	}
+	r.onClose(r.journal.Close)
+	reach := franzload.Cluster{Seeds: r.cluster.Seeds(), Network: r.network, Brokers: map[string]int32{}}
+	if reach.Topics, err = r.admin.TopicIDs(r.ctx); err != nil {
+		return err
+	}
+	for _, n := range r.cluster.Nodes {
+		reach.Brokers[n.Address] = n.ID
+	}
+	r.replicas = realadmin.NewReplicaWatch()
+	r.workload = load.New(r.ctx, r.scenario, r.journal, r.options.Seed)
+	r.franz = franzload.New(r.workload, reach)
+	r.onClose(r.franz.Close)
+	if r.options.Kafka == nil {
+		return nil
+	}
+	r.java, err = javaload.New(r.workload, javaload.Config{
+		Kafka: r.options.Kafka.jvm, Dir: r.dir, Seeds: reach.Seeds, Network: r.network, Admin: r.admin, Replicas: r.replicas, Others: r.franz,
+	})
+	if err != nil {
+		return err
+	}
+	r.onClose(r.java.Close)
+	ctx, cancel := context.WithTimeout(r.ctx, r.cluster.ReadyTime())
+	defer cancel()
+	return r.java.WarmUp(ctx, len(r.cluster.Brokers()))
+}
+
+// startClients sets the scenario's time zero, and starts everything that waits for it.
+func (r *run) startClients(reading, loading context.Context) error {
+	if r.options.Guest != nil && len(r.scenario.Workload.Consumers) == 0 {
+		r.journal.Start(time.Now()) // no group has to join first
+	} else {
+		r.journal.Start(time.Now().Add(load.WarmUp))
+	}
+	instances, err := r.prepareProgram(loading)
+	if err != nil {
+		return err
+	}
+	if err := r.startWatchers(reading); err != nil {
+		return err
+	}
+	var library load.Library = r.franz
+	if r.java != nil {
+		library = r.java
+	}
+	if err := r.workload.Start(library, reading, loading); err != nil {
+		return err
+	}
+	r.faults = realfault.New(realfault.Config{
+		Scenario: r.scenario, Seed: r.options.Seed, Cluster: r.cluster, Network: r.network, Admin: r.admin, Workload: r.workload, Journal: r.journal,
+		Clients: append(instances, r.workload.Clients()...), Poison: r.franz.Poison, Program: r.program, Loading: loading, Say: r.options.Progress,
+	})
+	if r.options.Kafka != nil {
+		r.faults.ApplyDistances()
+	}
+	return nil
+}
+
+// prepareProgram returns the instances of the user's program, if there is one.
+func (r *run) prepareProgram(loading context.Context) (instances []load.Client, err error) {
+	guest := r.options.Guest
+	if guest == nil {
+		return nil, nil
+	}
+	r.program, err = supervisor.New(r.ctx, supervisor.Config{
+		Scenario: r.scenario, Origin: r.journal.Origin(), Dir: r.dir, Network: r.network, Nodes: r.cluster.Nodes, Admin: r.admin.Client,
+		Loading: loading, Say: r.options.Progress,
+		Run: func(ctx context.Context, p *supervisor.Process) error {
+			return guest.Run(ctx, &Visit{process: p, run: r})
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.onClose(r.program.Close)
+	for _, name := range r.program.Parties() {
+		instances = append(instances, load.Client{Name: name, Zone: guest.Zone})
+	}
+	return instances, nil
+}
+
+// startWatchers starts the clients that observe the cluster for the checkers, until the context ends.
+func (r *run) startWatchers(ctx context.Context) error {
+	var brokers []int32
+	for _, n := range r.cluster.Nodes {
+		if !n.Controller {
+			brokers = append(brokers, n.ID)
+		}
+	}
+	watcher, err := r.newAdmin()
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(r.scenario.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share }) {
+		r.watchers.Go(func() { r.admin.WatchTerms(ctx, r.journal, brokers) })
+	}
+	r.watchers.Go(func() { r.admin.WatchLeaders(ctx, r.journal) })
+	r.watchers.Go(func() { r.replicas.Run(ctx, watcher.Client, r.journal, brokers) })
+	r.watchers.Go(func() { r.watchErr = r.franz.ReadCompacted(ctx) })
+	return nil
+}
+
+// runTimeline returns when the load is over, every event has healed and the user's program has ended.
+func (r *run) runTimeline(endLoad func()) {
+	if r.program != nil {
+		r.program.StartAll()
+	}
+	timeline := r.faults.Start(r.ctx)
+	produced, loaded := make(chan struct{}), make(chan struct{})
+	go func() {
+		r.workload.AwaitProducers()
+		close(produced)
+		timeline.Wait()
+		close(loaded)
+	}()
+	if r.program != nil {
+		r.program.Wait(supervisor.Load{Produced: produced, Events: r.faults.Pending, End: endLoad})
+		r.faults.AwaitRequested()
+	}
+	r.reportProgress(loaded)
+}
+
+// reportProgress says how far the load is, once a second.
+func (r *run) reportProgress(loaded <-chan struct{}) {
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-loaded:
+			return
+		case <-ticker.C:
+			if now := r.journal.Now().Round(time.Second); now < 0 {
+				r.options.Progress(fmt.Sprintf("consumers are joining; the load begins in %v", -now))
+			} else {
+				r.options.Progress(fmt.Sprintf("%v of %v · %d acked", now, r.scenario.Duration, r.journal.AckedRecords()))
+			}
+		}
+	}
+}
+
+// settle waits until everything has come to rest, and does the final read. It returns what did not happen.
+func (r *run) settle() (failures []string) {
+	r.options.Progress("waiting for the cluster to recover")
+	if err := r.admin.AwaitInSync(r.ctx, settleTime); err != nil {
+		failures = append(failures, err.Error())
+	}
+	limit := settleTime + max(load.TransactionTimeout(r.scenario), load.SessionTimeout(r.scenario))
+	if err := r.admin.AwaitReaders(r.ctx, r.journal, limit); err != nil {
+		failures = append(failures, fmt.Sprintf("%v within %v", err, limit))
+	}
+	r.options.Progress("reading all topics back")
+	if err := r.franz.FinalRead(r.ctx); err != nil {
+		failures = append(failures, "the final read failed: "+err.Error())
+	}
+	return failures
+}

@@ -1,0 +1,62 @@
+package real
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
+)
+
+// result collects what is known of the cluster, and gets the verdict. unsettled is what did not come to rest, and
+// checked is nil without a program of the user's.
+func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Result, error) {
+	events := r.faults.Report()
+	notes := events.Notes
+	res := &reports.Result{Faults: events.Done, FaultsInjected: len(events.Done), NotChecked: machinesNotChecked(r.scenario)}
+	for _, n := range r.cluster.Nodes {
+		role := "broker"
+		if n.Controller {
+			role = "controller"
+		}
+		res.Nodes = append(res.Nodes, reports.Node{Name: n.Name, Zone: n.Zone, Role: role, Boots: n.Boots()})
+	}
+	run := verdict.Run{Measures: metric.Records, FaultsInjected: events.Injected, Timeline: events.Missed}
+	for _, text := range unsettled {
+		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.NotSettled, Text: text})
+	}
+	if r.java != nil {
+		res.Against = r.options.Kafka.String()
+		notes = append(notes, r.java.Notes()...)
+	}
+	if checked != nil {
+		r.program.AddReasons(&run, checked)
+		res.Program = checked
+		res.NotChecked = append(res.NotChecked, checked.NotChecked...)
+		notes = append(notes, r.program.Notes()...)
+	}
+	if err := r.journal.Decide(run, res); err != nil {
+		return nil, err
+	}
+	if w := &r.scenario.Workload; len(w.Producers)+len(w.Consumers) == 0 {
+		res.Claims, res.NotChecked = []reports.Claim{}, slices.Clone(checked.NotChecked) // guarantees are about the workload
+	}
+	res.Description = strings.TrimSpace(res.Description + " " + strings.Join(notes, " "))
+	return res, nil
+}
+
+// kafkaFailures lists what has made a run on Kafka less than its scenario asks for.
+func (r *run) kafkaFailures() (failures []string) {
+	if r.java == nil {
+		return nil
+	}
+	if err := r.java.Err(); err != nil {
+		failures = append(failures, err.Error())
+	}
+	if unknown := r.network.Unknown(); len(unknown) > 0 {
+		failures = append(failures, fmt.Sprintf("the proxies do not know the client ids %q, so no network fault applied to their connections", unknown))
+	}
+	return failures
+}

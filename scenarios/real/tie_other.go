@@ -1,8 +1,0 @@
-//go:build !linux
-
-package real
-
-import "os/exec"
-
-// tie does nothing: here a process outlives this one if that is killed.
-func tie(*exec.Cmd) {}
