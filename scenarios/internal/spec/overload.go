@@ -10,12 +10,30 @@ import (
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
-// Overloads returns a warning for each kind of resource that cannot sustain the peak of the load
-// in a healthy cluster: disks, processors, network interfaces, links and connections. It is
+// Overloads returns a warning for each kind of resource that cannot sustain the peak of the load, in the healthy
+// cluster or in what an event leaves of it: disks, processors, network interfaces, links and connections. It is
 // arithmetic on the scenario, so it also finds what a cache hides until the run is over. It counts
 // the values of uncompressed records at open arrival rates only: no warning proves nothing.
 func (s *Scenario) Overloads() (warnings []string) {
-	x := s.peakTraffic()
+	healthy := s.overloaded(&remains{}, s.peakTime(0, s.Duration))
+	return append(healthy.warnings(), s.faultOverloads(healthy)...)
+}
+
+// resources holds the most overloaded resource of each kind.
+type resources [5]worst
+
+func (r *resources) warnings() (texts []string) {
+	for _, w := range r {
+		if w.text != "" {
+			texts = append(texts, w.text)
+		}
+	}
+	return texts
+}
+
+// overloaded compares the load at a time with what a cluster can sustain.
+func (s *Scenario) overloaded(left *remains, at time.Duration) resources {
+	x := s.trafficAt(left, at)
 	in, out := make([]float64, len(x.brokers)), make([]float64, len(x.brokers))
 	for i := range x.flows {
 		f := &x.flows[i]
@@ -29,7 +47,7 @@ func (s *Scenario) Overloads() (warnings []string) {
 	var disks, processors, interfaces worst
 	for b := range x.brokers {
 		name, m := x.brokers[b].name, &x.machines[b]
-		if len(s.Cluster.Brokers.Overrides) == 0 && x.hottest > in[b] { // all machines are alike
+		if len(s.Cluster.Brokers.Overrides)+len(left.slowed) == 0 && x.hottest > in[b] { // all machines are alike
 			name, in[b] = "the broker with the busiest partition", x.hottest
 		}
 		disks.disk(name, in[b], &m.Disks)
@@ -38,12 +56,7 @@ func (s *Scenario) Overloads() (warnings []string) {
 		interfaces.networkInterface(name, "send", out[b], m.Interface)
 	}
 	interfaces.clientInterfaces(x, s.Cluster.Network.Interface)
-	for _, w := range []worst{disks, processors, interfaces, worstLink(&s.Cluster, x), worstConnection(&s.Cluster, x)} {
-		if w.text != "" {
-			warnings = append(warnings, w.text)
-		}
-	}
-	return warnings
+	return resources{disks, processors, interfaces, worstLink(&s.Cluster, left, x), worstConnection(&s.Cluster, x)}
 }
 
 // worst is the most overloaded resource of a kind; its text is empty if none is overloaded.
@@ -107,7 +120,7 @@ func (w *worst) clientInterfaces(x *peakFlows, limit Bandwidth) {
 	}
 }
 
-func worstLink(c *Cluster, x *peakFlows) (w worst) {
+func worstLink(c *Cluster, left *remains, x *peakFlows) (w worst) {
 	loads := map[[2]string]float64{} // only looked up
 	for i := range x.flows {
 		f := &x.flows[i]
@@ -115,7 +128,7 @@ func worstLink(c *Cluster, x *peakFlows) (w worst) {
 	}
 	for _, from := range c.Zones {
 		for _, to := range c.Zones {
-			load, limit := loads[[2]string{from, to}], float64(c.Network.link(from, to).Bandwidth.BytesPerSecond())
+			load, limit := loads[[2]string{from, to}], float64(left.linkBandwidth(c, from, to).BytesPerSecond())
 			if w.exceeds(load, limit) {
 				w.text = fmt.Sprintf("The network cannot keep up: %s/s must go from zone %s to zone %s, and that link moves %s/s. "+
 					"Raise its bandwidth or lower the load.", roundBytes(load), from, to, roundBytes(limit))

@@ -107,9 +107,9 @@ func (r Rate) float() float64 {
 
 func (p PPM) float() float64 { return float64(p) / 1e6 }
 
-// peakTime is when the producers offer the most bytes a second.
-func (s *Scenario) peakTime() (peak time.Duration) {
-	var corners []time.Duration
+// peakTime is when the producers offer the most bytes a second, from one time up to another.
+func (s *Scenario) peakTime(from, to time.Duration) (peak time.Duration) {
+	corners := []time.Duration{from, to - 1}
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
 		at := p.StartAt
@@ -119,7 +119,9 @@ func (s *Scenario) peakTime() (peak time.Duration) {
 			corners = append(corners, at)
 		}
 	}
+	corners = slices.DeleteFunc(corners, func(at time.Duration) bool { return at < from || at >= to })
 	slices.Sort(corners)
+	peak = from
 	most := 0.0
 	for _, at := range slices.Compact(corners) {
 		sum := 0.0
@@ -148,21 +150,22 @@ type flow struct {
 	bytes    float64
 }
 
-// peakFlows is where the bytes go in a healthy cluster at the peak of the load.
+// peakFlows is where the bytes go in a cluster at the peak of the load.
 type peakFlows struct {
 	brokers  []endpoint
 	machines []Machine // of the brokers
 	flows    []flow
+	cutZone  string // its clients send and receive nothing
 	// hottest is the rate of the busiest partition, which one disk takes however many there are.
 	hottest float64
 }
 
-func (s *Scenario) peakTraffic() *peakFlows {
-	x, nodes, at := &peakFlows{}, s.Cluster.firstBrokers(), s.peakTime()
+func (s *Scenario) trafficAt(left *remains, at time.Duration) *peakFlows {
+	x, nodes := &peakFlows{cutZone: left.cutZone}, s.Cluster.firstBrokers()
 	copied := make([][]float64, len(nodes))
 	for b, n := range nodes {
 		x.brokers = append(x.brokers, endpoint{name: n.Name, zone: n.Zone, machines: 1, broker: b})
-		x.machines = append(x.machines, s.Cluster.Machine(n))
+		x.machines = append(x.machines, left.machine(s, b, s.Cluster.Machine(n)))
 		copied[b] = make([]float64, len(nodes))
 	}
 	for i := range s.Topics {
@@ -171,6 +174,7 @@ func (s *Scenario) peakTraffic() *peakFlows {
 			continue
 		}
 		placed := spreadOf(t, nodes)
+		placed.failOver(left.gone)
 		total := x.addProducers(s, t, at, placed.leader)
 		x.addConsumers(s, t, total, placed.leader)
 		for from := range nodes {
@@ -198,10 +202,14 @@ func (x *peakFlows) addProducers(s *Scenario, t *Topic, at time.Duration, leader
 			continue
 		}
 		bytes := s.bytesAt(p, at) * s.shareOf(p, t.Name)
-		if total += bytes; p.Keys.Distribution == "hot" {
+		if p.Keys.Distribution == "hot" {
 			hot = max(hot, bytes*p.Keys.Share.float())
 		}
 		for _, clients := range s.Cluster.clientEndpoints(p.Name, p.Zone, p.Count) {
+			if clients.zone == x.cutZone {
+				continue
+			}
+			total += bytes * clients.machines / float64(p.Count)
 			clients.sendBuffer = p.Settings.SendBufferBytes
 			for b, share := range leader {
 				x.flows = append(x.flows, flow{clients, x.brokers[b], bytes * share * clients.machines / float64(p.Count)})
@@ -227,6 +235,9 @@ func (x *peakFlows) addConsumers(s *Scenario, t *Topic, total float64, leader []
 			continue
 		}
 		for _, clients := range s.Cluster.clientEndpoints(c.Name, c.Zone, c.Count) {
+			if clients.zone == x.cutZone {
+				continue
+			}
 			clients.receiveBuffer = c.Settings.ReceiveBufferBytes
 			for b, share := range leader {
 				x.flows = append(x.flows, flow{x.brokers[b], clients, total * share * clients.machines / members[c.Group]})

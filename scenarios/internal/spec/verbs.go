@@ -53,6 +53,8 @@ const (
 	permanent                       // a fault that lasts for good unless it has an end
 	instant                         // an operator's action that is over as it begins
 	restarts                        // processes are shut down cleanly and launched again
+	oneAtATime                      // and each only when the one before it is back
+	retiresBroker                   // its target leaves the cluster for good
 )
 
 func always(t trait) func(*Event) trait { return func(*Event) trait { return t } }
@@ -142,7 +144,7 @@ func verbTable() []verb {
 			doc:   "The next record of a partition cannot be deserialized. Each group stalls there until its application skips it (on_poison_pill) or an operator resets its offsets (reset_offsets). For share groups use reject instead."},
 
 		{name: "rolling_restart", operator: true, lasts: never, target: optional, kinds: []string{"zone", "nodes"}, options: []string{"gap", "down_for", "wait_for", "change_ip"},
-			traits: always(restarts), check: (*loader).checkDownFor,
+			traits: always(restarts | oneAtATime), check: (*loader).checkDownFor,
 			doc: "Nodes are shut down cleanly and restarted one by one, each once the previous one is in sync or ready (wait_for). The default target is every broker."},
 		{name: "restart", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"}, options: []string{"down_for", "change_ip"},
 			traits: always(restarts), check: (*loader).checkDownFor,
@@ -156,8 +158,8 @@ func verbTable() []verb {
 		{name: "add_brokers", operator: true, lasts: never, target: never, options: []string{"zones"}, needs: []string{"zones"},
 			doc: "A broker with an empty disk joins in each of the zones. It holds nothing until a reassignment or a new topic gives it replicas. It lasts until all of them serve."},
 		{name: "decommission", operator: true, lasts: never, target: required, kinds: []string{"nodes"},
-			check: (*loader).checkDecommission,
-			doc:   "A broker's replicas move to other brokers, in its own zone where possible. It is then shut down and unregistered, which ends the event."},
+			traits: always(retiresBroker), check: (*loader).checkDecommission,
+			doc: "A broker's replicas move to other brokers, in its own zone where possible. It is then shut down and unregistered, which ends the event."},
 		{name: "restore_backup", operator: true, lasts: never, target: required, kinds: []string{"zone", "nodes"}, options: []string{"age"}, needs: []string{"age"},
 			traits: always(replacesDisk | instant), check: (*loader).checkBackup,
 			doc: "The disk of a node is replaced by a backup of the given age. An earlier event must have taken the node down."},
