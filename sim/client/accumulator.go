@@ -11,7 +11,8 @@ import (
 
 // generate takes the records that are due into batches. One that finds no
 // memory or no metadata holds up those behind it, as send() does; each gives up
-// max.block.ms after the instant at which it was due.
+// max.block.ms after the instant at which it was due, or at which the application came back from a call about its
+// transaction.
 func (p *Producer) generate() {
 	now := p.net.now
 	if p.txn.awaited() {
@@ -19,7 +20,9 @@ func (p *Producer) generate() {
 		return
 	}
 	wasBlocked := p.blocked || p.txn.late
-	p.txn.late = false
+	if p.txn.late {
+		p.txn.late, p.txn.resumed = false, now
+	}
 	p.blocked, p.paused = false, false
 	for !p.closing {
 		due := p.load.next()
@@ -42,7 +45,7 @@ func (p *Producer) generate() {
 			p.load.take(n)
 		case p.paused:
 			return
-		case now.Sub(due) >= millis(p.settings.MaxBlockMillis):
+		case now.Sub(max(due, p.txn.resumed)) >= millis(p.settings.MaxBlockMillis):
 			p.blocked, p.hasPending = false, false
 			p.stats.Due++
 			p.stats.Dropped++
@@ -332,7 +335,7 @@ func (p *Producer) loadWake() clock.Instant {
 		if p.cfg.Load.Kind == SharedIterations {
 			return clock.Never // it waits for as long as it takes
 		}
-		return next.Add(millis(p.settings.MaxBlockMillis))
+		return max(next, p.txn.resumed).Add(millis(p.settings.MaxBlockMillis))
 	}
 	l := &p.cfg.Load
 	if l.Keys.Distribution != NoKeys && !p.settings.PartitionerIgnoreKeys || p.settings.Partitioner != clientconfig.PartitionerDefault ||

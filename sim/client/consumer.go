@@ -175,12 +175,7 @@ func (c *Consumer) Closed() bool { return c.app == appClosed }
 
 // Brokers returns the host names of those that the consumer could ask for metadata: what
 // the last answer listed, or bootstrap.servers.
-func (c *Consumer) Brokers() (hosts []string) {
-	for i := range c.meta.brokers {
-		hosts = append(hosts, c.meta.brokers[i].host)
-	}
-	return hosts
-}
+func (c *Consumer) Brokers() (hosts []string) { return c.meta.hosts() }
 
 // KeptUntil is until when the coordinator keeps the member that owns the consumer's
 // partitions, though it may hear nothing more of it. The consumer may have joined again

@@ -434,3 +434,10 @@ func (m *metadata) endpoint(id int32, host string, port int32, rack string) {
 	m.version++
 	m.net.address(id, host, port)
 }
+
+func (m *metadata) hosts() (hosts []string) {
+	for i := range m.brokers {
+		hosts = append(hosts, m.brokers[i].host)
+	}
+	return hosts
+}

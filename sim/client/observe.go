@@ -73,6 +73,7 @@ type Transaction struct {
 	Stage      TransactionStage
 	Commit     bool // what was asked for, or has been done
 	Overdue    bool // it has been open for longer than transaction.timeout.ms
+	Failed     bool // an error makes the application abort it
 	Now        clock.Instant
 }
 

@@ -220,6 +220,9 @@ func (p *Producer) Drained() bool {
 // waited for, for ever if nobody can be reached.
 func (p *Producer) Decided() bool { return p.outstanding == 0 }
 
+// Brokers returns the host names of the brokers from which the producer could request metadata.
+func (p *Producer) Brokers() []string { return p.meta.hosts() }
+
 // Unsent is how many of its SharedIterations were left when the load ended.
 func (p *Producer) Unsent() int64 { return p.load.unsent }
 

@@ -61,6 +61,7 @@ type transactions struct {
 	failed  bool          // because of an error: what has not been sent is dropped
 	bump    bool          // the epoch rises before the next one
 	late    bool          // records have waited for the application
+	resumed clock.Instant // when the application last came back to them
 	fencing int16         // the error that ends this producer; 0 is none
 	blocked blockingCall
 
@@ -136,6 +137,7 @@ func (p *Producer) tell(stage TransactionStage) {
 		p.txn.begun = p.net.now
 	}
 	v.Stage, v.Commit, v.Now = stage, !p.txn.abort, p.net.now
+	v.Failed = p.txn.failed
 	v.Overdue = v.Now > p.txn.begun.Add(millis(p.settings.TransactionTimeoutMillis))
 	p.observer.Transaction(v)
 }
