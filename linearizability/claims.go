@@ -232,6 +232,8 @@ func NoPhantomReads(c *Configuration) Claim {
 // committedStays tells whether no fault takes away what the in-sync replicas have.
 func committedStays(c *Configuration) (stays bool, why string) {
 	not := func(format string, args ...any) (bool, string) { return false, fmt.Sprintf(format, args...) }
+	c = new(*c)
+	c.MinInsyncReplicas = min(c.MinInsyncReplicas, c.ReplicationFactor) // Kafka's effective value (KIP-966)
 	losing, protection := c.Faults.DiskLosingReplicas, "power loss or disk loss"
 	if c.Flush == FlushBeforeAck {
 		losing, protection = c.Faults.DisksLost, "disk loss (fsync before the acknowledgement covers power loss)"
@@ -239,8 +241,6 @@ func committedStays(c *Configuration) (stays bool, why string) {
 	switch {
 	case c.UncleanElection:
 		return not("Unclean leader election is enabled, so a replica that lacks acknowledged records can become leader.")
-	case c.MinInsyncReplicas > c.ReplicationFactor:
-		return true, fmt.Sprintf("min.insync.replicas=%d exceeds the replication factor %d, so nothing can be acknowledged.", c.MinInsyncReplicas, c.ReplicationFactor)
 	case losing == 0 && c.Flush == FlushBeforeAck:
 		return true, "With acks=all every record is synced before it is acknowledged, and no fault destroys a disk."
 	case c.MinInsyncReplicas < 2:

@@ -50,6 +50,7 @@ const (
 	SymptomThreshold SymptomKind = "threshold" // a missed threshold
 	SymptomGuarantee SymptomKind = "guarantee" // a violated guarantee
 	SymptomFinding   SymptomKind = "finding"   // a finding that belongs to no guarantee
+	SymptomStuck     SymptomKind = "stuck"     // a client got no more work done, and the scenario does not expect that
 	SymptomLoss      SymptomKind = "loss"      // acknowledged records are gone, or a group never received them
 	SymptomStall     SymptomKind = "stall"     // a partition or a group made no progress for a long time
 	SymptomHalt      SymptomKind = "halt"      // a node stopped itself
@@ -96,6 +97,7 @@ const (
 	CauseCoordinator        CauseKind = "coordinator"
 	CauseRebalance          CauseKind = "rebalance"
 	CauseOpenTransaction    CauseKind = "open_transaction"
+	CauseTransactionTimeout CauseKind = "transaction_timeout"
 	CauseThrottle           CauseKind = "throttle"
 	CauseLogRecovery        CauseKind = "log_recovery"
 	CauseUnsyncedData       CauseKind = "unsynced_data"
@@ -127,20 +129,24 @@ func CauseKinds() []CauseKind {
 		CauseOpenTransaction, CauseThrottle, CauseLogRecovery, CauseUnsyncedData, CauseUncleanElection, CauseRetention,
 		CauseQuorum, CauseDowntime, CauseCatchUp, CauseNetworkFault, CauseNetworkLatency, CauseSocketBuffer, CauseBatching,
 		CauseApplication, CauseUnreplicated, CauseDiskDamage, CauseRetry, CauseRejected, CauseBrokerBug,
-		CauseCrossZone, CauseLoad, CauseNotProvoked,
+		CauseCrossZone, CauseLoad, CauseNotProvoked, CauseTransactionTimeout,
 	}
 }
 
-// Fails reports whether the cause explains a missed threshold, a violated guarantee or a finding.
+// Fails reports whether the cause explains a missed threshold, a violated guarantee, a finding or a stuck client.
 func (c *Cause) Fails() bool {
 	return slices.ContainsFunc(c.Explains, func(s Symptom) bool {
-		return s.Kind == SymptomThreshold || s.Kind == SymptomGuarantee || s.Kind == SymptomFinding
+		return s.Kind == SymptomThreshold || s.Kind == SymptomGuarantee || s.Kind == SymptomFinding || s.Kind == SymptomStuck
 	})
 }
 
-// SetSweeps writes the Sweep command of every cause whose setting has values to try. scenario is how a command line
-// names the scenario: its file and any --set flags, quoted for a shell. Causes is replaced by a copy.
+// moreSeeds is how many runs Result.MoreSeeds asks for.
+const moreSeeds = "20"
+
+// SetSweeps writes MoreSeeds, and the Sweep command of every cause whose setting has values to try. scenario is how a
+// command line names the scenario: its file and any --set flags, quoted for a shell. Causes is replaced by a copy.
 func (r *Result) SetSweeps(scenario string) {
+	r.MoreSeeds = "simrun " + scenario + " --seed " + SeedText(r.Seed+1) + " --runs " + moreSeeds
 	r.Causes = slices.Clone(r.Causes)
 	for i := range r.Causes {
 		c := &r.Causes[i]

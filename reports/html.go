@@ -63,6 +63,7 @@ type pageView struct {
 	Icon, Verdict  string
 	Seed           string
 	Lede           string
+	Shortfalls     string
 	Notes          []string // about fidelity
 	NotModelled    []tile
 	Causes         []causeRow
@@ -182,6 +183,7 @@ func newPageView(r *Result) *pageView {
 	if r.Real {
 		v.Lede = secondsText(r.VirtualSeconds) + " on real processes"
 	}
+	v.Shortfalls = join(shortfallTexts(r.Shortfalls)...)
 	v.fidelity(r.Fidelity)
 	v.causes(r)
 	v.judgements(r)
@@ -270,6 +272,21 @@ func (v *pageView) faults(r *Result) {
 	v.FaultsMore = len(r.Faults) - len(v.Faults)
 }
 
+// recoveryTiles shows no time for a run without a fault, unless a client never caught up.
+func (r *Result) recoveryTiles() []tile {
+	recovery := func(name string, seconds float64, note string) tile {
+		if len(r.Faults) == 0 && seconds >= 0 {
+			return tile{name, "–", "there was no fault", false}
+		}
+		return tile{name, r.eventually(seconds), note, seconds < 0 && !r.Partial}
+	}
+	note := "from the fault to full service"
+	if len(r.Outages) > 1 && r.RTOSeconds >= 0 {
+		note = "the longest of " + plural(int64(len(r.Outages)), "outage", "outages")
+	}
+	return []tile{recovery("RTO", r.RTOSeconds, note), recovery("lag recovery", r.LagRecoverySeconds, "peak "+count(r.PeakLagRecords)+" records")}
+}
+
 func (v *pageView) tiles(r *Result) {
 	n := &r.Records
 	lost := tile{"lost", count(n.Lost), "after being acknowledged", n.Lost > 0}
@@ -290,6 +307,7 @@ func (v *pageView) tiles(r *Result) {
 		r.unlessClaimed("no_broker_duplicates", tile{"duplicated", count(n.Duplicated), "stored at two offsets", n.Duplicated > 0}),
 		r.unlessClaimed("no_reorder", tile{"reordered", count(n.Reordered), "compared with the send order", n.Reordered > 0}),
 	}
+	v.Tiles = append(v.Tiles, r.shortfallTiles()...)
 	if u, ok := r.worst(); ok {
 		v.Tiles = append(v.Tiles, tile{"longest outage", secondsText(u.length), "no writes to " + u.partition + " from " + clockText(u.from) + u.cause(), false})
 	} else {
@@ -307,8 +325,7 @@ func (v *pageView) tiles(r *Result) {
 	}
 	v.Tiles = append(v.Tiles, outside)
 	if !r.Real { // only the simulator measures these
-		v.Tiles = append(v.Tiles, tile{"RTO", r.eventually(r.RTOSeconds), "from the fault to full service", r.RTOSeconds < 0 && !r.Partial},
-			tile{"lag recovery", r.eventually(r.LagRecoverySeconds), "peak " + count(r.PeakLagRecords) + " records", r.LagRecoverySeconds < 0 && !r.Partial})
+		v.Tiles = append(v.Tiles, r.recoveryTiles()...)
 		v.Facts = []tile{
 			{Name: "leader elections", Value: count(int64(r.Elections))},
 			{Name: "controller elections", Value: count(int64(r.ControllerElections))},

@@ -36,6 +36,7 @@ func (t *terminal) programRun(r *Result) string {
 	}
 	t.thresholds(r)
 	t.anomalies(r)
+	t.caveats(r)
 	if r.Replay != "" {
 		t.section("Run again", "")
 		t.command("  ", clean(r.Replay))

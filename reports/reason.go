@@ -6,6 +6,9 @@ type Reason struct {
 	Verb  string     `json:"verb,omitempty"`  // of the timeline's event that it is about
 	Error string     `json:"error,omitempty"` // Kafka's name of the error with which an operation was refused
 	Text  string     `json:"text"`            // as in Result.Reasons
+	// Client is the producer or the group that is stuck, and SinceSeconds since when.
+	Client       string  `json:"client,omitempty"`
+	SinceSeconds float64 `json:"since_seconds,omitempty"`
 }
 
 // ReasonKind classifies a Reason.
@@ -21,8 +24,8 @@ const (
 	LossMispredicted  ReasonKind = "loss_mispredicted"  // the elections explain more or less loss than there is
 	MetadataLost      ReasonKind = "metadata_lost"
 	InjectedDamage    ReasonKind = "injected_damage" // the timeline changed stored bytes, and readers or replicas met them
-	NoProgress        ReasonKind = "no_progress"     // the cluster or a group did not recover after the last heal
-	BootstrapLost     ReasonKind = "bootstrap_lost"  // all of a group's bootstrap servers were decommissioned
+	NoProgress        ReasonKind = "no_progress"     // the cluster or a client did not recover after the last heal
+	BootstrapLost     ReasonKind = "bootstrap_lost"  // all of a client's bootstrap servers were decommissioned
 	ProgramFailed     ReasonKind = "program_failed"  // the program of simrun exec
 )
 
@@ -48,7 +51,8 @@ const (
 	NotFullyRead         ReasonKind = "not_fully_read"        // a checker's consequence of either
 	RecordsUnaccounted   ReasonKind = "records_unaccounted"   // a group's Account does not add up
 	CheckerUndecided     ReasonKind = "checker_undecided"
-	NotSettled           ReasonKind = "not_settled" // a real cluster or its clients did not come to rest in time
+	RecoveryUnproven     ReasonKind = "recovery_unproven" // a client's work failed after the faults, but its load ended soon
+	NotSettled           ReasonKind = "not_settled"       // a real cluster or its clients did not come to rest in time
 )
 
 // AddReason appends a reason to Reasons and TypedReasons. It does not change the verdict.

@@ -38,8 +38,9 @@ type Result struct {
 	CPUSeconds     float64  `json:"cpu_seconds"`
 	PeakRSSBytes   int64    `json:"peak_rss_bytes"`
 	TempFileBytes  int64    `json:"temp_file_bytes,omitempty"`
-	Replay         string   `json:"replay"`          // the command that repeats this run
-	Build          string   `json:"build,omitempty"` // the program that made it: its version and a hash of the executable
+	Replay         string   `json:"replay"`               // the command that repeats this run
+	MoreSeeds      string   `json:"more_seeds,omitempty"` // the command that runs the scenario with other seeds
+	Build          string   `json:"build,omitempty"`      // the program that made it: its version and a hash of the executable
 
 	// Causes explain missed thresholds, violated guarantees, losses and long stalls. A real run has none.
 	Causes []Cause `json:"causes,omitempty"`
@@ -63,6 +64,11 @@ type Result struct {
 
 	// Program is the user's own program under simrun exec. Records and the rest are about the built-in workload.
 	Program *Program `json:"program,omitempty"`
+
+	// Stuck lists the clients that got no more work done once the faults were over.
+	Stuck []Stuck `json:"stuck,omitempty"`
+	// Shortfalls stand beside the verdict.
+	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
 
 	Records      Records       `json:"records"`
 	Transactions *Transactions `json:"transactions,omitempty"`
@@ -100,8 +106,9 @@ type Result struct {
 	PartitionLatency   []PartitionLatency `json:"partition_latency,omitempty"`
 	Clients            []Client           `json:"clients,omitempty"`
 	RPO                RPO                `json:"rpo"`
-	RTOSeconds         float64            `json:"rto_seconds"`          // fault start to everything served again; 0 without a fault, -1 if never
+	RTOSeconds         float64            `json:"rto_seconds"`          // the longest of Outages; -1 if a stall never ended or a client is stuck
 	LagRecoverySeconds float64            `json:"lag_recovery_seconds"` // last heal to lag back at its baseline; -1 if never
+	Outages            []Outage           `json:"outages,omitempty"`    // the first hundred, and the longest
 	PeakLagRecords     int64              `json:"peak_lag_records"`
 	ZoneTraffic        []ZoneTraffic      `json:"zone_traffic"`
 
@@ -132,7 +139,8 @@ type History struct {
 type Records struct {
 	Offered     int64 `json:"offered"`
 	Acked       int64 `json:"acked"`
-	Delivered   int64 `json:"delivered"`   // deliveries, re-deliveries included
+	Delivered   int64 `json:"delivered"`   // once for each group: the sum of the accounts' Delivered
+	Deliveries  int64 `json:"deliveries"`  // every time that an application received a record
 	Lost        int64 `json:"lost"`        // acked, and gone
 	Duplicated  int64 `json:"duplicated"`  // at two offsets of a log
 	Redelivered int64 `json:"redelivered"` // to the same group after a rewind

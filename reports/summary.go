@@ -25,7 +25,8 @@ type scenarioSummary struct {
 	pass, fail, inconclusive  int
 	partial                   int
 	records                   Records
-	permitted                 int64 // of the lost ones
+	shortfalls                []Shortfall // of the runs that had each
+	permitted                 int64       // of the lost ones
 	virtual, cpu              float64
 	peakRSS                   int64
 	failures                  []failure
@@ -130,6 +131,7 @@ func (c *scenarioSummary) add(r *Result) {
 	c.virtual += r.VirtualSeconds
 	c.cpu += r.CPUSeconds
 	c.peakRSS = max(c.peakRSS, r.PeakRSSBytes)
+	c.shortfalls = addShortfalls(c.shortfalls, r.Shortfalls)
 	c.records.Acked += r.Records.Acked
 	c.records.Lost += r.Records.Lost
 	if r.lossPermitted() {
@@ -234,6 +236,10 @@ func (t *terminal) scenario(c *scenarioSummary) {
 	}
 	t.hang("  ", 2, plain, glued(count(n.Acked)+" acked", lost, count(n.Duplicated)+" duplicated",
 		count(n.Reordered)+" reordered", count(n.Unverified)+" unverified"))
+	if len(c.shortfalls) > 0 {
+		list := slices.SortedFunc(slices.Values(c.shortfalls), func(a, b Shortfall) int { return cmp.Compare(a.Kind, b.Kind) })
+		t.hang("  ", 2, yellow, "in the runs that had any: "+glued(shortfallTexts(list)...))
+	}
 	t.fidelity("  ", c.fidelity)
 	t.line(t.paint(dim, "  worst over the seeds"))
 	for _, row := range []struct {

@@ -94,15 +94,23 @@ func (t *terminal) marked(m mark, text string) {
 
 // command writes a shell command, broken where the shell allows it. A word longer
 // than a line stays whole: cut, it could not be copied.
-func (t *terminal) command(indent, text string) {
-	line := indent
+func (t *terminal) command(indent, text string) { t.wrapCommand(indent, 0, indent+indent, text) }
+
+// commandBeside writes a command beside a label of briefColumns.
+func (t *terminal) commandBeside(label, text string) {
+	t.text.WriteString(label)
+	t.wrapCommand("", briefColumns, strings.Repeat(" ", briefColumns+2), text)
+}
+
+// wrapCommand begins with line, of which so many columns are written already.
+func (t *terminal) wrapCommand(line string, written int, indent, text string) {
 	for i, word := range shellWords(text) {
 		switch {
 		case i == 0:
 			line += word
-		case textWidth(line)+1+textWidth(word)+2 > columnsMax:
+		case written+textWidth(line)+1+textWidth(word)+2 > columnsMax:
 			t.line(line, ` \`)
-			line = indent + indent + word
+			line, written = indent+word, 0
 		default:
 			line += " " + word
 		}

@@ -20,7 +20,7 @@ const (
 	errorsMax             = 5 // on the page too
 )
 
-// Text is the terminal summary of one run, at most 80 columns wide: the verdict
+// Text is the whole terminal summary of one run, at most 80 columns wide: the verdict
 // first, the command that repeats the run last. Colour is for terminals only and
 // changes no character.
 func Text(r *Result, color bool) string {
@@ -40,6 +40,7 @@ func Text(r *Result, color bool) string {
 	t.churn(r)
 	t.zoneTraffic(r)
 	t.anomalies(r)
+	t.caveats(r)
 	if r.Replay != "" {
 		t.section("Replay", "")
 		t.command("  ", clean(r.Replay))
@@ -56,6 +57,8 @@ func Line(r *Result, color bool) string {
 	switch {
 	case len(r.Reasons) > 0:
 		fact = clean(r.Reasons[0])
+	case len(r.Shortfalls) > 0:
+		fact = join(shortfallTexts(r.Shortfalls)...)
 	default:
 		made, held := r.claimTally()
 		fact = join(fmt.Sprintf("%d/%d guarantees", held, made), shortCount(r.Records.Acked)+" acked",
@@ -73,27 +76,55 @@ func Line(r *Result, color bool) string {
 		strings.TrimRight("  "+what+"  "+fact, " ") + "\n"
 }
 
+// headline is the verdict's own line, with the records that did not go the whole way. It wraps only between those.
+func (t *terminal) headline(r *Result) {
+	word := ellipsis(clean(strings.ToUpper(string(r.Verdict))), 20)
+	facts := []string{"seed " + SeedText(r.Seed)}
+	if r.Scale > 1 {
+		facts[0] = ScaleText(r.Scale) + "  " + facts[0]
+	}
+	facts = append(facts, shortfallTexts(r.Shortfalls)...)
+	const nameMin = 12
+	room := columnsMax - textWidth(word) - textWidth(join(facts[:min(len(facts), 2)]...)) - 4
+	if len(facts) > 2 {
+		room -= 2 // for the separator at the end of the line
+	}
+	name := ellipsis(clean(r.Scenario), max(room, nameMin))
+	head := t.paint(r.Verdict.mark().style, t.paint(bold, word)) + "  " + t.paint(bold, name) + "  "
+	lines := wrap(glued(facts...), columnsMax-textWidth(word)-textWidth(name)-4)
+	t.line(head, strings.ReplaceAll(lines[0], glue, " "))
+	if len(lines) > 1 {
+		t.hang("  ", 2, plain, strings.Join(lines[1:], " "))
+	}
+}
+
+// notices say in which way a run is unusual.
+func (r *Result) notices() (texts []string) {
+	if r.Partial {
+		texts = append(texts, "Interrupted: everything below covers the first "+clockText(r.VirtualSeconds)+" of "+r.Time()+" time only.")
+	}
+	for _, s := range r.Stuck {
+		if s.Expected {
+			texts = append(texts, "Stuck, as expect.stuck says: "+clean(s.Text)+".")
+		}
+	}
+	if len(r.KnownBugs) > 0 {
+		texts = append(texts, "The broker runs with these bugs switched on: "+clean(strings.Join(r.KnownBugs, ", ")))
+	}
+	if r.Scale > 1 {
+		texts = append(texts, r.ScaleNote())
+	}
+	return texts
+}
+
 func (t *terminal) verdict(r *Result) {
 	s := r.Verdict.mark().style
-	word := ellipsis(clean(strings.ToUpper(string(r.Verdict))), 20)
-	seed := "seed " + SeedText(r.Seed)
-	if r.Scale > 1 {
-		seed = ScaleText(r.Scale) + "  " + seed
-	}
-	name := ellipsis(clean(r.Scenario), columnsMax-textWidth(word)-textWidth(seed)-4)
-	t.line(t.paint(s, t.paint(bold, word)), "  ", t.paint(bold, name), "  ", seed)
+	t.headline(r)
 	if r.Description != "" {
 		t.hang("", 0, dim, clean(r.Description))
 	}
-	if r.Scale > 1 {
-		t.hang("", 0, yellow, r.ScaleNote())
-	}
-	if len(r.KnownBugs) > 0 {
-		t.hang("", 0, yellow, "The broker runs with these bugs switched on: "+clean(strings.Join(r.KnownBugs, ", ")))
-	}
-	if r.Partial {
-		t.hang("", 0, yellow, "Interrupted: everything below covers the first "+
-			clockText(r.VirtualSeconds)+" of "+r.Time()+" time only.")
+	for _, text := range r.notices() {
+		t.hang("", 0, yellow, text)
 	}
 	for i, reason := range r.Reasons {
 		if i == textReasonsMax {
@@ -105,8 +136,6 @@ func (t *terminal) verdict(r *Result) {
 	for _, text := range r.Warnings {
 		t.hang("", 0, yellow, "Warning: "+clean(text))
 	}
-	t.notChecked("", r)
-	t.fidelity("", r.Fidelity)
 	if r.Real {
 		t.hang("", 0, dim, secondsText(r.VirtualSeconds)+" on real processes")
 		return
@@ -125,6 +154,14 @@ func (t *terminal) verdict(r *Result) {
 	}
 	t.hang("", 0, dim, glued(secondsText(r.VirtualSeconds)+" virtual in "+secondsText(r.CPUSeconds)+" CPU"+speed,
 		plural(int64(r.Events), "event", "events"), rss, trace))
+}
+
+func (t *terminal) caveats(r *Result) {
+	if len(r.NotChecked)+len(r.Fidelity.Notes()) > 0 {
+		t.line()
+	}
+	t.notChecked("", r)
+	t.fidelity("", r.Fidelity)
 }
 
 // notChecked lists what the verdict does not cover.
@@ -263,10 +300,10 @@ func (t *terminal) halts(r *Result) {
 	for i := range r.Halts {
 		total += r.Halts[i].Count
 	}
-	t.section("Halts", plural(int64(total), "time a node stopped itself", "times a node stopped itself"))
+	t.section("Halts", plural(int64(total), "time a process stopped itself", "times a process stopped itself"))
 	for i := range r.Halts {
 		if i == textHaltsMax {
-			t.line("  and ", plural(int64(len(r.Halts)-i), "more node", "more nodes"))
+			t.line("  and ", plural(int64(len(r.Halts)-i), "more process", "more processes"))
 			return
 		}
 		h := &r.Halts[i]
@@ -299,15 +336,40 @@ func (t *terminal) latency(r *Result) {
 	}
 }
 
+// recoveryFacts are the recovery times that mean something: without a fault only "never" does.
+func (r *Result) recoveryFacts() (facts []string) {
+	if len(r.Faults) > 0 || r.RTOSeconds < 0 {
+		facts = append(facts, "RTO "+r.eventually(r.RTOSeconds))
+	}
+	if len(r.Faults) > 0 && len(r.Groups) > 0 || r.LagRecoverySeconds < 0 {
+		facts = append(facts, "lag recovery "+r.eventually(r.LagRecoverySeconds))
+	}
+	return facts
+}
+
+// outagesText lists the first outages.
+func (r *Result) outagesText() string {
+	var facts []string
+	for _, o := range r.Outages[:min(len(r.Outages), textStallsMax)] {
+		facts = append(facts, secondsText(o.ToSeconds-o.FromSeconds)+" at "+clockText(o.FromSeconds))
+	}
+	if more := len(r.Outages) - len(facts); more > 0 {
+		facts = append(facts, fmt.Sprintf("and %d more", more))
+	}
+	return glued(facts...)
+}
+
 // unavailability, and churn below it, leave out what only the simulator measures: of a
 // real run it would read as none.
 func (t *terminal) unavailability(r *Result) {
-	facts, kinds := glued("RTO "+r.eventually(r.RTOSeconds), "lag recovery "+r.eventually(r.LagRecoverySeconds),
-		"peak lag "+count(r.PeakLagRecords)), []gaps{r.produceGaps(), r.fetchGaps()}
+	facts, kinds := glued(append(r.recoveryFacts(), "peak lag "+count(r.PeakLagRecords))...), []gaps{r.produceGaps(), r.fetchGaps()}
 	if r.Real {
 		facts, kinds = "", kinds[:1]
 	}
 	t.section("Recovery", facts)
+	if len(r.Outages) > 1 {
+		t.labelled("outages", r.outagesText())
+	}
 	for _, g := range kinds {
 		if len(g.list) == 0 {
 			t.labelled(g.name, g.none)

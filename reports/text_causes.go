@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,9 +32,7 @@ func (t *terminal) causes(r *Result) {
 		}
 		t.hang(fmt.Sprintf("  %d. ", i+1), 5, plain, clean(text))
 		if len(c.Parts) > 1 {
-			for _, p := range c.Parts[:min(len(c.Parts), textPartsMax)] {
-				t.hang(fmt.Sprintf("     %8s  ", ellipsis(secondsText(p.Seconds), 8)), 15, plain, clean(p.Text))
-			}
+			t.causeParts(c.Parts[:min(len(c.Parts), textPartsMax)])
 		}
 		if symptoms := c.symptomsText(); symptoms != "" {
 			t.hang("     ", 5, dim, "Explains: "+clean(symptoms))
@@ -44,13 +43,19 @@ func (t *terminal) causes(r *Result) {
 	}
 }
 
+func (t *terminal) causeParts(parts []CausePart) {
+	for _, p := range parts {
+		t.hang(fmt.Sprintf("     %8s  ", ellipsis(secondsText(p.Seconds), 8)), 15, plain, clean(p.Text))
+	}
+}
+
 // symptomsText lists the symptoms that the cause's own text does not state.
 func (c *Cause) symptomsText() string {
 	var names []string
 	for _, s := range c.Explains {
 		switch s.Kind {
-		case SymptomThreshold, SymptomExpected:
-			names = append(names, s.Name+" ("+s.Phase+")")
+		case SymptomThreshold, SymptomExpected, SymptomStuck:
+			names = append(names, s.Name+" ("+cmp.Or(s.Phase, "stuck")+")")
 		case SymptomGuarantee, SymptomFinding, SymptomMinimum:
 			names = append(names, s.Name)
 		}

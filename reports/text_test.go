@@ -139,7 +139,7 @@ func drawResult(t *rapid.T) *Result {
 	r.Verdict = rapid.SampledFrom([]Verdict{Pass, Fail, Inconclusive, Verdict(text("verdict"))}).Draw(t, "verdict")
 	r.Seed, r.Events, r.Partial = rapid.Uint64().Draw(t, "seed"), rapid.Uint64().Draw(t, "events"), rapid.Bool().Draw(t, "partial")
 	r.VirtualSeconds, r.CPUSeconds, r.PeakRSSBytes = figure(), figure(), integer()
-	r.Records = Records{integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer()}
+	r.Records = Records{integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer(), integer()}
 	r.RPO = RPO{integer(), integer(), figure()}
 	r.RTOSeconds, r.LagRecoverySeconds, r.PeakLagRecords = figure(), figure(), integer()
 	r.Latency.Produce = Phases{quantiles(), quantiles(), quantiles(), quantiles(), quantiles()}
@@ -150,6 +150,7 @@ func drawResult(t *rapid.T) *Result {
 	r.Unavailability = append(r.Unavailability, Unavailability{text("partition"), figure(), figure(), figure(), figure(), text("error")})
 	r.Stalls = append(r.Stalls, Stall{text("what"), figure(), figure()})
 	r.ZoneTraffic = append(r.ZoneTraffic, ZoneTraffic{text("from"), text("to"), rapid.Int64Range(0, 1<<50).Draw(t, "bytes")})
+	r.Shortfalls = []Shortfall{{ShortfallFailed, integer(), integer()}, {ShortfallUnread, integer(), integer()}}[:rapid.IntRange(0, 2).Draw(t, "shortfalls")]
 	r.Replay = "simrun " + text("replay")
 	return r
 }
@@ -174,7 +175,7 @@ func TestWidth(t *testing.T) {
 				words = append(words, w)
 			}
 		}
-		for line := range strings.Lines(Text(r, false) + Line(r, false) + s.Text(false)) {
+		for line := range strings.Lines(Text(r, false) + Brief(r, false) + Line(r, false) + s.Text(false)) {
 			line = strings.TrimSuffix(line, "\n")
 			word := strings.TrimSuffix(strings.TrimSpace(line), ` \`)
 			if textWidth(line) > columnsMax && !slices.Contains(words, word) {

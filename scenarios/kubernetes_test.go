@@ -22,7 +22,7 @@ func TestSymptomsAndCures(t *testing.T) {
 		{"node-drain", []edit{{"wait_for: ready", "wait_for: in_sync"}}, edit{"max>=1s", "max==0s"}},
 		{"liveness-probe", []edit{{"serving_after: 20s", "serving_after: 2m"}}, edit{"max>=170s", "max<=2m"}},
 		{"nat-idle", []edit{{"idle.ms: 540000", "idle.ms: 60000"}}, edit{"max>=30s", "max<1s"}},
-		{"pod-addresses", []edit{{"strategy: none", "strategy: rebootstrap"}, {"POD_IP", "kafka-0.kafka"}}, edit{">=2000", "==0"}},
+		{"pod-addresses", []edit{{"strategy: none", "strategy: rebootstrap"}, {"POD_IP", "kafka-0.kafka"}}, edit{"stuck: [app]\n  thresholds:\n    produce_errors: { count: \">=2000", "thresholds:\n    produce_errors: { count: \"==0"}},
 	} {
 		shipped, err := scenarios.ReadShipped(x.scenario)
 		if err != nil {

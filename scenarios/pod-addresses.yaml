@@ -31,5 +31,6 @@ timeline:
 
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates]
+  stuck: [app]
   thresholds:
     produce_errors: { count: ">=2000" }

@@ -47,3 +47,4 @@ timeline: []
 
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind, read_committed]
+  stuck: [writer]   # its transactions are meant to time out

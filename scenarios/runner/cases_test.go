@@ -15,6 +15,14 @@ func TestVerdictCases(t *testing.T) {
 		says, not []string
 	}{
 		"aftermath-outside-the-fault": {reports.Pass, []string{"of under-replication that fell after the fault's window", "expect.recovery"}, nil},
+		"all-brokers-down":            {reports.Fail, []string{"fetch_unavailability per_partition max<=1s (during) was 33s", "without a leader", "within 1s (after) was after 18s"}, []string{"No cause was found"}},
+		"backlog":                     {reports.Pass, []string{"seed 1 · 4,957 of 6,000 unread", "lag recovery never", "(processing_time = 500ms)"}, nil},
+		"eos-livelock":                {reports.Fail, []string{"committed none of them since", "RTO never", "outlasts transaction.timeout.ms (10000)", "(max.poll.records = 500)"}, []string{"(processing_time"}},
+		"group-at-poison-pill":        {reports.Fail, []string{"group rd is at offset 78 of ev-0"}, []string{"a node stopped"}},
+		"min-isr-above-rf":            {reports.Fail, []string{"Warning: min.insync.replicas is above the replication.factor of auto", "3,600 acked of 3,600", "single replica"}, nil},
+		"producer-never-recovers":     {reports.Fail, []string{"4,400 of 4,800 failed", "producer app-1 got no acknowledgement since 0m20s", "RTO never", "metadata.recovery.strategy"}, nil},
+		"stall-outlasts-fault":        {reports.Fail, []string{"was 25.67s"}, []string{"of a produce stall that fell after"}},
+		"survivors-overloaded":        {reports.Pass, []string{"leaves 4 of 6 brokers", "The network interfaces cannot keep up"}, nil},
 		"changelog":                   {reports.Pass, []string{"group along: ", " aborted + ", " compacted"}, []string{"of a fetch stall"}},
 		"transactions-compacted":      {reports.Pass, []string{"newest_kept"}, nil},
 		"clock-jumps":                 {reports.Pass, []string{" 0 unverified"}, nil},

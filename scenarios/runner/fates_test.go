@@ -17,13 +17,13 @@ func TestSlowApplicationsAreNamed(t *testing.T) {
 		check  func(r *reports.Result) bool
 	}{
 		"consumers behind the load": {
-			[]string{readers, "processing_time: 500ms\n      " + readers},
+			[]string{readers, "processing_time: 1s\n      " + strings.Replace(readers, " }", ", max.poll.records: 50 }", 1)},
 			func(r *reports.Result) bool {
 				return r.Groups[0].Unread > 0 && r.Records.Delivered+r.Groups[0].Unread == r.Records.Acked
 			},
 		},
 		"consumers that began at the latest record behind the load": {
-			[]string{readers, "processing_time: 500ms\n      config: { enable.auto.commit: false, request.timeout.ms: 5000 }"},
+			[]string{readers, "processing_time: 1s\n      config: { max.poll.records: 50, enable.auto.commit: false, request.timeout.ms: 5000 }"},
 			func(r *reports.Result) bool {
 				return r.Groups[0].Unread > 0 && r.Records.Delivered+r.Groups[0].Unread == r.Records.Acked
 			},

@@ -219,7 +219,7 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 			}
 			r.faults.CheckEffects()
 			if len(r.faults.Missed) > 0 || len(r.faults.Begun) == 0 {
-				t.Errorf("%d done, missed: %q", len(r.faults.Begun), r.faults.Missed)
+				t.Errorf("%d done, missed: %+v", len(r.faults.Begun), r.faults.Missed)
 			}
 		})
 	}

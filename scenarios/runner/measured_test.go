@@ -93,7 +93,7 @@ func TestEveryStatisticIsMeasured(t *testing.T) {
 // partition is killed; it is fenced after the session of 9 s.
 func TestUnavailabilityOfAKilledLeader(t *testing.T) {
 	s := load(t, safe, "[{ at: 10s, for: 20s, fault: kill, target: { leader_of: orders/0 } }]", `{
-  during_fault: { produce_unavailability: { per_partition: ["max>5s", "max<15s"] }, fetch_unavailability: { per_partition: "max<2s" },
+  during_fault: { produce_unavailability: { per_partition: ["max>5s", "max<15s"] }, fetch_unavailability: { per_partition: ["max>5s", "max<11s"] },
     admin_unavailability: "max<1s", under_replicated_time: "max>8s", consumer_lag: { per_partition: "max<10000" }, isr_shrinks: ">=3", produce_errors: "==0" },
   thresholds: { produce_unavailability: "max<2s", group_unavailability: "max<5s", isr_shrinks: "==0", leader_moves: "<=2" } }`)
 	res := runSeed(t, s, 1)

@@ -66,7 +66,7 @@ func TestDroppedRecordsCountWhenDue(t *testing.T) {
 	s := onPaper(t, "%TIMELINE%", "{ at: 10s, for: 10s, fault: pause, target: { node: broker-1 } }")
 	r := prepare(t, s, 1)
 	r.until(history.Origin.Add(30 * time.Second))
-	r.Observer.Dropped(client.TopicPartition{Partition: -1}, []client.Due{{At: history.Origin.Add(15 * time.Second), Count: 3}}, "max.block.ms")
+	r.Observer.Of(0).Dropped(client.TopicPartition{Partition: -1}, []client.Due{{At: history.Origin.Add(15 * time.Second), Count: 3}}, "max.block.ms")
 	if got := r.History.Counts.ProduceErrors; got[phase.During] != 3 || got.Total() != 3 {
 		t.Errorf("%v errors before, during and after", got)
 	}
@@ -111,13 +111,12 @@ func TestSecondsOfTheSeries(t *testing.T) {
 	}
 }
 
-// Without a fault nothing recovers: more is offered than the network takes, and the last
-// records fail.
+// Without a fault there is no outage. More is offered than the network takes, so that in the end every record expires.
 func TestNoRecoveryWithoutAFault(t *testing.T) {
 	s := onPaper(t, "%CONFIG%", "linger.ms: 0, delivery.timeout.ms: 10000, request.timeout.ms: 5000", "1/s", "200/s", "100B", "1000B",
 		"%NETWORK%", ", bandwidth: 1Mbit")
-	if res := runSeed(t, s, 1); res.RTOSeconds != 0 || res.ProduceErrors == 0 {
-		t.Errorf("RTO %v s, %d errors", res.RTOSeconds, res.ProduceErrors)
+	if res := runSeed(t, s, 1); len(res.Outages) > 0 || len(res.Stuck) != 1 || res.Stuck[0].Obstacle != reports.ObstacleOverloaded {
+		t.Errorf("outages %v, stuck %+v", res.Outages, res.Stuck)
 	}
 }
 

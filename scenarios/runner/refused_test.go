@@ -9,19 +9,22 @@ import (
 )
 
 // Goal: a consumer that stops because it is configured to is no violation of what holds under
-// every configuration, but no pass either; the reason names it and the property. Without
+// every configuration, but no pass either, and a group without members is stuck. The reason names it and the property. Without
 // the property the same error is a violation.
 func TestConfiguredToStop(t *testing.T) {
-	for _, c := range []struct{ from, to, want string }{
-		{"auto.offset.reset: earliest", "auto.offset.reset: none", "reader-1 stopped because of its configuration: auto.offset.reset is none"},
+	for _, c := range []struct {
+		from, to, want string
+		verdict        reports.Verdict
+	}{
+		{"auto.offset.reset: earliest", "auto.offset.reset: none", "reader-1 stopped because of its configuration: auto.offset.reset is none", reports.Fail},
 		{"brokers: { per_zone: 1, config: {", "brokers: { per_zone: 1, config: { group.max.size: 1,",
-			"stopped because of its configuration: group.max.size is 1, and group readers has 2 consumers"},
+			"stopped because of its configuration: group.max.size is 1, and group readers has 2 consumers", reports.Inconclusive},
 	} {
 		t.Run(c.to, func(t *testing.T) {
 			t.Parallel()
 			s := scenariotest.Parse(t, strings.NewReplacer("%CONFIG%", safe, "%TIMELINE%", "[]", "%EXPECT%", "{}", c.from, c.to).Replace(small))
 			res := runSeed(t, s, 1)
-			if said := strings.Join(res.Reasons, "\n"); res.Verdict != reports.Inconclusive || !strings.Contains(said, c.want) || res.AnomaliesTotal > 0 {
+			if said := strings.Join(res.Reasons, "\n"); res.Verdict != c.verdict || !strings.Contains(said, c.want) || res.AnomaliesTotal > 0 {
 				t.Errorf("%s: %s", res.Verdict, said)
 			}
 		})

@@ -15,6 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/cause"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
@@ -96,6 +97,7 @@ type run struct {
 	faults     *simfault.Injector
 	sampler    *metric.Sampler
 	recorder   *recorder.Recorder
+	liveness   liveness.Checker
 	nextSample clock.Instant
 	evidence   verdict.Run // what the driver has noticed so far
 }
@@ -118,6 +120,7 @@ func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 		r.recorder.Start()
 	}
 	r.sampler = metric.NewSampler(r.History)
+	r.liveness = liveness.Checker{History: r.History, Cluster: r, Settled: clock.Never}
 	r.evidence = verdict.Run{History: r.History, Sampler: r.sampler, Inside: r.Cluster, Measures: metric.Inside}
 	return r, nil
 }
@@ -157,6 +160,7 @@ func (r *run) outcome() *Outcome {
 	e.Doubts, e.Timeline = append(e.Doubts, r.Observer.Refusals()...), r.faults.Missed
 	if !e.Partial {
 		e.Timeline = append(e.Timeline, r.faults.Unfinished()...)
+		e.Liveness = r.liveness.Check()
 	}
 	if r.MetadataLost() {
 		e.RootCauses = append(e.RootCauses, reports.Reason{
@@ -169,7 +173,10 @@ func (r *run) outcome() *Outcome {
 	res.TempFileBytes = r.resources.temp.Size()
 	if !r.options.unrecorded {
 		r.recorder.Finish()
-		cause.Explain(cause.Run{Cluster: r.Cluster, Scenario: r.written, Recording: r.recorder, Sampler: r.sampler, Faults: r.faults.Begun, Damage: e.Damage}, res)
+		cause.Explain(cause.Run{
+			Cluster: r.Cluster, Scenario: r.written, Recording: r.recorder, Sampler: r.sampler,
+			Faults: r.faults.Begun, Stuck: e.Liveness.Stuck, Damage: e.Damage,
+		}, res)
 	}
 	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

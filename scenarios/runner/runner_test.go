@@ -245,7 +245,7 @@ func TestSlowPollIsNamed(t *testing.T) {
 	c := &s.Workload.Consumers[0]
 	c.ProcessingTime, c.Settings.MaxPollIntervalMillis = 200*time.Millisecond, 20_000
 	res := runSeed(t, s, 1)
-	if said := strings.Join(res.Reasons, "\n"); res.Verdict != reports.Fail || !strings.Contains(said, "records were redelivered") || !strings.Contains(said, "max.poll.interval.ms is 20000") {
+	if said := strings.Join(res.Reasons, "\n"); res.Verdict != reports.Fail || !strings.Contains(said, "committed none of them") || !strings.Contains(said, "max.poll.interval.ms is 20000") {
 		t.Errorf("verdict %s: %s", res.Verdict, said)
 	}
 }

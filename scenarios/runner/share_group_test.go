@@ -138,22 +138,20 @@ func TestShareGroupsSurvive(t *testing.T) {
 	}
 }
 
-// Goal: a share group that stands still is found though a broker stays down, unless it cannot go on. Method: one
-// record more than its members have been given, when the run is over.
+// Goal: a share group's backlog is seen whatever stays down. Method: one record more than its members have received,
+// when the run is over.
 func TestShareGroupStandsStill(t *testing.T) {
-	for timeline, stuck := range map[string]bool{
-		"[]": true,
-		"[{ at: 1s, fault: kill, target: { node: broker-1 } }]":              true,
-		"[{ at: 1s, fault: kill, target: { nodes: [broker-1, broker-2] } }]": false,
+	for _, timeline := range []string{
+		"[]", "[{ at: 1s, fault: kill, target: { node: broker-1 } }]", "[{ at: 1s, fault: kill, target: { nodes: [broker-1, broker-2] } }]",
 	} {
 		s := sharing(t, timeline, false)
 		s.Duration = 10 * time.Second
 		r := prepare(t, s, 1)
 		r.drive()
 		r.History.Partition(history.At(0, 0)).AckedEnd++
-		r.FinalRead.Partitions[0][0].End++
-		if said, _ := r.groupBehind(); strings.Contains(said, "unfinished records") != stuck {
-			t.Errorf("%s: %q", timeline, said)
+		r.FinalRead.Partitions[0][0].End = r.History.Partition(history.At(0, 0)).AckedEnd
+		if backlog, behind := r.Backlog(r.History.Groups[0]); !behind || backlog.Unfinished == 0 {
+			t.Errorf("%s: %+v", timeline, backlog)
 		}
 	}
 }

@@ -42,10 +42,11 @@ func TestFiguresAddUp(t *testing.T) {
 			}{
 				{"offered records with a fate", n.Acked + n.Failed + n.Unknown, n.Offered},
 				{"errors", res.ProduceErrors, n.Failed + n.Unknown}, {"errors by text", told, res.ProduceErrors},
-				{"acked by second", series.Acked, n.Acked}, {"delivered by second", series.Delivered, n.Delivered}, {"errors by second", series.Errors, res.ProduceErrors},
+				{"acked by second", series.Acked, n.Acked}, {"delivered by second", series.Delivered, l.E2E.Whole.Count}, {"errors by second", series.Errors, res.ProduceErrors},
 				{"latencies of acked", l.Produce.Whole.Count, n.Acked}, {"in phases", l.Produce.Outside.Count + l.Produce.During.Count, n.Acked},
 				{"before and after", l.Produce.Before.Count + l.Produce.After.Count, l.Produce.Outside.Count},
-				{"latencies of first deliveries", l.E2E.Whole.Count, n.Delivered - n.Redelivered}, {"lost", res.RPO.Records, n.Lost},
+				{"latencies of first deliveries", l.E2E.Whole.Count, n.Deliveries - n.Redelivered}, {"delivered", n.Delivered, res.Groups[0].Account.Delivered},
+				{"lost", res.RPO.Records, n.Lost},
 			} {
 				if c.got != c.want {
 					t.Errorf("%s: %d, want %d", c.name, c.got, c.want)

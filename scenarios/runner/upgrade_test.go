@@ -59,6 +59,6 @@ func TestUpgrade(t *testing.T) {
 		}
 	}
 	if missed := append(r.faults.Missed, r.faults.Unfinished()...); len(missed) > 0 {
-		t.Errorf("missed: %q", missed)
+		t.Errorf("missed: %+v", missed)
 	}
 }

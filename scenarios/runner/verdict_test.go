@@ -175,7 +175,9 @@ var flaws = []struct {
 	{"nothing compacted", "", func(r *run) { r.Scenario.Expect.Minimums.Compacted = 1 }, reports.Inconclusive, "records were compacted away"},
 	{"too few faults", "", func(r *run) { r.Scenario.Expect.Minimums.Faults = 2 }, reports.Inconclusive, "faults were injected"},
 	{"a fault that missed", "", func(r *run) { r.faults.Missed = append(r.faults.Missed, reports.Reason{Text: "kill did nothing"}) }, reports.Inconclusive, "kill did nothing"},
-	{"a stuck cluster", "", func(r *run) { r.fail(reports.NoProgress, "no controller is active") }, reports.Fail, "no controller is active"},
+	{"a stuck cluster", "", func(r *run) {
+		r.evidence.Failures = []reports.Reason{{Kind: reports.NoProgress, Text: "no controller is active"}}
+	}, reports.Fail, "no controller is active"},
 	{"a state that does not last", "", func(r *run) {
 		r.sampler.Recoveries = append(r.sampler.Recoveries, metric.Recovery{
 			Want: scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Minute}, Reached: clock.Never, Lapsed: clock.Never})

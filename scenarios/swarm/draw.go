@@ -84,7 +84,7 @@ func Draw(t *rapid.T) *scenarios.Scenario {
 	d := &drawer{t: t, s: &s, blank: template, calm: true}
 	s.Description = "A random cluster under random load and random faults."
 	s.Seed = scenarios.Seed(rapid.Uint32().Draw(t, "seed"))
-	s.Cluster.Behavior = [...]string{"windtunnel", "apache-kafka"}[s.Seed%2]
+	s.Cluster.Behavior = [...]string{"apache-kafka", "windtunnel", "apache-kafka"}[s.Seed%3]
 	s.Duration = d.seconds("duration", durationMin, durationMax)
 	s.Settle = settle
 	d.cluster()
@@ -92,7 +92,7 @@ func Draw(t *rapid.T) *scenarios.Scenario {
 	d.workload()
 	d.timeline()
 	d.expect()
-	return d.recreate(Reload(t, &s))
+	return d.addDoomed(d.recreate(Reload(t, &s)))
 }
 
 // TB is what Reload needs of a test.

@@ -53,6 +53,7 @@ var kindExcuses = map[reports.ReasonKind]excuse{
 	reports.NoEffect:             missedByChance, // nothing may be sent just then, and partitions may already be where they are moved
 	reports.TooFewFaults:         missedByChance, // follows from both
 	reports.LoadUnfinished:       tookTooLong,    // with small buffers, small fetches and far zones
+	reports.RecoveryUnproven:     tookTooLong,
 	reports.PartitionUnavailable: leftUnavailable,
 	reports.FinalReadStalled:     hitDamage,
 	reports.NotFullyRead:         notFullyRead,
@@ -141,8 +142,13 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		}
 	}
 	for _, reason := range res.TypedReasons {
-		if (reason.Kind == reports.NoProgress || reason.Kind == reports.BatchesUndecided) && !damaged(s) { // no reader gets past a hole in the only copy
+		if (reason.Kind == reports.NoProgress && reason.Client == "" || reason.Kind == reports.BatchesUndecided && len(res.Stuck) == 0) && !damaged(s) { // no reader gets past a hole in the only copy
 			fail("stuck: "+shrink.Kind(reason.Text), reason.Text)
+		}
+	}
+	for _, stuck := range res.Stuck {
+		if !excusedStuck(s, &stuck) {
+			fail("stuck: "+shrink.Kind(stuck.Text), stuck.Text)
 		}
 	}
 	if l := res.PermittedLoss; l != nil && l.Predicted != l.Observed && !(l.Predicted < l.Observed && l.Unpredictable) && !damaged(s) {
@@ -164,6 +170,18 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		fail("inconclusive: a reason without a kind", strings.Join(res.Reasons, "\n"))
 	}
 	return j
+}
+
+// excusedStuck reports whether the scenario itself keeps a client from working, as it would on Apache Kafka.
+func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
+	switch stuck.Obstacle {
+	case reports.ObstacleUnavailable:
+		return !Calm(s)
+	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
+		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned:
+		return true
+	}
+	return stuck.Expected || stuck.Name == doomed || damaged(s)
 }
 
 // permitted tells whether an anomaly is legal in this configuration, or what a fault

@@ -150,6 +150,9 @@ func (x *explainer) processingTime(id netsim.HostID) *reports.Setting {
 }
 
 func (x *explainer) describeProcessing(p *recorder.Part) description {
+	if x.outlastsTransaction(p.Node) {
+		return x.describeLongPoll(p.Node)
+	}
 	return say(reports.CauseApplication, "processing in "+x.name(p.Node), x.processingTime(p.Node), "The application in %s was still processing earlier records", x.name(p.Node))
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
@@ -27,7 +28,8 @@ type Run struct {
 	Recording *recorder.Recorder
 	Sampler   *metric.Sampler
 	Faults    []*simfault.Fault // those that have begun
-	Damage    string            // the stored bytes that faults have changed; "" if none
+	Stuck     []liveness.Stuck
+	Damage    string // the stored bytes that faults have changed; "" if none
 }
 
 const (
@@ -53,10 +55,12 @@ func Explain(run Run, result *reports.Result) {
 	x.explainLosses()
 	x.explainFullDisks()
 	x.explainGuarantees()
+	x.explainStuck()
 	x.explainThresholds()
 	x.explainMinimums()
 	x.explainSkippedRecords()
 	x.explainStalls()
+	x.explainBacklogs()
 	slices.SortStableFunc(x.causes, func(a, b reports.Cause) int { return cmp.Compare(x.rank(&a), x.rank(&b)) })
 	for i := range x.causes {
 		x.causes[i].Count = max(x.causes[i].Count, 1)
@@ -145,7 +149,7 @@ func pathOf(c *reports.Cause) string {
 
 func symptomRank(s reports.Symptom) int {
 	return slices.Index([]reports.SymptomKind{
-		reports.SymptomGuarantee, reports.SymptomFinding, reports.SymptomThreshold, reports.SymptomMinimum, reports.SymptomLoss,
+		reports.SymptomGuarantee, reports.SymptomFinding, reports.SymptomStuck, reports.SymptomThreshold, reports.SymptomMinimum, reports.SymptomLoss,
 		reports.SymptomHalt, reports.SymptomExpected, reports.SymptomStall,
 	}, s.Kind)
 }

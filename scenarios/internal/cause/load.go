@@ -242,7 +242,7 @@ func (x *explainer) explainMinimums() {
 		}
 		return x.ofLoad(headline, factor, func(netsim.HostID) bool { return true })
 	})
-	explain("delivered", "records were delivered", counts.Delivered, want.Delivered, func(headline string, factor float64) []reports.Cause {
+	explain("delivered", "records were delivered", x.result.Records.Delivered, want.Delivered, func(headline string, factor float64) []reports.Cause {
 		groups := x.History.Groups
 		if counts.Acked < counts.Offered+counts.Dropped || slices.ContainsFunc(groups, func(g *history.Group) bool { return x.History.Unread(g)+x.History.Skipped(g).Records > 0 }) {
 			if causes := x.ofReaders(headline, history.Whole, groups); len(causes) > 0 {

@@ -48,7 +48,7 @@ type method struct {
 var methods = []method{
 	{"lost_records", func(x *explainer, _ *miss) []reports.Cause { return x.lossCauses() }},
 	{"produce_unavailability", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.produceStalls()) }},
-	{"fetch_unavailability", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.fetchStalls(m.Series)) }},
+	{"fetch_unavailability", (*explainer).ofFetchUnavailability},
 	{"group_unavailability", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.groupStalls(m.Series)) }},
 	{"recovery_time", (*explainer).ofRecoveryTime},
 	{"paused_partition_time", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.groupStalls(m.Series)) }},
@@ -175,16 +175,29 @@ func (x *explainer) ofLongest(stalls []stall, measure func(*stall) (history.Span
 	return []reports.Cause{x.causeOf(x.incidentOf(worst, span))}
 }
 
-// ofRecoveryTime explains the longest of the stalls that ended too late. The one that ended last may be a brief aftershock.
-func (x *explainer) ofRecoveryTime(m *miss) []reports.Cause {
+// ofFetchUnavailability explains a partition without a leader by its produce stall: no group waits for records then.
+func (x *explainer) ofFetchUnavailability(m *miss) []reports.Cause {
+	if !m.value.Leaderless {
+		return x.ofStall(m, x.fetchStalls(m.Series))
+	}
+	partition := x.Sampler.Leaderless(m.Assertion, m.period).Where
+	return x.ofStall(m, slices.DeleteFunc(x.produceStalls(), func(s stall) bool { return s.partition != partition }))
+}
+
+// ofRecoveryTime explains a stall that never ended, or else the longest stall of the longest outage.
+func (x *explainer) ofRecoveryTime(*miss) []reports.Cause {
+	if len(x.Stuck) > 0 {
+		return x.ofStuck(&x.Stuck[0])
+	}
+	outage := x.History.Faults.LongestOutage()
 	return x.ofLongest(slices.Concat(x.produceStalls(), x.fetchStalls("")), func(s *stall) (history.Span, time.Duration) {
 		if i := slices.IndexFunc(s.Spans.Long, func(span history.Span) bool { return span.To == x.History.Now() }); s.Unending && i >= 0 {
 			return s.Spans.Long[i], metric.Never/2 + s.Spans.Long[i].Length()
 		}
-		if limit := time.Duration(m.Limit); s.Recovery > limit {
-			return s.Spans.Recovery, limit + s.Spans.Recovery.Length()
+		if i := slices.IndexFunc(s.Spans.Long, func(span history.Span) bool { return span.To > outage.From && span.To <= outage.To }); i >= 0 {
+			return s.Spans.Long[i], s.Spans.Long[i].Length()
 		}
-		return s.Spans.Recovery, s.Recovery
+		return history.Span{}, 0
 	})
 }
 
@@ -204,9 +217,15 @@ func (x *explainer) ofRecovery(want *scenarios.Recovery) []reports.Cause {
 	case "in_sync_replicas", "online_partitions":
 		return x.ofLongest(x.underReplication(), afterHeal)
 	case "stable_groups":
-		return x.ofLongest(x.groupStalls(""), afterHeal)
+		if causes := x.ofLongest(x.groupStalls(""), afterHeal); len(causes) > 0 {
+			return causes
+		}
+		return x.ofLongest(x.produceStalls(), afterHeal) // their partitions had no leader
 	case "consumer_lag":
-		return x.ofLag("", after)
+		if causes := x.ofLag("", after); len(causes) > 0 {
+			return causes
+		}
+		return x.ofLongest(x.produceStalls(), afterHeal)
 	case "produce_latency":
 		usual := time.Duration(x.result.Latency.Produce.Before.P99 * float64(time.Millisecond))
 		return x.ofProfile("Writes were still slow after the heal.", profileQuery{least: 2 * usual, is: func(r *recorder.Row) bool { return !r.Fetch && r.Now == phase.After }})

@@ -92,7 +92,10 @@ func (h *History) commitReturned(g *Group, c Commit, outcome lin.Verdict) {
 func (h *History) Committed(key lin.OffsetKey) int64 { return h.commits.offsets[key] }
 
 // SetCommitted records a group's committed offset.
-func (h *History) SetCommitted(key lin.OffsetKey, offset int64) { h.commits.offsets[key] = offset }
+func (h *History) SetCommitted(key lin.OffsetKey, offset int64) {
+	h.noteCommitted(key, h.commits.offsets[key], offset)
+	h.commits.offsets[key] = offset
+}
 
 // mayHaveExpired reports whether the group has been empty for offsets.retention.minutes since its last commit.
 func (h *History) mayHaveExpired(key lin.OffsetKey) bool {

@@ -40,9 +40,9 @@ func (h *History) Delivered(d *Delivery) {
 		if d.Preloaded {
 			h.Counts.PreloadedDelivered += int64(d.Count)
 		} else {
-			h.Counts.Delivered += int64(d.Count)
+			h.Counts.Deliveries += int64(d.Count)
 		}
-		h.Counts.Second.Delivered += int64(d.Count)
+		g.Partition(d.Partition).Uncommitted.delivered(d.end(), h.Now(), h.Faults)
 		r := &h.Readers[d.Reader]
 		r.work.add(h.Now(), time.Duration(d.Count)*r.Consumer.ProcessingTime)
 	}
@@ -109,6 +109,7 @@ func (h *History) check(d *Delivery) bool {
 // recordEndToEnd records the latency of a delivery, without its first records, which were delivered before.
 func (h *History) recordEndToEnd(d *Delivery, again int64) {
 	p, now := h.Partition(d.Partition), h.Now()
+	h.Counts.Second.Delivered += int64(d.Count) - again
 	for _, due := range d.Due {
 		skip := min(again, int64(due.Count))
 		if again -= skip; skip == int64(due.Count) {
@@ -260,6 +261,7 @@ func (h *History) endWaitIfCaughtUp(g *Group, p lin.Partition) {
 
 // progressed ends a group's fetch stall, and starts the next if there are more records.
 func (h *History) progressed(g *Group, p lin.Partition) {
+	g.Progress.ReadAt = h.Now()
 	h.endWait(g, p)
 	if g.Partition(p).position() < h.Partition(p).AckedEnd {
 		h.startWait(g, p)

@@ -23,6 +23,7 @@ type Faults struct {
 type Window struct {
 	From, To clock.Instant
 	Event    *scenarios.Event
+	outages  []Span
 }
 
 // Over reports whether the event has ended.
@@ -94,28 +95,24 @@ func (f *Faults) Overlap(from, to clock.Instant) (sum time.Duration) {
 	return sum
 }
 
-// cause is when the fault began to which a stall is attributed: the newest fault that was active when the stall
-// began, give or take StallMin, or else the first that began during the stall, or else the one that ended last before
-// it: a returning broker can stall a partition long after the heal.
-func (f *Faults) cause(from, to clock.Instant) (began clock.Instant, found bool) {
+// cause is the fault to which a stall is attributed: the newest fault that was active when the stall began, give or
+// take StallMin, or else the first that began during the stall, or else the one that ended last before it: a returning
+// broker can stall a partition long after the heal. It is nil before the first fault.
+func (f *Faults) cause(from, to clock.Instant) (cause *Window) {
 	for _, w := range f.Windows {
-		if w.From <= to && f.end(w) >= from && (!found || w.From <= from.Add(StallMin)) {
-			began, found = w.From, true
+		if w.From <= to && f.end(w) >= from && (cause == nil || w.From <= from.Add(StallMin)) {
+			cause = w
 		}
 	}
-	if found {
-		return began, true
+	if cause != nil {
+		return cause
 	}
-	var last *Window
 	for _, w := range f.Windows {
-		if w.From <= from && (last == nil || w.To >= last.To) {
-			last = w
+		if w.From <= from && (cause == nil || w.To >= cause.To) {
+			cause = w
 		}
 	}
-	if last == nil {
-		return 0, false
-	}
-	return last.From, true
+	return cause
 }
 
 // quietAfter is how long after a fault every broker knows the leaders: a session (9 s) for fencing, and time

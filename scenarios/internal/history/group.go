@@ -16,6 +16,7 @@ type Group struct {
 	Subscribed []bool             // by topic
 	Partitions [][]GroupPartition // by topic and partition
 	Presence   Presence
+	Progress   GroupProgress
 	GroupKind
 	membership
 
@@ -56,13 +57,14 @@ type membership struct {
 
 // GroupPartition is a group's progress in one partition.
 type GroupPartition struct {
-	Frontier int64 // the end of what the group has read at least once
-	Fetch    Stall
-	skips    skips
-	fates    fates
-	rewound  rewound
-	owner    owner
-	assigned []int32 // in a share group: the living members that are assigned the partition
+	Frontier    int64 // the end of what the group has read at least once
+	Fetch       Stall
+	Uncommitted Uncommitted
+	skips       skips
+	fates       fates
+	rewound     rewound
+	owner       owner
+	assigned    []int32 // in a share group: the living members that are assigned the partition
 }
 
 const noOwner = -1
@@ -88,8 +90,7 @@ func (g *Group) Partition(p lin.Partition) *GroupPartition {
 func (g *Group) extend(topic int32, count int) {
 	list := slices.Grow(g.Partitions[topic], max(0, count-len(g.Partitions[topic])))
 	for len(list) < count {
-		list = append(list, GroupPartition{})
-		list[len(list)-1].owner.reader = noOwner
+		list = append(list, GroupPartition{Fetch: Stall{ofClients: true}, owner: owner{reader: noOwner}})
 	}
 	g.Partitions[topic] = list
 }

@@ -42,6 +42,8 @@ type Config struct {
 	// Real is set for a run on real processes. Its clients do not report who owns a partition, and
 	// nothing is known about the inside of the cluster.
 	Real bool
+	// SeesCommits is set if the driver reports the groups' commits as they happen.
+	SeesCommits bool
 	// CleanerSlack is how much longer than in the simulation one pass of a log cleaner may take.
 	CleanerSlack time.Duration
 	// Store and ResidentPages are those of the checker of logs (lin.Config).
@@ -69,7 +71,8 @@ type History struct {
 	Hazards      fidelity.Hazards // empty in a real run
 	transactions transactions
 	commits      commits
-	producerIDs  []int64 // the last one seen, by producer number
+	producerIDs  []int64            // the last one seen, by producer number
+	progress     []ProducerProgress // by producer number
 	times        eventTimes
 
 	topicsByName map[string][]int32 // see TopicIndex
@@ -91,20 +94,23 @@ type Checkers struct {
 
 // Counts are totals over all clients, in records unless they say otherwise.
 type Counts struct {
-	Offered, Acked, Delivered int64
-	PreloadedDelivered        int64 // records of topics' history; Delivered is without them
-	AckedBytes                int64
-	Failed                    int64 // sent, and certainly not appended
-	Unknown                   int64 // sent, with an unknown outcome
-	Dropped                   int64 // never sent
-	Retries                   int64 // of batches
-	Phantoms                  int64 // delivered after they had been lost
-	CallErrors                int64 // commits and transaction calls that threw
-	FencedMembers             int   // static members that a coordinator knew by another member id
-	ProduceErrors             Tally // by the intended send
+	Offered, Acked     int64
+	Deliveries         int64 // to groups, redeliveries included
+	PreloadedDelivered int64 // records of topics' history; Deliveries is without them
+	AbortedUnwillingly int64 // acknowledged in transactions that the application did not mean to abort
+	AckedBytes         int64
+	Failed             int64 // sent, and certainly not appended
+	Unknown            int64 // sent, with an unknown outcome
+	Orphaned           int64 // those of Unknown whose producer was killed
+	Dropped            int64 // never sent
+	Retries            int64 // of batches
+	Phantoms           int64 // delivered after they had been lost
+	CallErrors         int64 // commits and transaction calls that threw
+	FencedMembers      int   // static members that a coordinator knew by another member id
+	ProduceErrors      Tally // by the intended send
 	// Errors counts the errors that applications saw, by their text.
 	Errors map[string]int64
-	// Second counts the current second only; the sampler resets it.
+	// Second counts the current second only, without redeliveries; the sampler resets it.
 	Second struct{ Acked, Delivered, Errors int64 }
 }
 
@@ -181,7 +187,7 @@ func (h *History) addTopic(of *scenarios.Topic) {
 	rules := s.CompactionOf(of)
 	rules.PassMillis += h.CleanerSlack.Milliseconds()
 	for p := range t.Partitions {
-		t.Partitions[p].Produce.own = linger
+		t.Partitions[p].Produce = Stall{own: linger, ofClients: true}
 		if t.Compacted {
 			h.Checkers.Log.Compacted(lin.Partition{Topic: index, Index: int32(p)}, rules)
 		}
@@ -327,6 +333,7 @@ func (h *History) Close() {
 		for i := range h.Topics[t].Partitions {
 			p := &h.Topics[t].Partitions[i]
 			p.Produce.Close(p.gaveUp, max(p.gaveUp, p.back), h.Faults)
+			p.Leaderless.Close(now, clock.Never, h.Faults)
 		}
 	}
 	for _, g := range h.Groups {

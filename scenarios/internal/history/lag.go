@@ -57,24 +57,26 @@ func (h *History) Lag(g *Group) (total, worst int64, counts bool) {
 // Unread is how many records lie behind everything that a group has read or skipped, or that a share group has not finished.
 func (h *History) Unread(g *Group) (records int64) {
 	for p := range h.PartitionsOf(g) {
-		if x, end := g.Partition(p), h.Partition(p).AckedEnd; g.Share {
-			records += h.Unfinished(g, p, end)
-		} else {
-			records += max(0, end-max(x.Frontier, h.skippedTo(g, p)))
-		}
+		records += h.UnreadIn(g, p)
 	}
 	return records
 }
 
-// Progress changes whenever a group reads a record for the first time, or again because an operator moved it back.
-func (h *History) Progress() int64 {
-	sum := h.Checkers.Shares.Progress()
-	for _, g := range h.Groups {
-		for _, partitions := range g.Partitions {
-			for i := range partitions {
-				sum += partitions[i].Frontier + partitions[i].rewound.at
-			}
+// UnreadIn is the same for one partition.
+func (h *History) UnreadIn(g *Group, p lin.Partition) int64 {
+	end := h.Partition(p).AckedEnd
+	if g.Share {
+		return h.Unfinished(g, p, end)
+	}
+	return max(0, end-max(g.Partition(p).Frontier, h.skippedTo(g, p)))
+}
+
+// Leaderless reports whether a partition that a group reads has been without a leader for a while, and still is.
+func (h *History) Leaderless(g *Group) bool {
+	for p := range h.PartitionsOf(g) {
+		if h.Partition(p).Leaderless.Waiting() {
+			return true
 		}
 	}
-	return sum
+	return false
 }

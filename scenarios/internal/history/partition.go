@@ -23,6 +23,9 @@ type Partition struct {
 	Truncation  Truncation
 	Preloaded   Preloaded
 	availability
+	// Leaderless measures the time in which no running broker led the partition, so that no consumer could have read it.
+	Leaderless   Stall
+	unledAt      clock.Instant // the first of the samples in a row that found no leader; 0 if the last found one
 	sent         sentRecords
 	markers      bool  // a reader has seen one
 	finalReadEnd int64 // in a compacted topic: the end of what the final read has received
@@ -147,4 +150,20 @@ func (h *History) Returned(at lin.Partition, batches []Offsets) {
 	}
 	slices.Sort(bases)
 	h.Checkers.Log.Returned(at, bases)
+}
+
+// Led records whether a running broker leads a partition now. Call it every second. One sample without a leader does
+// not count, because it may have met a handover of milliseconds.
+func (h *History) Led(at lin.Partition, led bool) {
+	p, now := h.Partition(at), h.Now()
+	switch {
+	case led && p.unledAt > 0:
+		p.unledAt = 0
+		p.Leaderless.Done(now, h.Faults)
+	case led:
+	case p.unledAt == 0:
+		p.unledAt = now
+	default:
+		p.Leaderless.Wait(p.unledAt)
+	}
 }

@@ -70,3 +70,11 @@ func (h *History) checkPreloaded(d *Delivery) {
 		h.Corrupt(d.Reader, d.Partition, d.Offset, fmt.Sprintf("the record of history that belongs at offset %d", d.WrittenAt))
 	}
 }
+
+// PreloadedFor is how many records the topics of a group held before the run.
+func (h *History) PreloadedFor(g *Group) (records int64) {
+	for at := range h.PartitionsOf(g) {
+		records += h.Partition(at).Preloaded.Records
+	}
+	return records
+}

@@ -85,6 +85,7 @@ func (h *History) Acked(b *Batch, ack Ack) {
 	h.Counts.AckedBytes += int64(b.Bytes)
 	h.Counts.Second.Acked += int64(b.Count)
 	h.transactions.acked(b)
+	h.noteAcked(b, now)
 	oldest := b.Due[0].At
 	for _, due := range b.Due {
 		d, in := now.Sub(due.At), h.Faults.PhaseOf(due.At)
@@ -135,7 +136,7 @@ type Failure struct {
 // Failed records that a producer gave a batch up and notified its application.
 func (h *History) Failed(b *Batch, f Failure) {
 	h.Partition(b.Partition).pending--
-	h.produceError(b.Partition, b.Due, f.Reason)
+	h.produceError(b, f)
 	if p := h.Partition(b.Partition); f.Permanent {
 		p.Refusals++
 	}
@@ -164,25 +165,26 @@ func (h *History) giveUp(b *Batch, f Failure) {
 	h.Checkers.Log.Unknown(b.Partition, b.ID, f.Late, h.Event())
 }
 
-// Dropped records records that failed before they were sent. The partition's index is -1 if none had been chosen.
-func (h *History) Dropped(p lin.Partition, due []Due, reason string) {
-	if p.Index >= 0 {
-		h.Partition(p).pending--
+// Dropped records that a batch failed before it was sent. Its partition's index is -1 if none had been chosen.
+func (h *History) Dropped(b *Batch, reason string) {
+	if b.Partition.Index >= 0 {
+		h.Partition(b.Partition).pending--
 	}
-	h.Counts.Dropped += h.produceError(p, due, reason)
+	h.Counts.Dropped += h.produceError(b, Failure{Reason: reason})
 }
 
 // produceError counts records whose application sees an error.
-func (h *History) produceError(p lin.Partition, due []Due, reason string) (records int64) {
-	for _, d := range due {
+func (h *History) produceError(b *Batch, f Failure) (records int64) {
+	for _, d := range b.Due {
 		records += int64(d.Count)
 		h.Counts.ProduceErrors[h.Faults.PhaseOf(d.At)] += int64(d.Count)
 	}
-	if p.Index >= 0 {
-		h.StillWaiting(p, due)
+	if b.Partition.Index >= 0 {
+		h.StillWaiting(b.Partition, b.Due)
 	}
+	h.noteFailed(b, f)
 	h.Counts.Second.Errors += records
-	h.Counts.Errors["produce: "+reason] += records
+	h.Counts.Errors["produce: "+f.Reason] += records
 	return records
 }
 
@@ -199,6 +201,7 @@ func (h *History) StillWaiting(p lin.Partition, due []Due) {
 func (h *History) Orphaned(b *Batch, sent bool) {
 	if sent {
 		h.Counts.Unknown += int64(b.Count)
+		h.Counts.Orphaned += int64(b.Count)
 		h.Checkers.Log.Unknown(b.Partition, b.ID, true, h.Event())
 	}
 	p := h.Partition(b.Partition)

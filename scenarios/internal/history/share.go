@@ -54,6 +54,10 @@ func (h *History) ShareAckSent(a ShareAck) {
 func (h *History) ShareAckConfirmed(a ShareAck, event uint64) {
 	g := h.GroupOf(a.Reader)
 	key := g.Key(a.Partition)
+	if a.Type != lin.Renewed {
+		g.Progress.CommittedAt = h.Now()
+		g.Partition(a.Partition).Uncommitted.Since = 0
+	}
 	if a.Reject && g.DeadLetters {
 		h.Checkers.Shares.Held(key, a.Reader, a.First, a.Last, a.At, func(from, to int64) { h.Checkers.DeadLetters.Due(key, from, to) })
 	}

@@ -15,13 +15,13 @@ const longStallsMax = 8
 
 // StallSpans are the times of the stalls that a report explains.
 type StallSpans struct {
-	InFault, Outside, Recovery Span   // those that set the Stall's fields of the same names
-	Long                       []Span // the longest of those that lasted StallMin more than the clients' own wait
-	LongCount                  int
+	InFault, Outside Span   // those that set the Stall's fields of the same names
+	Long             []Span // the longest of those that lasted StallMin more than the clients' own wait
+	LongCount        int
 }
 
 // note keeps the time of a stall, of which in lay within faults. The Stall has been updated already.
-func (s *Stall) note(span Span, in time.Duration, recovery bool) {
+func (s *Stall) note(span Span, in time.Duration) {
 	if s.Spans == nil {
 		s.Spans = new(StallSpans)
 	}
@@ -31,9 +31,6 @@ func (s *Stall) note(span Span, in time.Duration, recovery bool) {
 	}
 	if d-in == s.Outside {
 		x.Outside = span
-	}
-	if recovery {
-		x.Recovery = span
 	}
 	if d < StallMin+s.own {
 		return
@@ -46,6 +43,9 @@ func (s *Stall) note(span Span, in time.Duration, recovery bool) {
 
 // Since is when the current stall began.
 func (s *Stall) Since() clock.Instant { return max(s.last, s.since) }
+
+// AckedAt is when the partition last acknowledged a record.
+func (a *availability) AckedAt() clock.Instant { return a.Produce.last }
 
 // Refused reports whether the last record that was given up had been refused whatever the state of the cluster.
 func (a *availability) Refused() bool { return a.refused }

@@ -22,16 +22,17 @@ type Stall struct {
 	own time.Duration
 	// startedAt is when the scenario last started the clients that wait. An earlier fault has not caused their first wait.
 	startedAt clock.Instant
+	// ofClients is set if producers or consumers wait for records. Only their stalls are outages.
+	ofClients bool
 
 	Longest  time.Duration
 	From     clock.Instant // when the longest began
 	HeldUpBy string        // Batch.HeldUpBy, if it accounts for more than a third of the longest
 	// InFault is the longest stall that overlaps a fault, Outside the longest part of a stall outside faults.
 	InFault, Outside time.Duration
-	// Recovery is the longest time from the start of a fault to the end of a stall that it caused.
-	Recovery time.Duration
-	// Aftermath is the longest part of such a stall that lay outside faults.
-	Aftermath time.Duration
+	// Aftermath is the longest part outside faults of a stall that overlaps one, and Aftershock the longest stall that
+	// began after a fault's end and overlaps none.
+	Aftermath, Aftershock time.Duration
 	// Unending is set if the run ended during a stall.
 	Unending bool
 	Spans    *StallSpans // nil before the first stall
@@ -69,16 +70,16 @@ func (s *Stall) Set(bad bool, now clock.Instant, f *Faults) {
 func (s *Stall) Close(now, back clock.Instant, f *Faults) {
 	if from := max(s.last, s.since); s.waiting && now.Sub(from) >= StallMin+s.own {
 		s.Unending = back == clock.Never
-		if began, found := s.cause(from, now, f); found && !s.Unending {
-			s.Recovery = max(s.Recovery, back.Sub(began))
+		if w := s.cause(from, now, f); w != nil && s.ofClients && !s.Unending {
+			w.addStall(Span{from, back})
 		}
 	}
 	s.Done(now, f)
 }
 
-func (s *Stall) cause(from, to clock.Instant, f *Faults) (began clock.Instant, found bool) {
+func (s *Stall) cause(from, to clock.Instant, f *Faults) *Window {
 	if from == s.startedAt && f.Overlap(from, to) == 0 {
-		return 0, false
+		return nil
 	}
 	return f.cause(from, to)
 }
@@ -95,10 +96,16 @@ func (s *Stall) record(from, now clock.Instant, f *Faults) {
 	if in > 0 {
 		s.InFault = max(s.InFault, d)
 	}
-	recovery := s.Recovery
-	if began, found := s.cause(from, now, f); found && d >= StallMin+s.own {
-		s.Recovery, s.Aftermath = max(s.Recovery, now.Sub(began)), max(s.Aftermath, d-in-s.own)
+	if w := s.cause(from, now, f); w != nil && d >= StallMin+s.own {
+		if s.ofClients {
+			w.addStall(Span{from, now})
+		}
+		if in > 0 {
+			s.Aftermath = max(s.Aftermath, d-in-s.own)
+		} else {
+			s.Aftershock = max(s.Aftershock, d-s.own)
+		}
 	}
 	s.Outside = max(s.Outside, d-in)
-	s.note(Span{from, now}, in, s.Recovery > recovery)
+	s.note(Span{from, now}, in)
 }

@@ -1,8 +1,11 @@
 package history
 
 import (
+	"slices"
 	"testing"
 	"time"
+
+	"pgregory.net/rapid"
 
 	"github.com/windtunnel/windtunnel/clock"
 )
@@ -40,29 +43,28 @@ func TestStallBelongsToFault(t *testing.T) {
 	}
 }
 
-// A short stall late in a fault ends its recovery later than a longer one at its
-// beginning, whatever has been seen without a fault.
-func TestRecoveryIsTheLastOfAFault(t *testing.T) {
-	faults := &Faults{Windows: []*Window{{From: at(60 * time.Second), To: at(90 * time.Second)}}}
-	var s Stall
-	for _, x := range [][2]time.Duration{{10, 20}, {60, 66}, {84, 88}} {
-		s.Wait(at(x[0] * time.Second))
-		s.Done(at(x[1]*time.Second), faults)
-	}
-	if s.Recovery != 28*time.Second || s.InFault != 6*time.Second || s.Outside != 10*time.Second {
-		t.Errorf("recovery %s, %s in the fault, %s outside", s.Recovery, s.InFault, s.Outside)
-	}
+// Stalls that follow each other closely are one outage, which begins with its fault. One after a healthy period is
+// another, whatever the order in which partitions report them.
+func TestOutages(t *testing.T) {
+	span := func(from, to time.Duration) Span { return Span{at(from * time.Second), at(to * time.Second)} }
+	stalls := []Span{span(10, 20), span(61, 66), span(74, 78), span(87, 90), span(100, 102), span(360, 361)}
+	want := []Span{span(60, 90), span(100, 102), span(360, 361)}
+	rapid.Check(t, func(t *rapid.T) {
+		faults := &Faults{Windows: []*Window{{From: at(60 * time.Second), To: at(240 * time.Second)}}}
+		for _, x := range rapid.Permutation(stalls).Draw(t, "order") {
+			s := Stall{ofClients: true}
+			s.Wait(x.From)
+			s.Done(x.To, faults)
+		}
+		if got := faults.Outages(); !slices.Equal(got, want) || faults.LongestOutage() != want[0] {
+			t.Errorf("outages %v, want %v", got, want)
+		}
+	})
 }
 
 // What a fault does is not put down to one that has been in force for long and harmed
 // nobody, nor to one that strikes meanwhile; a fault without a length has effects, too.
 func TestRecoveryIsFromTheFaultThatStruck(t *testing.T) {
-	faults := &Faults{Windows: []*Window{
-		{From: at(10 * time.Second), To: at(500 * time.Second)},
-		{From: at(60 * time.Second), To: at(90 * time.Second)},
-		{From: at(70 * time.Second), To: at(75 * time.Second)},
-		{From: at(600 * time.Second), To: at(600 * time.Second)},
-	}}
 	for _, c := range []struct{ since, now, want time.Duration }{
 		{59990 * time.Millisecond, 80 * time.Second, 20 * time.Second},
 		{60100 * time.Millisecond, 80 * time.Second, 20 * time.Second},
@@ -72,11 +74,17 @@ func TestRecoveryIsFromTheFaultThatStruck(t *testing.T) {
 		{time.Second, 5 * time.Second, 0},
 		{70 * time.Second, 70500 * time.Millisecond, 0},
 	} {
-		var s Stall
+		faults := &Faults{Windows: []*Window{
+			{From: at(10 * time.Second), To: at(500 * time.Second)},
+			{From: at(60 * time.Second), To: at(90 * time.Second)},
+			{From: at(70 * time.Second), To: at(75 * time.Second)},
+			{From: at(600 * time.Second), To: at(600 * time.Second)},
+		}}
+		s := Stall{ofClients: true}
 		s.Wait(at(c.since))
 		s.Done(at(c.now), faults)
-		if s.Recovery != c.want {
-			t.Errorf("from %s to %s: recovery %s, want %s", c.since, c.now, s.Recovery, c.want)
+		if got := faults.LongestOutage().Length(); got != c.want {
+			t.Errorf("from %s to %s: recovery %s, want %s", c.since, c.now, got, c.want)
 		}
 	}
 }

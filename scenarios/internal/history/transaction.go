@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // transactions counts transactions by how their producers saw them end.
@@ -30,6 +31,7 @@ type Grant struct {
 // transactor is a transactional producer.
 type transactor struct {
 	lastEvent  uint64
+	begun      clock.Instant // the open transaction
 	deadline   clock.Instant // of the open transaction, by transaction.timeout.ms
 	open       bool          // as far as the producer knows
 	committing bool          // it has requested the commit
@@ -68,7 +70,12 @@ func (t *transactions) notCommitted(p *transactor, timedOut bool) {
 
 // endAbandoned ends a transaction that a killed producer has left open. Unless a new process took over in time, the
 // coordinator has aborted it at its deadline.
-func (h *History) endAbandoned(p *transactor) { h.transactions.notCommitted(p, h.Now() > p.deadline) }
+func (h *History) endAbandoned(p *transactor) {
+	if p.open && !p.committing {
+		h.Counts.AbortedUnwillingly += p.acked
+	}
+	h.transactions.notCommitted(p, h.Now() > p.deadline)
+}
 
 func (h *History) closeTransactions() {
 	for i := range h.transactions.producers {
@@ -76,15 +83,24 @@ func (h *History) closeTransactions() {
 	}
 }
 
-// transactionTimeout is a producer's transaction.timeout.ms.
-func (h *History) transactionTimeout(producer int32) time.Duration {
+// TransactionTimeout is a producer's transaction.timeout.ms.
+func (h *History) TransactionTimeout(producer int32) time.Duration {
+	if entry := h.ProducerEntry(producer); entry != nil {
+		return time.Duration(entry.Settings.TransactionTimeoutMillis) * time.Millisecond
+	}
+	copier := h.Readers[int(producer)-len(h.Producers)].Consumer
+	return time.Duration(copier.CopyProducer().TransactionTimeoutMillis) * time.Millisecond
+}
+
+// ProducerEntry is a producer's entry in the workload; nil for that of a consumer that copies.
+func (h *History) ProducerEntry(producer int32) *scenarios.Producer {
 	for i := range h.Scenario.Workload.Producers {
 		p := &h.Scenario.Workload.Producers[i]
 		if producer -= int32(p.Count); producer < 0 {
-			return time.Duration(p.Settings.TransactionTimeoutMillis) * time.Millisecond
+			return p
 		}
 	}
-	return time.Duration(h.Readers[producer].Consumer.CopyProducer().TransactionTimeoutMillis) * time.Millisecond
+	return nil
 }
 
 // Transactions counts the transactions that have ended.
@@ -114,6 +130,7 @@ type Transaction struct {
 	Producer int32
 	First    lin.BatchID
 	Overdue  bool // it has been open for longer than transaction.timeout.ms
+	Failed   bool // an error has ended it, and not the application's own choice
 }
 
 // TransactionBegun records the start of a transaction.
@@ -121,7 +138,7 @@ func (h *History) TransactionBegun(t Transaction) {
 	p := h.transactions.of(t.Producer)
 	h.Checkers.Transactions.Begun(t.First)
 	h.endAbandoned(p)
-	*p = transactor{open: true, lastEvent: h.Event(), deadline: h.Now().Add(h.transactionTimeout(t.Producer))}
+	*p = transactor{open: true, begun: h.Now(), lastEvent: h.Event(), deadline: h.Now().Add(h.TransactionTimeout(t.Producer))}
 }
 
 // TransactionEnding records that a producer is about to request the commit or the abort.
@@ -141,12 +158,37 @@ func (h *History) TransactionEnded(t Transaction, committed bool) {
 		p.open = false
 		h.transactions.ended.Committed++
 	}
-	h.TransactionGivenUp(t)
+	if committed && !h.cutShort(t.Producer) {
+		progress := h.Producer(t.Producer)
+		progress.CommittedAt = h.Now()
+		progress.Aborting = Streak{}
+	}
+	h.leaveTransaction(t)
+}
+
+// cutShort reports whether a producer's transaction has kept within its timeout only because the load has ended. Such
+// a commit does not show that the producer works.
+func (h *History) cutShort(producer int32) bool {
+	entry := h.ProducerEntry(producer)
+	return entry != nil && entry.Transaction.Every > h.TransactionTimeout(producer) && h.Now().Sub(h.transactions.of(producer).begun) < entry.Transaction.Every
 }
 
 // TransactionGivenUp records that a producer leaves its transaction to the coordinator.
 func (h *History) TransactionGivenUp(t Transaction) {
+	t.Failed = true
+	h.leaveTransaction(t)
+}
+
+func (h *History) leaveTransaction(t Transaction) {
 	p := h.transactions.of(t.Producer)
+	if p.open && t.Failed {
+		progress := h.Producer(t.Producer)
+		progress.Aborting.add(Due{At: p.begun, Count: 1}, h.Now())
+		progress.TimedOut = t.Overdue
+		if !p.committing {
+			h.Counts.AbortedUnwillingly += p.acked
+		}
+	}
 	h.transactions.notCommitted(p, t.Overdue)
 	p.lastEvent = h.Event()
 }

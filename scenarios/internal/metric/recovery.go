@@ -96,19 +96,48 @@ func (s *Sampler) holds(r *Recovery, h Health, p *reports.SeriesPoint) bool {
 		return reach(h.Online, h.Partitions)
 	case consumerLag:
 		usual := s.baselineLag()
+		if r == &s.Lag {
+			usual = min(usual, s.steadyLagMax())
+		}
 		if r.Reached != clock.Never {
 			usual *= 2 // the highest lag of one minute is exceeded now and then in five others
 		}
-		return p.Lag <= usual
+		return p.Lag <= usual && !s.leaderless()
 	case produceLatency:
 		if h.LoadOver {
 			return r.Reached != clock.Never // nothing is sent any more, so nothing changes
 		}
 		return p.Acked > 0 && p.ProduceP99 <= 2*s.history.Produce.Sum(phase.Before).Quantiles().P99
 	case stableGroups:
-		return s.groupsStable()
+		return s.groupsStable() && !s.leaderless()
 	}
 	return false
+}
+
+// leaderless reports whether a running group reads a partition without a leader. Its lag is low then, and its members
+// keep their partitions, but it has not recovered.
+func (s *Sampler) leaderless() bool {
+	return slices.ContainsFunc(s.history.Groups, func(g *history.Group) bool {
+		_, running := g.Presence.Since(s.history.Now())
+		return running && s.history.Leaderless(g)
+	})
+}
+
+// steadySeconds is how many seconds of its load a group may be behind, and still count as keeping up.
+const steadySeconds = 30
+
+// steadyLagMax is the highest lag that can be a baseline. More is a backlog, even if it was there before the fault.
+func (s *Sampler) steadyLagMax() int64 {
+	return max(usualLag(s.history.Scenario), steadySeconds*s.peakAcked*int64(len(s.history.Groups)))
+}
+
+// Backlogged reports whether a running group is behind by more than the usual lag now.
+func (s *Sampler) Backlogged() bool {
+	h := s.history
+	return slices.ContainsFunc(h.Groups, func(g *history.Group) bool {
+		lag, _, _ := h.Lag(g)
+		return min(lag, h.Unread(g)) > usualLag(h.Scenario)
+	})
 }
 
 // baselineLag is the 99th percentile of the lag before the first fault, and at least the usual lag: those samples may

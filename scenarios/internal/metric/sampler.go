@@ -19,12 +19,13 @@ type Sampler struct {
 	Recoveries []Recovery // of after_heal
 	Lag        Recovery   // the lag is back at its baseline, whether after_heal waits for that or not
 
-	history  *history.History
-	last     clock.Instant // of the last sample
-	baseline []int64       // the lags before the first fault
-	total    amounts       // the lag of all partitions
-	worst    amounts       // the lag of the partition that is worst at the time
-	groups   []*amounts    // by group; nil unless a threshold needs it
+	history   *history.History
+	last      clock.Instant // of the last sample
+	baseline  []int64       // the lags before the first fault
+	peakAcked int64         // the most records of a second before the first fault
+	total     amounts       // the lag of all partitions
+	worst     amounts       // the lag of the partition that is worst at the time
+	groups    []*amounts    // by group; nil unless a threshold needs it
 }
 
 // Health is the state of the cluster at a sample. A real run knows less of it, and leaves the rest zero.
@@ -73,6 +74,7 @@ func (s *Sampler) Sample(now clock.Instant, health Health) {
 	}
 	if now <= h.Faults.First() {
 		s.baseline = append(s.baseline, p.Lag)
+		s.peakAcked = max(s.peakAcked, p.Acked)
 	}
 	heal := h.Faults.LastHeal()
 	s.Lag.sample(now, heal, s.holds(&s.Lag, health, &p))

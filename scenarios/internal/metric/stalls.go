@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 )
 
@@ -37,12 +39,58 @@ func (q *query) fetchUnavailability() Value {
 			for _, g := range groups {
 				if g.Subscribed[t] {
 					where := history.PartitionName(q.Topics[t].Name, int32(p)) + " of " + g.Name
-					all = append(all, q.stall(&g.Partitions[t][p].Fetch, where, q.Topics[t].Partitions[p].OfferedIn(q.period) && q.ran(g)))
+					v := q.stall(&g.Partitions[t][p].Fetch, where, q.Topics[t].Partitions[p].OfferedIn(q.period) && q.ran(g))
+					if unled := q.leaderless(g, history.At(t, p)); unled.Amount > v.Amount {
+						v, v.Where = unled, where+", without a leader"
+					}
+					all = append(all, v)
 				}
 			}
 		}
 	}
 	return q.statisticOf(all)
+}
+
+// leaderless is the longest time in the period in which a partition had no leader while a group ran.
+func (q *query) leaderless(g *history.Group, at lin.Partition) (longest Value) {
+	s := &q.Partition(at).Leaderless
+	if s.Spans == nil {
+		return Value{}
+	}
+	for _, span := range append(slices.Clip(s.Spans.Long), s.Spans.InFault, s.Spans.Outside) {
+		for _, ran := range g.Presence {
+			from, to := max(span.From, ran.From), min(span.To, ran.To)
+			if from >= to {
+				continue
+			}
+			length, in := to.Sub(from), q.Faults.Overlap(from, to)
+			if q.period == history.Outside {
+				length -= in
+			} else if in == 0 {
+				continue
+			}
+			if int64(length) > longest.Amount {
+				longest = Value{Amount: int64(length), Where: q.Name(at), Known: true, Leaderless: true}
+			}
+		}
+	}
+	return longest
+}
+
+// Leaderless is the longest time in a period in which a partition had no leader while a threshold's groups read it.
+func (s *Sampler) Leaderless(a *scenarios.Assertion, period history.Period) (longest Value) {
+	q := &query{Assertion: a, History: s.history, period: period}
+	for _, g := range q.Groups {
+		if named := q.Group(a.Series); named != nil && named != g {
+			continue
+		}
+		for at := range q.PartitionsOf(g) {
+			if v := q.leaderless(g, at); v.Amount > longest.Amount {
+				longest = v
+			}
+		}
+	}
+	return longest
 }
 
 func (q *query) groupUnavailability() Value {

@@ -20,6 +20,8 @@ type Value struct {
 	Amount int64
 	Where  string // the partition or group that it is about, if it is one of several
 	Known  bool   // false if nothing happened that could be measured
+	// Leaderless is set for a group's wait that is the time in which its partition had no leader.
+	Leaderless bool
 }
 
 func known(amount int64) Value { return Value{Amount: amount, Known: true} }

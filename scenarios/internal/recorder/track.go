@@ -128,7 +128,7 @@ func (t *episodes) isRecord(e *Episode) bool {
 		return false
 	}
 	s := t.stall.Spans
-	return overlap(e.Span, s.InFault) > 0 || overlap(e.Span, s.Outside) > 0 || overlap(e.Span, s.Recovery) > 0 ||
+	return overlap(e.Span, s.InFault) > 0 || overlap(e.Span, s.Outside) > 0 ||
 		slices.ContainsFunc(s.Long, func(long history.Span) bool { return overlap(e.Span, long) > 0 })
 }
 

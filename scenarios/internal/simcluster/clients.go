@@ -154,7 +154,7 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 	}
 	return client.ProducerConfig{
 		Transactions: client.TransactionPlan{Start: startOf(p.StartAt), Every: p.Transaction.Every, AbortPPM: int64(p.Transaction.Abort)},
-		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load, Observer: c.Observer,
+		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load, Observer: c.ProducerObserver(h.Number),
 	}
 }
 
@@ -170,7 +170,7 @@ func (c *Cluster) copierConfig(h *Host, identity client.Identity) client.CopierC
 		Consumer: c.ConsumerConfig(h, identity),
 		Producer: client.ProducerConfig{
 			Identity: identity, Index: c.copierNumber(h), Settings: settings, Topic: c.topic(entry.CopyTo),
-			Load: load, Observer: c.Observer, Transactions: client.TransactionPlan{Start: startOf(entry.StartAt)},
+			Load: load, Observer: c.ProducerObserver(c.copierNumber(h)), Transactions: client.TransactionPlan{Start: startOf(entry.StartAt)},
 		},
 	}
 }
@@ -205,8 +205,8 @@ func (c *Cluster) ConsumerConfig(h *Host, identity client.Identity) client.Consu
 	}
 	out := client.ConsumerConfig{
 		Identity: identity, Index: h.Number, Settings: settings, CommitAfterPoll: !entry.Share, ProcessingTime: entry.ProcessingTime,
-		Start: startOf(entry.StartAt), Stop: clock.Never, Keys: c.Scenario.Compacts(), Observer: c.Observer,
-		Share: client.ShareApplication{ReleasePPM: int64(entry.Release), RejectPPM: int64(entry.Reject), Renew: entry.Renew, Observer: c.Observer},
+		Start: startOf(entry.StartAt), Stop: clock.Never, Keys: c.Scenario.Compacts(), Observer: c.ConsumerObserver,
+		Share: client.ShareApplication{ReleasePPM: int64(entry.Release), RejectPPM: int64(entry.Reject), Renew: entry.Renew, Observer: c.ConsumerObserver},
 	}
 	for _, name := range entry.Topics {
 		out.Topics = append(out.Topics, c.topic(name))

@@ -34,9 +34,15 @@ type Cluster struct {
 	History    *history.History
 	Invariants *invariant.Checker
 	Observer   *Observer // of the scenario's clients
-	FinalRead  *FinalRead
-	Admin      *client.Admin // it boots with the cluster, long before the first event
-	AdminHost  netsim.HostID
+	// ProducerObserver and ConsumerObserver are the Observer as clients get it. A test can put a tap in between.
+	ProducerObserver func(producer int32) client.ProducerObserver
+	ConsumerObserver interface {
+		client.ConsumerObserver
+		client.ShareObserver
+	}
+	FinalRead *FinalRead
+	Admin     *client.Admin // it boots with the cluster, long before the first event
+	AdminHost netsim.HostID
 
 	// What the fault injector has done for good:
 	Decommissioned []netsim.HostID
@@ -62,6 +68,7 @@ func New(s *scenarios.Scenario) *Cluster {
 	c := &Cluster{Layout: newLayout(s), Scenario: s, indexOf: map[string]int32{}, metadata: newMetadata()}
 	brokers := &s.Cluster.Brokers.Settings
 	c.minISR = map[string]int{"__transaction_state": int(brokers.TransactionStateMinISR), "__share_group_state": int(brokers.ShareCoordinator.TopicMinISR)}
+	c.minISR[offsetsTopic] = int(brokers.TopicDefaults.MinInsyncReplicas)
 	for i := range s.Topics {
 		c.minISR[s.Topics[i].Name] = s.MinInsyncReplicas(&s.Topics[i])
 	}
@@ -119,7 +126,7 @@ func (c *Cluster) Start(o Options) error {
 // Attach connects the cluster to a world with its hosts.
 func (c *Cluster) Attach(w *sim.World) {
 	c.World = w
-	config := history.Config{Scenario: c.Scenario, Clock: worldClock{w}, Store: archiveStore{w.Archive()}}
+	config := history.Config{Scenario: c.Scenario, Clock: worldClock{w}, Store: archiveStore{w.Archive()}, SeesCommits: true}
 	if c.eagerStorage {
 		config.ResidentPages = 1
 	}
@@ -130,6 +137,7 @@ func (c *Cluster) Attach(w *sim.World) {
 	}
 	c.Invariants = c.NewInvariants()
 	c.Observer = newObserver(c)
+	c.ProducerObserver, c.ConsumerObserver = c.Observer.Of, c.Observer
 	c.FinalRead = newFinalRead(c)
 }
 
@@ -168,14 +176,20 @@ func (c *Cluster) LivingProducers() iter.Seq2[int, *client.Producer] {
 	}
 }
 
-// ProducersIdle reports whether no living producer has a batch in flight.
+// ProducersIdle reports whether no living producer has work left.
 func (c *Cluster) ProducersIdle() bool {
 	for _, p := range c.LivingProducers() {
-		if !p.Drained() {
+		if c.busy(p) {
 			return false
 		}
 	}
 	return true
+}
+
+// busy reports whether a producer has work left. An application that waits in initTransactions has begun no batch.
+func (c *Cluster) busy(p *client.Producer) bool {
+	blocked, _ := p.Blocked(c.World.Now())
+	return !p.Drained() || blocked == client.WaitTransaction
 }
 
 // Consumer is a reader's process; nil if none runs.
@@ -184,7 +198,7 @@ func (c *Cluster) Consumer(reader int32) *client.Consumer {
 }
 
 // Poll gives the history what no client can observe: where the records of producers with acks=0 are, and whether
-// partitions would take writes. Call it every second.
+// partitions have leaders and would take writes. Call it every second.
 func (c *Cluster) Poll() {
 	for t := range c.History.Topics {
 		if !c.History.Topics[t].NoAcks {
@@ -197,6 +211,20 @@ func (c *Cluster) Poll() {
 		}
 	}
 	c.pollWritable()
+	c.pollLeaders()
+}
+
+func (c *Cluster) pollLeaders() {
+	h := c.History
+	if len(h.Groups) == 0 || len(h.Faults.Windows) == 0 {
+		return
+	}
+	for t := range h.Topics {
+		for p := range h.Topics[t].Existing {
+			at := history.At(t, p)
+			h.Led(at, !h.Topics[t].Exists() || c.hasRunningLeader(at))
+		}
+	}
 }
 
 func (c *Cluster) pollWritable() {
@@ -219,7 +247,8 @@ func (c *Cluster) Finish() {
 			}
 		}
 	}
-	for _, p := range c.LivingProducers() {
+	for number, p := range c.LivingProducers() {
+		h.Producer(int32(number)).Busy = c.busy(p)
 		for _, b := range p.Undecided() {
 			h.StillWaiting(history.At(b.Topic, b.Partition), c.Observer.dueOf(b.Intended))
 		}

@@ -11,20 +11,43 @@ import (
 )
 
 // Observer turns what simulated clients report into observations of the history, and adds what only the simulator
-// knows about them. It implements client.ProducerObserver, client.ConsumerObserver and client.ShareObserver.
+// knows about them. It implements client.ConsumerObserver and client.ShareObserver, and with Of client.ProducerObserver.
 type Observer struct {
 	cluster *Cluster
 	history *history.History
 	// keptAfterKill is, by reader, until when the coordinator keeps a member whose process was killed.
 	keptAfterKill []clock.Instant
 	refusals      []refusal
+	exchanges     []exchanges // by producer, without those of consumers that copy
 	// Buffers, valid until the next call:
 	due  []history.Due
 	keys []lin.Keyed
 }
 
 func newObserver(c *Cluster) *Observer {
-	return &Observer{cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers))}
+	return &Observer{cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers))}
+}
+
+// exchanges is when a producer last got a response to a Produce, and when it last got an error for a batch.
+type exchanges struct{ responded, errored clock.Instant }
+
+// overloadedMin is how long a producer's requests must have succeeded for its failures to count as an overload.
+const overloadedMin = 10 * time.Second
+
+// Overloaded reports whether a producer's last requests all succeeded, long after its last acknowledgement or commit.
+func (o *Observer) Overloaded(producer int32) bool {
+	x, p := &o.exchanges[producer], o.history.Producer(producer)
+	worked := p.AckedAt
+	if p.Aborting.Count > 0 {
+		worked = p.CommittedAt
+	}
+	return x.responded.Sub(max(x.errored, worked)) >= overloadedMin
+}
+
+func (o *Observer) noteError(b *client.Batch) {
+	if int(b.Producer) < len(o.exchanges) {
+		o.exchanges[b.Producer].errored = o.history.Now()
+	}
 }
 
 func at(p client.TopicPartition) lin.Partition { return history.At(p.Topic, p.Partition) }
@@ -104,6 +127,9 @@ func (o *Observer) Acked(b *client.Batch, base int64) {
 
 // Failed implements client.ProducerObserver.
 func (o *Observer) Failed(b *client.Batch, code int16, reason string, definite bool) {
+	if code != 0 && code != kerr.RequestTimedOut.Code { // it has not expired
+		o.noteError(b)
+	}
 	o.history.Failed(new(o.datedBatchOf(b)), history.Failure{
 		Reason: reason, Definite: definite, Late: b.ProducerID < 0, Permanent: !kerr.IsRetriable(kerr.ErrorForCode(code)),
 	})
@@ -114,24 +140,37 @@ func (o *Observer) Split(b *client.Batch, definite bool) {
 	o.history.Split(new(o.batchOf(b)), history.Failure{Definite: definite, Late: b.ProducerID < 0})
 }
 
+// producerObserver is the Observer of one producer. Records that were never in a batch do not name theirs.
+type producerObserver struct {
+	*Observer
+	number int32
+}
+
+// Of is the observer for the producer with a number.
+func (o *Observer) Of(producer int32) client.ProducerObserver { return producerObserver{o, producer} }
+
 // Dropped implements client.ProducerObserver.
-func (o *Observer) Dropped(p client.TopicPartition, due []client.Due, reason string) {
-	o.history.Dropped(at(p), o.dueOf(due), reason)
+func (o producerObserver) Dropped(p client.TopicPartition, due []client.Due, reason string) {
+	o.history.Dropped(&history.Batch{Producer: o.number, Partition: at(p), Due: o.dueOf(due)}, reason)
 }
 
 // Retried implements client.ProducerObserver.
-func (o *Observer) Retried(*client.Batch, int16) { o.history.Counts.Retries++ }
+func (o *Observer) Retried(b *client.Batch, _ int16) {
+	o.noteError(b)
+	o.history.Counts.Retries++
+}
 
 // Produced implements client.ProducerObserver.
 func (o *Observer) Produced(e client.Exchange) {
 	if int(e.Client) < len(o.history.Producers) { // otherwise it belongs to a consumer that copies
+		o.exchanges[e.Client].responded = e.Now
 		o.history.Exchanged(o.history.Producers[e.Client], e.Bytes, e.Throttled)
 	}
 }
 
 // Transaction implements client.ProducerObserver.
 func (o *Observer) Transaction(t *client.Transaction) {
-	x := history.Transaction{Producer: t.Producer, First: lin.BatchID(t.FirstBatch), Overdue: t.Overdue}
+	x := history.Transaction{Producer: t.Producer, First: lin.BatchID(t.FirstBatch), Overdue: t.Overdue, Failed: t.Failed}
 	switch t.Stage {
 	case client.TransactionBegun:
 		if t.Granted {

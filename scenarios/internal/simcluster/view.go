@@ -113,7 +113,7 @@ func (c *Cluster) LeaderEpoch(p lin.Partition) int32 {
 // UnderMinISR reports whether a partition has too few in-sync replicas for acks=all, and for transaction markers.
 func (c *Cluster) UnderMinISR(p lin.Partition) bool {
 	registration := c.Registration(p)
-	return registration != nil && len(registration.ISR) < c.minISROf(c.History.Topics[p.Topic].Name)
+	return registration != nil && len(registration.ISR) < min(c.minISROf(c.History.Topics[p.Topic].Name), len(registration.Replicas))
 }
 
 // Writable reports whether a partition has its leader and min.insync.replicas, and all in-sync replicas run.
@@ -122,6 +122,15 @@ func (c *Cluster) Writable(p lin.Partition) bool {
 		host, known := c.Broker(id)
 		return !known || c.World.State(host) != sim.Running
 	})
+}
+
+// hasRunningLeader reports whether a partition has its leader, and that process is not paused.
+func (c *Cluster) hasRunningLeader(p lin.Partition) bool {
+	if c.Leader(p) == nil {
+		return false
+	}
+	host, _ := c.Broker(c.Registration(p).Leader)
+	return c.World.State(host) == sim.Running
 }
 
 // HasLeaders reports whether the metadata names a leader for every partition of a topic.
@@ -175,7 +184,7 @@ func (c *Cluster) healthOf(image *meta.Image) (h metric.Health) {
 			if len(p.ISR) < len(p.Replicas)-len(p.AddingReplicas) { // as Kafka's UnderReplicatedPartitions (KIP-455)
 				h.UnderReplicated++
 			}
-			if len(p.ISR) < minISR {
+			if len(p.ISR) < min(minISR, len(p.Replicas)) {
 				h.UnderMinISR++
 			}
 			if p.Leader != meta.NoLeader && p.Leader == p.Replicas[0] {

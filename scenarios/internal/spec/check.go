@@ -352,17 +352,8 @@ func (l *loader) checkTopicConfig(s *Scenario, t *Topic, path string) (err *Erro
 	parse := func(given []KV) (config.Topic, error) {
 		return config.ParseTopic(given, s.Cluster.Brokers.Settings.TopicDefaults)
 	}
-	if t.Settings, err = parseProperties(l, path+"/config", t.Config, parse); err != nil {
-		return err
-	}
-	if t.Settings.MinInsyncReplicas <= t.ReplicationFactor || t.ReplicationFactor == 0 {
-		return nil
-	}
-	place := path + "/config//min.insync.replicas="
-	if !l.has(place) {
-		place = path + "/replication.factor"
-	}
-	return l.refuse(place, fmt.Sprintf("min.insync.replicas %d can never be reached with replication.factor %d", t.Settings.MinInsyncReplicas, t.ReplicationFactor))
+	t.Settings, err = parseProperties(l, path+"/config", t.Config, parse)
+	return err
 }
 
 // topic returns the topic that the value at a path names. One with an error of its own is errSkipped.

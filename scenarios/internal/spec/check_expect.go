@@ -40,6 +40,9 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 	if most := s.OffersMost(); float64(x.Minimums.Acked) > most {
 		return l.refuse("expect/minimums/acked", fmt.Sprintf("the producers offer no more than %.0f records", most))
 	}
+	if err := l.checkStuck(s); err != nil {
+		return err
+	}
 	if err := l.checkReaders(s); err != nil {
 		return err
 	}
@@ -56,6 +59,19 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 	}
 	if l.has("expect/minimums/compacted") && x.Minimums.Compacted > 0 && !s.Compacts() {
 		return l.refuse("expect/minimums/compacted", "no topic is compacted")
+	}
+	return nil
+}
+
+func (l *loader) checkStuck(s *Scenario) *Error {
+	known := s.groupNames()
+	for i := range s.Workload.Producers {
+		known = append(known, s.Workload.Producers[i].Name)
+	}
+	for i, name := range s.Expect.Stuck {
+		if !slices.Contains(known, name) {
+			return l.refuse(fmt.Sprintf("expect/stuck[%d]", i), "no such producer or group; there are: "+strings.Join(known, ", "), nearest(name, known))
+		}
 	}
 	return nil
 }

@@ -89,9 +89,6 @@ func (l *loader) checkAlteration(s *Scenario, e *Event, path string) *Error {
 			return l.refuse(path+"/config//"+kv.Name, "only these properties can change during a run: "+strings.Join(alterable, ", "))
 		}
 	}
-	if settings.MinInsyncReplicas > topic.ReplicationFactor {
-		return l.refuse(path+"/config//min.insync.replicas=", fmt.Sprintf("min.insync.replicas can never be reached with replication.factor %d", topic.ReplicationFactor))
-	}
 	e.Settings = settings
 	return nil
 }
@@ -111,9 +108,27 @@ func (s *Scenario) SettingsOf(t *Topic) []*config.Topic {
 	return list
 }
 
-// MinInsyncReplicas is the least min.insync.replicas that a topic has in the run.
+// minISRWarnings names the topics whose min.insync.replicas protects less than it seems to.
+func (s *Scenario) minISRWarnings() []string {
+	var names []string
+	for i := range s.Topics {
+		t := &s.Topics[i]
+		above := func(e Event) bool { return e.Topic == t.Name && e.Settings.MinInsyncReplicas > t.ReplicationFactor }
+		if t.Settings.MinInsyncReplicas > t.ReplicationFactor || slices.ContainsFunc(s.Timeline, above) {
+			names = append(names, t.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("min.insync.replicas is above the replication.factor of %s. Kafka 4 uses the smaller of the two, "+
+		"so writes succeed with fewer copies, and stop when any replica fails. Raise replication.factor.", listNames(names))}
+}
+
+// MinInsyncReplicas is the least min.insync.replicas that a topic has in the run. As in Kafka 4, it is at most the
+// replication factor.
 func (s *Scenario) MinInsyncReplicas(t *Topic) int {
-	least := t.Settings.MinInsyncReplicas
+	least := min(t.Settings.MinInsyncReplicas, t.ReplicationFactor)
 	for _, x := range s.SettingsOf(t) {
 		least = min(least, x.MinInsyncReplicas)
 	}

@@ -324,7 +324,11 @@ func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Err
 	if c.Share {
 		parse = clientconfig.ParseShareConsumer
 	}
-	settings, err := parseProperties(l, path+"/config", c.Config, parse)
+	own := c.Config
+	if c.CopyTo != "" {
+		own = slices.DeleteFunc(slices.Clone(own), isCopyProperty)
+	}
+	settings, err := parseProperties(l, path+"/config", own, parse)
 	if err != nil {
 		return err
 	}
@@ -389,7 +393,14 @@ func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
 	if err := l.checkTransactionState(s, place); err != nil {
 		return err
 	}
+	producer, err := parseProperties(l, path+"/config", c.copyProperties(), clientconfig.ParseProducer)
+	if err != nil {
+		return err
+	}
+	most := s.Cluster.Brokers.Settings.TransactionMaxTimeoutMillis
 	switch {
+	case len(c.copyProperties()) > 0 && producer.TransactionTimeoutMillis > most:
+		return l.refuse(path+"/config//transaction.timeout.ms=", fmt.Sprintf("the brokers' transaction.max.timeout.ms is %d", most))
 	case s.comesBack(c, c.CopyTo, len(s.Workload.Consumers)):
 		return l.refuse(place, "the copies would return to a topic that this group reads, in an endless loop")
 	case c.Settings.EnableAutoCommit:
@@ -416,7 +427,23 @@ func (c *Consumer) CopyProducer() clientconfig.Producer {
 	p := clientconfig.DefaultProducer()
 	p.Common = c.Settings.Common
 	p.TransactionTimeoutMillis, p.DeliveryTimeoutMillis = 10_000, math.MaxInt32
+	if given := c.copyProperties(); len(given) > 0 {
+		parsed, _ := clientconfig.ParseProducer(given) // the loader has checked them
+		p.TransactionTimeoutMillis = parsed.TransactionTimeoutMillis
+	}
 	return p
+}
+
+// isCopyProperty reports whether a property in the config of a consumer that copies is meant for its producer.
+func isCopyProperty(kv KV) bool { return kv.Name == "transaction.timeout.ms" }
+
+func (c *Consumer) copyProperties() (given []KV) {
+	for _, kv := range c.Config {
+		if isCopyProperty(kv) {
+			given = append(given, kv)
+		}
+	}
+	return given
 }
 
 func (l *loader) checkTimes(s *Scenario, c *Consumer, path string) *Error {

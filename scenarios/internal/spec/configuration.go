@@ -79,6 +79,7 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Co
 	}
 	c.Faults = faults.of(s, c.ReplicationFactor)
 	for _, g := range []*lin.GroupTraits{&c.Groups, &c.Transactions, &c.ShareState} {
+		g.MinInsyncReplicas = min(g.MinInsyncReplicas, g.ReplicationFactor)
 		g.Faults = faults.of(s, g.ReplicationFactor)
 	}
 	c.Compaction = compactionTraits(s)

@@ -16,6 +16,7 @@ import (
 type Expect struct {
 	Safety      []string      `key:"safety" enum:"@safety" doc:"[Guarantees](#guarantees) that the configuration must provide and the run must keep. Without this key, each topic is checked for every guarantee that its configuration provides."`
 	Loss        string        `key:"loss" default:"none" enum:"none|predicted|some" doc:"none: no acknowledged record is lost. predicted: exactly the records that the simulator predicts are lost. some: as predicted, and at least one."`
+	Stuck       []string      `key:"stuck" doc:"Producers and groups that are meant never to work again after the faults. Any other such client fails the run, and one of these that recovers makes it inconclusive."`
 	DuringFault []Assertion   `key:"during_fault" doc:"Assertions about the time from each fault until it has healed, plus recovery."`
 	Recovery    time.Duration `key:"recovery" default:"0s" min:"0s" max:"1h" doc:"Time after each heal that still counts as part of the fault, in during_fault, thresholds and reports. It allows for clients that reconnect."`
 	AfterHeal   []Recovery    `key:"after_heal" named:"yes" doc:"[States](#states-after-the-heal) that must return after the last fault has healed."`

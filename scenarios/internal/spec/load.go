@@ -54,8 +54,11 @@ func Load(data []byte, name string) (*Scenario, error) {
 // Warnings returns what a user should know before the scenario runs: which Kafka properties were
 // ignored or translated, and which machines cannot sustain the load.
 func (s *Scenario) Warnings() []string {
-	return slices.Concat(s.PropertyWarnings, s.replayWarnings(), s.compressionWarnings(), s.Overloads())
+	return slices.Concat(s.PropertyWarnings, s.replayWarnings(), s.compressionWarnings(), s.ClusterWarnings())
 }
+
+// ClusterWarnings are those of Warnings that a report repeats: the cluster is weaker than it seems.
+func (s *Scenario) ClusterWarnings() []string { return append(s.minISRWarnings(), s.Overloads()...) }
 
 // report records an error of the value at a path, and reports whether there was none. Checks
 // that depend on a failed path are skipped, so that one mistake gives one error.

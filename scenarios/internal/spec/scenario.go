@@ -264,7 +264,7 @@ type Consumer struct {
 	Spread         string        `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
 	Zone           string        `key:"zone" doc:"Puts all of them in one zone instead."`
 	Topics         []string      `key:"topic" need:"yes" doc:"The topic that they read, or a list of topics."`
-	CopyTo         string        `key:"copy_to" doc:"A topic to which each consumer copies every record, in the transaction that commits its offsets. This is exactly-once processing with the producer settings of Kafka Streams."`
+	CopyTo         string        `key:"copy_to" doc:"A topic to which each consumer copies every record, in the transaction that commits its offsets. This is exactly-once processing with the producer settings of Kafka Streams. config may also set transaction.timeout.ms, which is 10000 otherwise."`
 	ProcessingTime time.Duration `key:"processing_time" default:"0s" min:"0s" max:"1h" doc:"Time that the application takes for each record."`
 	OnPoisonPill   string        `key:"on_poison_pill" default:"crash" enum:"crash|skip" doc:"What the application does with a record that it cannot deserialize. crash exits, restarts after five seconds and gets the same record again; skip seeks past it."`
 	StartAt        time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`

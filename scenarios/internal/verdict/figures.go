@@ -14,7 +14,7 @@ func (d *decision) reportCounts() {
 	s, n, c := h.Scenario, &h.Counts, &h.Cluster
 	res.Scenario, res.Description, res.Real, res.Partial = s.Name, s.Description, h.Real, d.Partial
 	res.Records = reports.Records{
-		Offered: n.Offered + n.Dropped, Acked: n.Acked, Delivered: n.Delivered, Unknown: n.Unknown, Failed: n.Failed + n.Dropped,
+		Offered: n.Offered + n.Dropped, Acked: n.Acked, Deliveries: n.Deliveries, Unknown: n.Unknown, Failed: n.Failed + n.Dropped,
 		Lost: d.log.Lost, Duplicated: d.log.Duplicated, Reordered: d.log.Reordered, Unverified: d.log.Unverified, Compacted: d.log.Compacted,
 	}
 	if h.Real {
@@ -39,7 +39,7 @@ func (d *decision) reportCounts() {
 // reportMachines adds the warnings about the load, and what became of the topics' history.
 func (d *decision) reportMachines() {
 	h := d.History
-	d.result.Warnings = append(d.result.Warnings, h.Scenario.Overloads()...)
+	d.result.Warnings = append(d.result.Warnings, h.Scenario.ClusterWarnings()...)
 	if records, lost := h.PreloadedCounts(); records > 0 {
 		d.log.Lost += lost
 		d.result.History = &reports.History{Records: records, Delivered: h.Counts.PreloadedDelivered}
@@ -58,6 +58,7 @@ func (d *decision) reportGroups() {
 			LatePolls: g.LatePolls, LateAcknowledgements: g.LateAcks,
 		}
 		account, mismatches := h.Account(g, d.log)
+		res.Records.Delivered += account.Delivered
 		group.Account, d.unaccounted = &account, append(d.unaccounted, mismatches...)
 		switch {
 		case g.Share && !g.Earliest: // without what was there before it started
@@ -108,13 +109,36 @@ func (d *decision) reportStalls() {
 			add(x.what, x.stall)
 		}
 	}
-	switch {
-	case len(h.Faults.Windows) == 0:
-	case d.Unhealed:
-		res.LagRecoverySeconds = -1
-	default:
-		res.LagRecoverySeconds = d.Sampler.Lag.Took(h.Faults.LastHeal()).Seconds()
+	d.reportOutages()
+	res.LagRecoverySeconds = d.lagRecovery()
+}
+
+// outagesMax bounds the outages that a result lists besides the longest.
+const outagesMax = 100
+
+// reportOutages lists the outages. The longest is the recovery time, unless a stall never ended.
+func (d *decision) reportOutages() {
+	res, longest := d.result, d.History.Faults.LongestOutage()
+	for i, o := range d.History.Faults.Outages() {
+		if i < outagesMax || o == longest {
+			res.Outages = append(res.Outages, reports.Outage{FromSeconds: history.Seconds(o.From), ToSeconds: history.Seconds(o.To)})
+		}
 	}
+	if res.RTOSeconds >= 0 {
+		res.RTOSeconds = longest.Length().Seconds()
+	}
+}
+
+// lagRecovery is the time from the last heal until the lag was back at its baseline; -1 if it never was.
+func (d *decision) lagRecovery() float64 {
+	h := d.History
+	switch {
+	case d.Sampler.Backlogged(), d.Unhealed && len(h.Faults.Windows) > 0:
+		return -1
+	case len(h.Faults.Windows) == 0:
+		return 0
+	}
+	return d.Sampler.Lag.Took(h.Faults.LastHeal()).Seconds()
 }
 
 // UnderReplicated names the stall of a result in which some replica was out of sync.
@@ -125,11 +149,11 @@ func (d *decision) reportPartition(t, p int) {
 	produce := &h.Topics[t].Partitions[p].Produce
 	u := reports.Unavailability{Partition: h.Name(history.At(t, p)), HeldUpBy: produce.HeldUpBy}
 	u.LongestSeconds, u.FromSeconds = longest(produce)
-	d.extendRTO(produce)
+	d.noteUnending(produce)
 	for _, g := range h.Groups {
 		if g.Subscribed[t] {
 			fetch := &g.Partitions[t][p].Fetch
-			d.extendRTO(fetch)
+			d.noteUnending(fetch)
 			if length, from := longest(fetch); length > u.FetchLongestSeconds {
 				u.FetchLongestSeconds, u.FetchFromSeconds = length, from
 			}
@@ -138,11 +162,9 @@ func (d *decision) reportPartition(t, p int) {
 	d.result.Unavailability = append(d.result.Unavailability, u)
 }
 
-func (d *decision) extendRTO(s *history.Stall) {
-	if rto := &d.result.RTOSeconds; s.Unending && len(d.History.Faults.Windows) > 0 {
-		*rto = -1
-	} else if *rto >= 0 {
-		*rto = max(*rto, s.Recovery.Seconds())
+func (d *decision) noteUnending(s *history.Stall) {
+	if s.Unending && len(d.History.Faults.Windows) > 0 {
+		d.result.RTOSeconds = -1
 	}
 }
 

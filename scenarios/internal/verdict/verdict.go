@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 )
 
@@ -39,6 +40,9 @@ type Run struct {
 	Damage string
 	// LossWindow is Missing.Window in a real run.
 	LossWindow time.Duration
+
+	// Liveness is the report of the driver's liveness.Checker, from before the history is closed. A partial run has none.
+	Liveness liveness.Report
 
 	// What the driver has noticed:
 	RootCauses []reports.Reason // fail the run, and explain its other reasons
@@ -112,8 +116,13 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 		result.AddReason(reports.Reason{Kind: reports.NotStarted, Text: run.NotStarted})
 		return d.files
 	}
+	if !run.Partial {
+		d.checkLiveness()
+	}
 	d.checkThresholds()
 	d.reportAftermath()
+	d.reportLeaderless()
+	d.reportShortfalls()
 	if !run.Partial {
 		d.checkMinimums()
 		d.checkExpectedLoss()
@@ -201,7 +210,7 @@ func (d *decision) checkMinimums() {
 		}
 	}
 	least(reports.MinimumNotReached, "records were acknowledged", h.Counts.Acked, m.Acked)
-	least(reports.MinimumNotReached, "records were delivered", h.Counts.Delivered, m.Delivered)
+	least(reports.MinimumNotReached, "records were delivered", d.result.Records.Delivered, m.Delivered)
 	least(reports.TooFewFaults, "faults were injected", int64(d.FaultsInjected), m.Faults)
 	least(reports.MinimumNotReached, "leaders were elected", int64(d.result.Elections), m.Elections)
 	least(reports.MinimumNotReached, "records were compacted away", d.log.Compacted, m.Compacted)

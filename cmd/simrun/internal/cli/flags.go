@@ -24,6 +24,7 @@ type outputFlags struct {
 	format     formatFlag
 	trace      string
 	quiet      bool
+	details    bool
 	cpuProfile string
 	memProfile string
 }
@@ -61,6 +62,7 @@ func (f *outputFlags) addReportFlags(set *pflag.FlagSet, outUsage string) {
 
 func (f *outputFlags) addQuietFlag(set *pflag.FlagSet) {
 	set.BoolVarP(&f.quiet, "quiet", "q", false, "show no progress, and only one line for a run that passes")
+	set.BoolVar(&f.details, "details", false, "print the whole summary of a run, not only its first screen")
 }
 
 // addBatchFlags adds the flags that runs and sweeps share.

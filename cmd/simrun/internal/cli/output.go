@@ -119,10 +119,12 @@ func (p *printer) print(j *pool.Job, f pool.Finished) error {
 		}
 		p.app.print("%s", line)
 		return nil
+	case p.flags.details:
+		text = reports.Text(r, p.app.color) + "\n" + p.reportHint(j, f)
 	case r.Verdict == reports.Pass && !r.Partial && (p.flags.quiet || len(p.jobs) > 1):
 		text = reports.Line(r, p.app.color)
 	default:
-		text = reports.Text(r, p.app.color) + p.reportHint(j, f)
+		text = reports.Brief(r, p.app.color) + p.reportHint(j, f)
 	}
 	if f.Note != "" {
 		text += f.Note + "\n"
@@ -135,9 +137,9 @@ func (p *printer) print(j *pool.Job, f pool.Finished) error {
 func (p *printer) reportHint(j *pool.Job, f pool.Finished) string {
 	switch {
 	case j.Out != "" && f.Err == nil && !f.StandIn:
-		return fmt.Sprintf("\nReport         %s\n", j.Out)
+		return fmt.Sprintf("Report   %s\n", j.Out)
 	case j.Out == "" && f.Result.Verdict != reports.Pass:
-		return "\nAdd --out DIR to the command above for the full report.\n"
+		return "Add --out DIR to the command above for the full report.\n"
 	}
 	return ""
 }

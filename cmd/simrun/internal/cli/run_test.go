@@ -172,7 +172,7 @@ func TestOutputFiles(t *testing.T) {
 	base := t.TempDir()
 	good := scenarioFile(t, "good", "pass")
 	simrun(t, "--out", base+"/one", "--trace", base+"/trace", "--cpuprofile", base+"/cpu", "--memprofile", base+"/mem", good).
-		want(t, exitPass, "Report         "+base+"/one")
+		want(t, exitPass, "Report   "+base+"/one")
 	simrun(t, "--out", base+"/many", "--runs", "2", "--jobs", "2", good).want(t, exitPass)
 	for _, name := range []string{"one/result.json", "one/scenario.yaml", "one/window.html", "one/report.html", "cpu", "mem",
 		"many/good-1/result.json", "many/good-2/window.html", "many/junit.xml"} {

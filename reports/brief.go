@@ -1,0 +1,191 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The lines of a first screen. The command line adds one that says where the report is.
+const (
+	briefPassLines  = 14
+	briefOtherLines = 29
+)
+
+const (
+	briefReasonsMax = 3
+	briefCausesMax  = 3
+	briefPartsMax   = 3
+	// briefColumns is where the text beside a label starts.
+	briefColumns = 9
+)
+
+// Brief is the first screen of one run, at most 80 columns wide: the verdict, what happened to the records, latency and
+// the longest outage, the causes of a failure, and a count of the caveats. A PASS takes at most 14 lines and any other
+// verdict 29; only a command with a very long path can exceed that. Text has everything.
+func Brief(r *Result, color bool) string {
+	if r.Program != nil {
+		return Text(r, color)
+	}
+	s := &screen{color: color}
+	s.verdict(r)
+	s.blank()
+	s.records(r)
+	s.latency(r)
+	s.outage(r)
+	s.checks(r)
+	s.causes(r)
+	s.blank()
+	s.caveats(r)
+	s.next(r)
+	if r.Verdict == Pass {
+		return s.fit(briefPassLines)
+	}
+	return s.fit(briefOtherLines)
+}
+
+func (s *screen) verdict(r *Result) {
+	s.whole(essential, func(t *terminal) { t.headline(r) })
+	sign := s.paint(r.Verdict.mark().style, "→ ")
+	for i, reason := range r.Reasons[:min(len(r.Reasons), briefReasonsMax)] {
+		s.add(paragraph{head: sign, columns: 2, text: clean(reason), keep: 3 - i, rank: important})
+	}
+	if more := len(r.Reasons) - briefReasonsMax; more > 0 {
+		s.add(paragraph{head: "  ", columns: 2, text: "and " + plural(int64(more), "more reason", "more reasons"), keep: 1})
+	}
+	if len(r.Anomalies) > 0 {
+		s.add(paragraph{head: "  ", columns: 2, text: clean(r.Anomalies[0].sentence()), rank: useful})
+	}
+	notices := r.notices()
+	for _, text := range r.Warnings {
+		notices = append(notices, "Warning: "+clean(text))
+	}
+	for i, text := range notices {
+		s.add(paragraph{style: yellow, text: text, keep: max(0, 2-i), rank: important})
+	}
+}
+
+// labelled adds a line of facts that is never dropped.
+func (s *screen) labelled(label, text string) {
+	s.add(paragraph{head: s.paint(bold, pad(label, briefColumns)), columns: briefColumns, text: text, keep: 1, rank: essential})
+}
+
+func (s *screen) records(r *Result) {
+	n := &r.Records
+	lost := count(n.Lost) + " lost"
+	if r.lossPermitted() {
+		lost += ", as permitted"
+	}
+	facts := []string{count(n.Acked) + " acked"}
+	if len(r.Groups) > 0 {
+		facts = append(facts, count(n.Delivered)+" delivered")
+	}
+	facts = append(facts, lost, count(n.Duplicated)+" duplicated", count(n.Reordered)+" reordered",
+		unlessZero(&n.Redelivered, "redelivered"), unlessZero(&n.Unverified, "unverified"))
+	if x := r.Transactions; x != nil {
+		facts = append(facts, fmt.Sprintf("%s of %s transactions committed", count(x.Committed), count(x.Committed+x.Aborted+x.Unknown)))
+	}
+	s.labelled("Records", glued(facts...))
+}
+
+func (s *screen) latency(r *Result) {
+	p99 := func(name string, p *Phases) string {
+		switch {
+		case p.Whole.Count == 0:
+			return ""
+		case p.During.Count == 0 || p.Outside.Count == 0:
+			return name + " " + secondsText(p.Whole.P99/1000)
+		}
+		return fmt.Sprintf("%s %s (%s in faults)", name, secondsText(p.Outside.P99/1000), secondsText(p.During.P99/1000))
+	}
+	if text := glued(p99("produce", &r.Latency.Produce), p99("end to end", &r.Latency.E2E)); text != "" {
+		s.labelled("p99", text)
+	}
+}
+
+// outageMin is the shortest stall that the first screen calls an outage, in seconds.
+const outageMin = 1
+
+func (s *screen) outage(r *Result) {
+	var facts []string
+	longest := func(g gaps, what string) {
+		if len(g.list) > 0 && g.list[0].length >= outageMin {
+			u := &g.list[0]
+			facts = append(facts, fmt.Sprintf("%s without %s %s", secondsText(u.length), what, ellipsis(clean(u.partition), 30)))
+		}
+	}
+	longest(r.produceGaps(), "writes to")
+	longest(r.fetchGaps(), "reads from")
+	if len(facts) == 0 && r.Records.Acked > 0 {
+		facts = append(facts, "no stall of a second or more")
+	}
+	if text := glued(append(facts, r.recoveryFacts()...)...); text != "" {
+		s.labelled("Outage", text)
+	}
+}
+
+func (s *screen) checks(r *Result) {
+	made, held := r.claimTally()
+	facts := []string{fmt.Sprintf("%d of %d guarantees", held, made)}
+	if len(r.Thresholds) > 0 {
+		facts = append(facts, fmt.Sprintf("%d of %d thresholds", r.thresholdTally(), len(r.Thresholds)))
+	}
+	if r.TraceHash != "" {
+		facts = append(facts, "trace "+clean(r.TraceHash))
+	}
+	s.add(paragraph{head: s.paint(bold, pad("Passed", briefColumns)), columns: briefColumns, text: glued(facts...), rank: useful})
+}
+
+// causes shows those of a run that did not pass. The first gets its parts and its command before the others get a line.
+func (s *screen) causes(r *Result) {
+	list := slices.DeleteFunc(slices.Clone(r.Causes), func(c Cause) bool { return !r.decidesVerdict(&c) })
+	if r.Verdict == Pass || len(list) == 0 {
+		return
+	}
+	s.blank()
+	for i := range list[:min(len(list), briefCausesMax)] {
+		c, rank, keep := &list[i], useful, 0
+		if i == 0 {
+			rank, keep = important, 4
+		}
+		s.add(paragraph{head: s.paint(bold, pad("Cause", briefColumns)), columns: briefColumns, text: clean(c.Text), keep: keep, rank: rank})
+		if len(c.Parts) > 1 && i == 0 {
+			s.whole(useful, func(t *terminal) { t.causeParts(c.Parts[:min(len(c.Parts), briefPartsMax)]) })
+		}
+		if c.Sweep != "" {
+			s.whole(rank-1, func(t *terminal) { t.command("  ", clean(c.Sweep)) })
+		}
+	}
+}
+
+// decidesVerdict reports whether a cause explains why the run did not pass.
+func (r *Result) decidesVerdict(c *Cause) bool {
+	return c.Fails() || slices.ContainsFunc(c.Explains, func(s Symptom) bool {
+		return s.Kind == SymptomMinimum || s.Kind == SymptomLoss && (r.hasReason(RecordsLost) || r.hasReason(LossMispredicted))
+	})
+}
+
+func (s *screen) caveats(r *Result) {
+	var facts []string
+	if n := len(r.NotChecked); n > 0 {
+		facts = append(facts, fmt.Sprintf("%d not checked", n))
+	}
+	if n := len(r.Fidelity.Notes()); n > 0 {
+		facts = append(facts, plural(int64(n), "difference from Kafka", "differences from Kafka"))
+	}
+	if len(facts) == 0 {
+		facts = append(facts, "none")
+	}
+	s.labelled("Caveats", strings.Join(facts, ", ")+"; --details shows everything")
+}
+
+// next is the command that repeats a run, or after a PASS the one that tries other seeds.
+func (s *screen) next(r *Result) {
+	switch {
+	case r.Verdict == Pass && r.MoreSeeds != "":
+		s.labelled("Seeds", "This is one seed, and another may fail. To try more:")
+		s.whole(essential, func(t *terminal) { t.commandBeside(pad("", briefColumns), clean(r.MoreSeeds)) })
+	case r.Verdict != Pass && r.Replay != "":
+		s.whole(essential, func(t *terminal) { t.commandBeside(t.paint(bold, pad("Replay", briefColumns)), clean(r.Replay)) })
+	}
+}

@@ -1,0 +1,50 @@
+package reports
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func TestBriefGolden(t *testing.T) {
+	passed := sample()
+	passed.Shortfalls = []Shortfall{{ShortfallFailed, 12, 3_600_012}}
+	passed.SetSweeps("zone-failure")
+	golden(t, "brief.txt", []byte(Brief(passed, false)+"\n"+Brief(failed(), false)+"\n"+Brief(undecided(), false)))
+}
+
+// Goal: however much there is to say, the first screen keeps to its lines, and never drops the verdict, the first
+// reason or the count of caveats.
+func TestBriefFits(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		many := func(what string) []string {
+			return slices.Repeat([]string{strings.Repeat(what+" ", 80)}, rapid.IntRange(0, 8).Draw(t, what))
+		}
+		r, budget := sample(), briefPassLines
+		if rapid.Bool().Draw(t, "fails") {
+			r, budget = failed(), briefOtherLines
+			r.Reasons = append(many("reason"), "reason")
+			for _, text := range many("cause") {
+				r.Causes = append(r.Causes, Cause{
+					Text: text, Explains: []Symptom{{Kind: SymptomThreshold}}, Parts: slices.Repeat([]CausePart{{Text: text}}, 5),
+					Setting: &Setting{Path: "workload.producers.checkout.config.request.timeout.ms", Value: "30000", Try: []string{"4000"}},
+				})
+			}
+		}
+		r.Warnings, r.NotChecked, r.KnownBugs = many("warning"), many("caveat"), many("bug")
+		r.Partial, r.Scale = rapid.Bool().Draw(t, "partial"), rapid.Int64Range(0, 2).Draw(t, "scale")
+		r.Shortfalls = []Shortfall{{ShortfallFailed, 1_000_000, 2_000_000}, {ShortfallAborted, 1, 2}, {ShortfallUnread, 5_000, 6_000}}
+		r.SetSweeps("scenarios/zone-failure.yaml --set topics.orders.partitions=48")
+		text := Brief(r, false)
+		if lines := strings.Count(text, "\n"); lines > budget {
+			t.Fatalf("%d lines:\n%s", lines, text)
+		}
+		first, _, _ := strings.Cut(text, "\n")
+		if r.Scale < 2 && !strings.Contains(first, "1,000,000 of 2,000,000 failed") || !strings.Contains(text, "5,000 of 6,000 unread") ||
+			!strings.Contains(text, "Caveats") || r.Verdict == Fail && !strings.Contains(text, "→ reason") {
+			t.Fatalf("something is missing:\n%s", text)
+		}
+	})
+}

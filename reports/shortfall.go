@@ -1,0 +1,76 @@
+package reports
+
+// Shortfall counts records that did not go the whole way from a producer to the groups, although the verdict may be PASS.
+type Shortfall struct {
+	Kind    ShortfallKind `json:"kind"`
+	Records int64         `json:"records"`
+	// Of is the offered records for failed and unknown ones, and otherwise the acknowledged ones. Those that groups
+	// skipped, archived or left unread count once for each group, and their Of is over those groups.
+	Of int64 `json:"of"`
+}
+
+// ShortfallKind says what happened to the records of a Shortfall.
+type ShortfallKind string
+
+// The kinds of shortfall.
+const (
+	ShortfallLost     ShortfallKind = "lost"
+	ShortfallFailed   ShortfallKind = "failed"   // the application got an error for them
+	ShortfallUnknown  ShortfallKind = "unknown"  // their producer was killed before it got a response
+	ShortfallAborted  ShortfallKind = "aborted"  // in transactions that the application did not mean to abort
+	ShortfallSkipped  ShortfallKind = "skipped"  // a group continued behind them
+	ShortfallArchived ShortfallKind = "archived" // by a share group, at its delivery limit
+	ShortfallUnread   ShortfallKind = "unread"
+)
+
+var shortfallNotes = map[ShortfallKind]string{
+	ShortfallFailed:   "the application got an error",
+	ShortfallUnknown:  "their producer was killed",
+	ShortfallAborted:  "against the application's will",
+	ShortfallSkipped:  "never delivered to their group",
+	ShortfallArchived: "at the delivery limit",
+	ShortfallUnread:   "when the run ended",
+}
+
+func (s Shortfall) word() string {
+	if s.Kind == ShortfallUnknown {
+		return "in doubt"
+	}
+	return clean(string(s.Kind))
+}
+
+func (s Shortfall) text() string { return count(s.Records) + " of " + count(s.Of) + " " + s.word() }
+
+// shortfallTexts are the facts that stand beside the verdict.
+func shortfallTexts(list []Shortfall) (texts []string) {
+	for _, s := range list {
+		texts = append(texts, s.text())
+	}
+	return texts
+}
+
+// shortfallTiles leaves out lost records, which always have a tile.
+func (r *Result) shortfallTiles() (tiles []tile) {
+	for _, s := range r.Shortfalls {
+		if s.Kind != ShortfallLost {
+			tiles = append(tiles, tile{Name: s.word(), Value: count(s.Records), Note: "of " + count(s.Of) + ": " + shortfallNotes[s.Kind], Bad: true})
+		}
+	}
+	return tiles
+}
+
+// addShortfalls adds those of one run to the sums of several.
+func addShortfalls(sums, run []Shortfall) []Shortfall {
+next:
+	for _, s := range run {
+		for i := range sums {
+			if sums[i].Kind == s.Kind {
+				sums[i].Records += s.Records
+				sums[i].Of += s.Of
+				continue next
+			}
+		}
+		sums = append(sums, s)
+	}
+	return sums
+}

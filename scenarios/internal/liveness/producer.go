@@ -1,0 +1,183 @@
+package liveness
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+)
+
+// outcome is what a streak of failures shows, from the harmless to the worst.
+type outcome uint8
+
+const (
+	recovered outcome = iota
+	untried
+	unproven
+	stuck
+)
+
+// attempts are a client's failures at one kind of work.
+type attempts struct {
+	*history.Streak
+	succeededAt clock.Instant // the client's last success at that work, in any partition
+	lastDue     clock.Instant // of all of its work
+}
+
+// outcomeOf classifies the failures with which a client's work has ended.
+func (c *Checker) outcomeOf(a attempts) outcome {
+	calm := c.History.Faults.LastHeal()
+	if a.Count == 0 || a.lastDue.Sub(a.LastDue) > failingMin { // later work went elsewhere
+		return recovered
+	}
+	if a.LastDue.Sub(max(calm, a.FirstDue)) >= failingMin {
+		return stuck
+	}
+	failedFor := a.FailedAt.Sub(calm)
+	switch {
+	case a.succeededAt > calm && a.FirstDue <= calm && failedFor >= retryingMin && a.succeededAt < a.FailedAt:
+		return stuck // in this partition only
+	case a.succeededAt > calm:
+		return recovered
+	case failedFor >= retryingMin:
+		return stuck
+	case a.LastDue < calm:
+		return untried
+	case failedFor >= failingMin, len(c.History.Faults.Windows) == 0:
+		return stuck
+	}
+	return unproven
+}
+
+// checkProducers reports each entry of the workload once, by the producer that has been stuck longest.
+func (c *Checker) checkProducers(r *Report) {
+	h, number := c.History, int32(0)
+	for i := range h.Scenario.Workload.Producers {
+		entry := &h.Scenario.Workload.Producers[i]
+		worst, count := recovered, 0
+		var first Stuck
+		for range entry.Count {
+			result, finding := c.checkProducer(number)
+			number++
+			if result == stuck {
+				count++
+			}
+			if result > worst || result == worst && finding.SinceSeconds < first.SinceSeconds {
+				worst, first = result, finding
+			}
+		}
+		switch worst {
+		case untried:
+			r.Untried = append(r.Untried, entry.Name)
+		case unproven:
+			r.Unproven = append(r.Unproven, first.Text+". Its load ended too soon to show whether it recovers: raise duration")
+		case stuck:
+			first.Name, first.Clients = entry.Name, count
+			if count > 1 {
+				first.Text += fmt.Sprintf(" (%d of the %d producers of %s are stuck)", count, entry.Count, entry.Name)
+			}
+			r.Stuck = append(r.Stuck, first)
+		}
+	}
+}
+
+func (c *Checker) checkProducer(number int32) (worst outcome, finding Stuck) {
+	p := c.History.Producer(number)
+	// A transaction that cannot commit also fails its records, so it says more.
+	if worst = c.outcomeOf(attempts{Streak: &p.Aborting, succeededAt: p.CommittedAt, lastDue: p.Aborting.LastDue}); worst > recovered {
+		finding = c.abortingProducer(number)
+	}
+	for _, at := range slices.SortedFunc(maps.Keys(p.Failing), func(a, b lin.Partition) int {
+		return cmp.Or(cmp.Compare(p.Failing[a].FirstDue, p.Failing[b].FirstDue), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
+	}) {
+		result := c.outcomeOf(attempts{Streak: p.Failing[at], succeededAt: p.AckedAt, lastDue: p.LastDue})
+		if result > worst || result == stuck && finding.Role == reports.StuckTransactions && p.AckedAt < p.Aborting.FirstDue {
+			worst, finding = result, c.failingProducer(number, at)
+		}
+	}
+	since := max(p.AckedAt, p.CommittedAt, c.History.Producers[number].From)
+	if worst < stuck && p.Busy && c.History.Now().Sub(max(since, c.History.Faults.LastHeal())) >= PatienceMin {
+		return stuck, c.waitingProducer(number, since)
+	}
+	return worst, finding
+}
+
+func (c *Checker) stuckProducer(number int32, role reports.StuckRole, since clock.Instant) Stuck {
+	return Stuck{
+		Stuck: reports.Stuck{Role: role, Client: c.History.ProducerName(number), SinceSeconds: secondsOf(since)},
+		At:    nowhere, Producer: number,
+	}
+}
+
+// failingProducer describes a producer whose records fail.
+func (c *Checker) failingProducer(number int32, at lin.Partition) Stuck {
+	h := c.History
+	p := h.Producer(number)
+	streak, failed, where := p.Failing[at], int64(0), ""
+	s := c.stuckProducer(number, reports.StuckProducer, streak.FirstDue)
+	if s.At = at; at.Index >= 0 {
+		s.Partition = h.Name(at)
+	}
+	if p.AckedAt > max(streak.FirstDue, h.Faults.LastHeal()) { // other partitions work
+		failed, where = streak.Count, " from "+cmp.Or(s.Partition, h.Topics[at.Topic].Name)
+	} else {
+		for _, other := range p.Failing {
+			failed += other.Count
+		}
+	}
+	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its records failed (%s)",
+		s.Client, where, clockText(streak.FirstDue), c.afterFaults(), reports.CountText(failed), streak.Reason)
+	obstacle := c.Cluster.ProducerObstacle(number, at)
+	if streak.Permanent && p.Aborting.Count == 0 && obstacle.Kind == "" { // a fenced producer gets such errors too
+		obstacle.Kind = reports.ObstacleRejected
+	}
+	if obstacle.Kind == "" {
+		obstacle = batchObstacle(h.ProducerEntry(number), streak)
+	}
+	return explained(s, obstacle)
+}
+
+// batchObstacle is that of a producer whose records come too slowly to fill a batch before they expire.
+func batchObstacle(p *scenarios.Producer, s *history.Streak) Obstacle {
+	timeout := millis(p.Settings.DeliveryTimeoutMillis)
+	if p.BatchRecords < 2 || s.Count > p.BatchRecords*(1+int64(s.LastDue.Sub(s.FirstDue)/timeout)) {
+		return Obstacle{}
+	}
+	return Obstacle{reports.ObstacleUnfilledBatches, fmt.Sprintf("they expire before batch_records (%d) of them have come", p.BatchRecords)}
+}
+
+// abortingProducer describes a producer whose transactions fail.
+func (c *Checker) abortingProducer(number int32) Stuck {
+	p := c.History.Producer(number)
+	s := c.stuckProducer(number, reports.StuckTransactions, p.Aborting.FirstDue)
+	s.Text = fmt.Sprintf("producer %s committed none of its %s transactions since %s%s",
+		s.Client, reports.CountText(p.Aborting.Count), clockText(p.Aborting.FirstDue), c.afterFaults())
+	obstacle := c.Cluster.ProducerObstacle(number, nowhere)
+	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded) {
+		obstacle = timeout
+	}
+	return explained(s, obstacle)
+}
+
+// timeoutObstacle is that of a producer whose last transaction outlasted its timeout.
+func (c *Checker) timeoutObstacle(number int32) Obstacle {
+	if p := c.History.Producer(number); p.Aborting.Count == 0 || !p.TimedOut {
+		return Obstacle{}
+	}
+	timeout := c.History.TransactionTimeout(number).Milliseconds()
+	return Obstacle{reports.ObstacleTransactionTimeout, fmt.Sprintf("its transactions outlast transaction.timeout.ms (%d)", timeout)}
+}
+
+// waitingProducer describes a producer that neither succeeds nor gives up.
+func (c *Checker) waitingProducer(number int32, since clock.Instant) Stuck {
+	s := c.stuckProducer(number, reports.StuckProducer, since)
+	s.Text = fmt.Sprintf("producer %s finished no send or transaction since %s%s, and was still waiting when the run ended",
+		s.Client, clockText(since), c.afterFaults())
+	return explained(s, c.Cluster.ProducerObstacle(number, nowhere))
+}

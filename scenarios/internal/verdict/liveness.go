@@ -1,0 +1,83 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
+)
+
+// checkLiveness fails the run for each stuck client that the scenario does not expect. It comes before the thresholds,
+// because a stuck client makes the recovery time "never".
+func (d *decision) checkLiveness() {
+	res := d.result
+	for _, s := range d.Liveness.Stuck {
+		res.Stuck = append(res.Stuck, s.Stuck)
+		if res.RTOSeconds = -1; s.Role == reports.StuckGroup {
+			res.LagRecoverySeconds = -1
+		}
+		if s.Expected {
+			continue
+		}
+		kind := reports.NoProgress
+		if s.Obstacle == reports.ObstacleBootstrapLost {
+			kind = reports.BootstrapLost
+		}
+		d.failures = append(d.failures, reports.Reason{Kind: kind, Text: s.Text, Client: clientOf(&s), SinceSeconds: s.SinceSeconds})
+	}
+	for _, name := range d.History.Scenario.Expect.Stuck {
+		if !slices.ContainsFunc(res.Stuck, func(s reports.Stuck) bool { return s.Name == name }) {
+			d.doubt(reports.MinimumNotReached, fmt.Sprintf("%s was not stuck, but expect.stuck names it", name))
+		}
+	}
+	d.doubt(reports.RecoveryUnproven, d.Liveness.Unproven...)
+	if names := d.Liveness.Untried; len(names) > 0 {
+		d.notChecked("whether " + strings.Join(names, ", ") + " can write again: the last records failed, and none was due after the faults. Raise duration.")
+	}
+}
+
+func clientOf(s *liveness.Stuck) string {
+	if s.Role == reports.StuckGroup {
+		return s.Name
+	}
+	return s.Client
+}
+
+// reportShortfalls counts the records that did not go the whole way.
+func (d *decision) reportShortfalls() {
+	n, res := &d.History.Counts, d.result
+	// ofGroups adds up the groups that have such records.
+	ofGroups := func(kind reports.ShortfallKind, records func(*reports.Group) int64) reports.Shortfall {
+		sum := reports.Shortfall{Kind: kind}
+		for i := range res.Groups {
+			if g := &res.Groups[i]; records(g) > 0 {
+				sum.Records += records(g)
+				sum.Of += g.Account.Acked + d.History.PreloadedFor(d.History.Groups[i])
+			}
+		}
+		return sum
+	}
+	skipped := func(g *reports.Group) (records int64) {
+		for _, p := range res.PassedOver {
+			if p.Group == g.Group {
+				records += p.Records
+			}
+		}
+		return records
+	}
+	res.Shortfalls = slices.DeleteFunc([]reports.Shortfall{
+		{Kind: reports.ShortfallLost, Records: res.Records.Lost, Of: n.Acked},
+		{Kind: reports.ShortfallFailed, Records: res.ProduceErrors, Of: res.Records.Offered},
+		{Kind: reports.ShortfallUnknown, Records: n.Orphaned, Of: res.Records.Offered},
+		{Kind: reports.ShortfallAborted, Records: n.AbortedUnwillingly, Of: n.Acked},
+		ofGroups(reports.ShortfallSkipped, skipped),
+		ofGroups(reports.ShortfallArchived, func(g *reports.Group) int64 { return g.GivenUp }),
+		ofGroups(reports.ShortfallUnread, func(g *reports.Group) int64 { return g.Unread }),
+	}, func(s reports.Shortfall) bool { return s.Records == 0 })
+	for i := range res.Shortfalls { // the log may also hold records without an acknowledgement
+		s := &res.Shortfalls[i]
+		s.Of = max(s.Of, s.Records)
+	}
+}

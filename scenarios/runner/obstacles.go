@@ -1,0 +1,98 @@
+package runner
+
+import (
+	"slices"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
+)
+
+var bootstrapLost = liveness.Obstacle{
+	Kind: reports.ObstacleBootstrapLost, Text: "it cannot find the cluster, because every broker in its bootstrap.servers has been decommissioned",
+}
+
+// ProducerObstacle implements liveness.Cluster.
+func (r *run) ProducerObstacle(producer int32, at lin.Partition) liveness.Obstacle {
+	if p := r.Producer(int(producer)); p != nil && r.allDecommissioned(p.Brokers()) {
+		return bootstrapLost
+	}
+	if o := r.unavailable(at); o.Kind != "" || !r.Observer.Overloaded(producer) {
+		return o
+	}
+	return liveness.Obstacle{Kind: reports.ObstacleOverloaded, Text: "brokers accept its requests, but it sends too slowly, and its records expire in the queue"}
+}
+
+// GroupObstacle implements liveness.Cluster.
+func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacle {
+	h, position := r.History, r.position(g, at)
+	obstacle := func(kind reports.Obstacle, text string) liveness.Obstacle {
+		return liveness.Obstacle{Kind: kind, Text: text}
+	}
+	switch {
+	case r.lostBootstrap(g):
+		return bootstrapLost
+	case r.Observer.AllRefused(g):
+		return obstacle(reports.ObstacleMembersStopped, "all of its consumers have stopped because of their configuration")
+	case r.Pills.At(at, position):
+		return obstacle(reports.ObstaclePoisonPill, "its consumers crash at the poison_pill there until the offset is moved past it")
+	case position > 0 && g.Partition(at).CarriedTo() == position:
+		return obstacle(reports.ObstacleDeletedTopic, "its consumers wait there for a leader epoch of the deleted topic with the same name, as Java consumers do")
+	case g.Fenced:
+		return obstacle(reports.ObstacleMembersStopped, "the coordinator has fenced static members, and they have stopped")
+	case r.hasStaticMembers(g) && int64(at.Index) >= r.Scenario.Lives()[at.Topic].Partitions:
+		return obstacle(reports.ObstacleUnassigned, "a static group leader that returns does not assign added partitions (KIP-814)")
+	case r.permanentlyHurt() && r.Coordinator(g.Name) < 0:
+		return obstacle(reports.ObstacleUnavailable, "every broker that could coordinate it stays down")
+	case h.CoordinatorsMayForget() && (g.Copies || g.ReadCommitted && r.transactionHangs(at)):
+		return obstacle(reports.ObstacleHangingTransaction, "a coordinator has lost the state of a transaction, which can therefore never end")
+	}
+	return r.unavailable(at)
+}
+
+// unavailable is the obstacle of nodes that stay down, and of damaged data.
+func (r *run) unavailable(at lin.Partition) liveness.Obstacle {
+	if !r.permanentlyUnavailable() {
+		return liveness.Obstacle{}
+	}
+	o := liveness.Obstacle{Kind: reports.ObstacleUnavailable}
+	switch {
+	case r.quorumLost():
+		o.Text = "a majority of the controllers stays down"
+	case at.Index >= 0 && r.Leader(at) == nil:
+		o.Text = r.History.Name(at) + " has no leader"
+	case at.Index >= 0 && r.UnderMinISR(at):
+		o.Text = r.History.Name(at) + " stays below min.insync.replicas"
+	case r.damaged():
+		o.Text = "stored data is damaged"
+	default:
+		o.Text = "partitions stay offline or below min.insync.replicas"
+	}
+	return o
+}
+
+func (r *run) transactionHangs(at lin.Partition) bool {
+	leader := r.Leader(at)
+	return leader != nil && leader.Log().LastStableOffset() < leader.Log().HighWatermark()
+}
+
+// lostBootstrap reports whether every broker that a group's consumers know has been decommissioned. A client that
+// bootstraps again knows only its bootstrap.servers (KIP-899).
+func (r *run) lostBootstrap(g *history.Group) (lost bool) {
+	for _, reader := range g.Members {
+		if c := r.Consumer(reader); c != nil {
+			if lost = r.allDecommissioned(c.Brokers()); !lost {
+				return false
+			}
+		}
+	}
+	return lost
+}
+
+func (r *run) allDecommissioned(brokers []string) bool {
+	return !slices.ContainsFunc(brokers, func(name string) bool {
+		id, found := r.World.Host(name)
+		return !found || !slices.Contains(r.Decommissioned, id)
+	})
+}

@@ -1,0 +1,7 @@
+name: backlog
+duration: 2m
+cluster: { zones: 3, controllers: 3, brokers: 3 }
+topics: { ev: { partitions: 3, replication.factor: 3, config: { min.insync.replicas: 2 } } }
+workload:
+  producers: [{ name: app, topic: ev, rate: 50/s, keys: uniform }]
+  consumers: [{ name: rd, group: rd, topic: ev, processing_time: 500ms, config: { max.poll.records: 10 } }]
