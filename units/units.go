@@ -1,9 +1,7 @@
-// Package units reads and writes numbers with a unit, exactly: durations, sizes
-// and whatever else has a table of suffixes. It owns no type and rounds nothing.
+// Package units reads and writes durations and sizes. It reads them as a scenario file does, and writes them exactly.
 package units
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"math/bits"
@@ -13,6 +11,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 // Unit is one suffix and its factor.
@@ -32,31 +31,23 @@ var (
 	}
 )
 
-// ParseDuration reads a duration such as 1500us, 1m30s, 36h or 10d.
+// ParseDuration reads a duration such as 1500us, 1m30s, 1min, 36 hours or 10d.
 func ParseDuration(text string) (time.Duration, error) {
-	value, problem, suggestion := Parse(text, Durations, "duration")
-	return time.Duration(value), asError(problem, suggestion)
+	value, problem := quantity.Duration(text)
+	return value, problem.Err()
 }
 
-// ParseSize reads a number of bytes such as 100B, 16KiB or 1GiB.
+// ParseSize reads a number of bytes such as 100B, 16KiB, 1Gi or 1.5 GB.
 func ParseSize(text string) (int64, error) {
-	value, problem, suggestion := Parse(text, Sizes, "size")
-	return value, asError(problem, suggestion)
-}
-
-func asError(problem, suggestion string) error {
-	switch {
-	case problem == "":
-		return nil
-	case suggestion == "":
-		return errors.New(problem)
-	}
-	return fmt.Errorf("%s; did you mean %s?", problem, suggestion)
+	value, problem := quantity.Size(text)
+	return value, problem.Err()
 }
 
 // Parse reads a decimal number and one of the units, exactly. A bare zero
 // needs no unit, and a duration may be a sum such as 1m30s. The problem says what
 // is wrong, the suggestion is a unit.
+//
+// Deprecated: it knows one spelling of each unit. Use [ParseDuration] or [ParseSize].
 func Parse(text string, units []Unit, what string) (value int64, problem, suggestion string) {
 	suffix := strings.TrimLeft(strings.TrimPrefix(text, "-"), digits)
 	number := text[:len(text)-len(suffix)]

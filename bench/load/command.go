@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/spf13/cobra"
 )
 
@@ -66,9 +67,9 @@ Exit status: 0 if every record was sent on time and received, 1 if not or if a r
 	p.StringVar(&f.connection.commandConfig, "command-config", "", "a Java client's .properties `file` with addresses, TLS and login")
 	p.StringVar(&f.driver, "driver", "", "an OpenMessaging Benchmark driver file with the configuration of topics and clients")
 	p.IntVar(&f.repeats, "repeats", 1, "how many times each workload runs on each target, interleaved")
-	p.DurationVar(&f.duration, "duration", 0, "how long to measure, instead of the workload's testDurationMinutes")
-	p.DurationVar(&f.warmup, "warmup", 0, "how long to warm up, instead of the workload's warmupDurationMinutes")
-	p.DurationVar(&f.pause, "pause", 0, "pause between two runs, so that the cluster can finish background work")
+	p.Var((*quantity.DurationFlag)(&f.duration), "duration", "how long to measure, instead of the workload's testDurationMinutes")
+	p.Var((*quantity.DurationFlag)(&f.warmup), "warmup", "how long to warm up, instead of the workload's warmupDurationMinutes")
+	p.Var((*quantity.DurationFlag)(&f.pause), "pause", "pause between two runs, so that the cluster can finish background work")
 	p.IntVar(&f.rate, "rate", 0, "messages per second, overriding the workload's producerRate; 0 is as fast as possible")
 	p.StringVar(&f.out, "out", "", "a directory for the results: OpenMessaging Benchmark JSON, HdrHistogram logs and the table")
 	p.BoolVar(&f.quiet, "quiet", false, "print the table only")

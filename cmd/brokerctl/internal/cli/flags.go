@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/units"
 )
 
@@ -59,11 +60,11 @@ func (f *byteRateFlag) Set(text string) (err error) {
 // parseByteRate reads bytes a second: 10MB, 10MB/s, or a plain number as Kafka's own
 // tools want it.
 func parseByteRate(text string) (int64, error) {
-	text = strings.TrimSuffix(text, "/s")
-	if number, err := strconv.ParseInt(text, 10, 64); err == nil {
+	if number, err := strconv.ParseInt(strings.TrimSuffix(text, "/s"), 10, 64); err == nil {
 		return number, nil
 	}
-	return units.ParseSize(text)
+	bits, problem := quantity.Bandwidth(text)
+	return bits / 8, problem.Err()
 }
 
 // choiceFlag is one of a few words.

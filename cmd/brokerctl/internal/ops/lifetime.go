@@ -144,7 +144,7 @@ func (l Lifetime) WithCompaction(topic, word, retention string) (Lifetime, error
 
 // withAge sets or ends deletion by age.
 func (l Lifetime) withAge(text string) (Lifetime, error) {
-	millis, err := retentionText(text, parseMillis)
+	millis, err := retentionText(text)
 	if err != nil {
 		return l, problem.Input("retention: %w", err)
 	}
@@ -164,29 +164,27 @@ func (l Lifetime) WithRetention(text string) (Lifetime, error) {
 		l.policy.Delete = !l.policy.Compact
 		return l, nil
 	}
-	if size, err := retentionText(text, units.ParseSize); err == nil {
-		if l.bytes, err = strconv.ParseInt(size, 10, 64); err != nil {
-			return l, problem.Input("retention: %w", err)
-		}
-		l.policy.Delete = true
-		return l, nil
+	if _, err := parseMillis(text); err == nil { // first, because 30m is also a size
+		return l.withAge(text)
 	}
-	if _, err := parseMillis(text); err != nil {
+	size, err := units.ParseSize(text)
+	if err != nil || size <= 0 || strings.HasSuffix(text, "M") { // M may be months
 		return l, problem.Input("retention %q: write a time such as 36h or 10d, a size such as 1GiB, or disable", text)
 	}
-	return l.withAge(text)
+	l.bytes, l.policy.Delete = size, true
+	return l, nil
 }
 
 // WordDisable says "no limit" where a duration or a size is expected.
 const WordDisable = "disable"
 
-// retentionText turns 36h, 10GiB or disable into Kafka's number: milliseconds or
-// bytes, and -1 for no limit.
-func retentionText(text string, parse func(string) (int64, error)) (string, error) {
+// retentionText turns 36h or disable into Kafka's number: milliseconds,
+// and -1 for no limit.
+func retentionText(text string) (string, error) {
 	if strings.EqualFold(text, WordDisable) {
 		return "-1", nil
 	}
-	value, err := parse(text)
+	value, err := parseMillis(text)
 	if err != nil {
 		return "", fmt.Errorf("%w; or %s for no limit", err, WordDisable)
 	}

@@ -75,7 +75,7 @@ func (s *Session) AlterTopic(topic string, changes []kadm.AlterConfig, dry bool)
 func NewTopicConfig(pairs [][2]string, retention string, compaction bool) (map[string]*string, error) {
 	policy := Policy{Compact: compaction, Delete: !compaction}
 	if retention != "" {
-		text, err := retentionText(retention, parseMillis)
+		text, err := retentionText(retention)
 		if err != nil {
 			return nil, problem.Input("--retention: %w", err)
 		}
