@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // model is the scenario while it is being derived from a cluster.
@@ -27,7 +28,7 @@ type model struct {
 	consumers    []consumer
 	description  string
 	schedule     schedule
-	timeline     []string
+	timeline     []*yamltree.Node
 	// guessed and omitted are the notes at the top of the file.
 	guessed, omitted []string
 }
@@ -50,7 +51,7 @@ func nameList(names []string) string {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	var words []string
 	for _, name := range names[:min(len(names), namesListedMax)] {
-		words = append(words, scalar(name))
+		words = append(words, yamltree.Quote(name))
 	}
 	if more := len(names) - len(words); more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(words, ", "), more)

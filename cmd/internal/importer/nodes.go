@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
@@ -97,7 +98,6 @@ func (m *model) addControllers(zoneOf map[int32]string) {
 
 func (m *model) addTimeline(outage Outage) {
 	m.schedule = m.chooseSchedule()
-	outageTimes := "at: " + durationText(m.schedule.outageAt) + ", for: 1m"
 	var zones, failing []string
 	for _, rack := range outage.Zones {
 		if zone := m.zoneOfRack[rack]; zone != "" { // else it is down already
@@ -109,7 +109,7 @@ func (m *model) addTimeline(outage Outage) {
 		zones, brokers = m.busiest()
 	}
 	for _, zone := range zones {
-		m.timeline = append(m.timeline, fmt.Sprintf("{ %s, fault: zone_outage, target: { zone: %s } }", outageTimes, scalar(zone)))
+		m.timeline = append(m.timeline, m.outage("zone_outage", flow().Add("zone", yamltree.Text(zone))))
 		failing = append(failing, "zone "+zone)
 	}
 	var nodes []string
@@ -120,7 +120,7 @@ func (m *model) addTimeline(outage Outage) {
 		}
 	}
 	if len(nodes) > 0 {
-		m.timeline = append(m.timeline, fmt.Sprintf("{ %s, fault: power_loss, target: { nodes: [%s] } }", outageTimes, strings.Join(nodes, ", ")))
+		m.timeline = append(m.timeline, m.outage("power_loss", flow().Add("nodes", yamltree.Words(nodes))))
 	}
 	m.description = "An imported cluster under its measured load, with a one-minute power loss of " + strings.Join(append(failing, nodes...), " and ") + "."
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/cmd/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -149,11 +150,11 @@ func (m *model) addOverrides(names map[string]bool) {
 func mayOverride(kv config.KV) bool {
 	const probe = `name: probe
 duration: 1s
-cluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 1, overrides: [{ zone: a, config: { %s } }] } }
+cluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 1, overrides: [{ zone: a, config: %s }] } }
 topics: { t: { partitions: 1, replication.factor: 1 } }
 workload: { producers: [{ name: p, topic: t, executor: constant-arrival-rate, rate: 1/s }] }
 `
-	_, err := scenarios.Load(fmt.Appendf(nil, probe, property(kv)), "probe")
+	_, err := scenarios.Load(fmt.Appendf(nil, probe, yamltree.Inline(properties([]config.KV{kv}))), "probe")
 	return err == nil
 }
 

@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"bytes"
 	"fmt"
 	"maps"
 	"regexp"
@@ -11,177 +10,255 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/units"
 )
 
-// lineWidth is where comments and lists are wrapped.
-const lineWidth = 118
-
-// writer writes YAML with comments, which no encoder does.
-type writer struct{ bytes.Buffer }
-
-func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
-
-// wrap writes words after a prefix, and begins each further line with indent.
-func (w *writer) wrap(prefix, indent string, words []string) {
-	line := prefix
-	for i, word := range words {
-		switch {
-		case i == 0:
-			line += word
-		case len(line)+1+len(word) > lineWidth:
-			w.line("%s", line)
-			line = indent + word
-		default:
-			line += " " + word
-		}
-	}
-	w.line("%s", line)
-}
-
-// flow writes a key with a list or a mapping between brackets, on as many lines as it takes.
-func (w *writer) flow(indent, key, open string, items []string, closing string) {
-	if len(items) == 0 {
-		return
-	}
-	w.wrap(indent+key+": "+open, indent+"  ", commaSeparated(items, closing))
-}
-
-func commaSeparated(items []string, closing string) []string {
-	words := slices.Clone(items)
-	for i := range len(words) - 1 {
-		words[i] += ","
-	}
-	words[len(words)-1] += closing
-	return words
-}
-
-func (w *writer) list(indent, key string, items []string) { w.flow(indent, key, "[", items, "]") }
-
-func (w *writer) config(indent string, properties []config.KV) {
-	w.flow(indent, "config", "{ ", each(properties, property), " }")
-}
-
-func each[T config.KV | node | string | []int | int](items []T, text func(T) string) []string {
-	texts := make([]string, len(items))
-	for i, item := range items {
-		texts[i] = text(item)
-	}
-	return texts
-}
-
-func property(kv config.KV) string { return scalar(kv.Name) + ": " + scalar(kv.Value) }
-
-var plainScalar = regexp.MustCompile(`^-?[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
-
-// scalar quotes any text that YAML could read as something else. The result is printable ASCII.
-func scalar(text string) string {
-	if plainScalar.MatchString(text) && !strings.EqualFold(text, "null") {
-		return text
-	}
-	return strconv.QuoteToASCII(text)
-}
-
 func (m *model) yaml() []byte {
-	w := &writer{}
+	m.guess("The network and the disks have the simulator's defaults, since Kafka does not report them. Set cluster.network and cluster.disks to yours.")
+	factor := m.usualFactor()
+	root := block().
+		Add("name", yamltree.Text("my-cluster")).
+		Add("description", yamltree.Text(m.description)).
+		Add("duration", yamltree.Text(durationText(m.schedule.duration))).
+		Add("cluster", m.clusterTree()).
+		Add("defaults", block().Add("topics", flow().Add("replication.factor", whole(factor)))).
+		Add("topics", m.topicsTree(factor))
+	addIfAny(root, "groups", m.groupsTree())
+	root.Add("workload", m.workloadTree()).Add("timeline", yamltree.List(m.timeline...)).Add("expect", expectations())
+	root.Layout.Above = m.header()
+	return yamltree.Print(root)
+}
+
+// block returns a mapping with one key on each line.
+func block() *yamltree.Node {
+	return &yamltree.Node{Kind: yamltree.Mapping, Layout: &yamltree.Layout{Block: true}}
+}
+
+// flow returns a mapping between braces.
+func flow() *yamltree.Node { return wrapped(yamltree.Map()) }
+
+func wrapped(n *yamltree.Node) *yamltree.Node {
+	n.Layout = &yamltree.Layout{Flow: true}
+	return n
+}
+
+func whole[T int | int64](n T) *yamltree.Node { return textf("%d", n) }
+
+func textf(format string, args ...any) *yamltree.Node {
+	return yamltree.Text(fmt.Sprintf(format, args...))
+}
+
+func remarked(n *yamltree.Node, remark string) *yamltree.Node {
+	n.Layout = &yamltree.Layout{Beside: remark}
+	return n
+}
+
+func properties(list []config.KV) *yamltree.Node { return wrapped(yamltree.EncodeProperties(list)) }
+
+// addIfAny adds a list or mapping unless it is empty.
+func addIfAny(to *yamltree.Node, key string, value *yamltree.Node) {
+	if len(value.Values) > 0 {
+		to.Add(key, value)
+	}
+}
+
+// header is the comment at the top of the file.
+func (m *model) header() []string {
 	load := fmt.Sprintf("The load was sampled for %s.", m.after.At.Sub(m.before.At).Round(100*time.Millisecond))
 	if r := m.recording; r != nil {
 		load = fmt.Sprintf("The trace covers %s from %s.", r.To.Sub(r.From).Round(100*time.Millisecond), r.From.UTC().Format("2006-01-02 15:04:05 UTC"))
 	}
-	w.line("# Written by simrun import on %s. %s", m.after.At.UTC().Format("2006-01-02 15:04 UTC"), load)
-	m.guess("The network and the disks have the simulator's defaults, since Kafka does not report them. Set cluster.network and cluster.disks to yours.")
-	w.notes("Guessed", m.guessed)
-	w.notes("Left out", append(m.omitted, "Users, ACLs and quotas."))
-	w.line("\nname: my-cluster\ndescription: %s\nduration: %s", m.description, durationText(m.schedule.duration))
-	m.writeCluster(w)
-	m.writeTopics(w)
-	m.writeWorkload(w)
-	w.line("\ntimeline:")
-	for _, event := range m.timeline {
-		w.line("  - %s", event)
-	}
-	w.line(`
-# A starting point: write your own objectives. Loss, duplicates and order are checked in any case.
-expect:
-  during_fault:
-    produce_unavailability: { per_partition: "max<=45s" }
-    produce_errors: { count: "==0" }
-  after_heal:
-    in_sync_replicas: { reach: 100%%, within: 90s }`)
-	return w.Bytes()
+	written := fmt.Sprintf("Written by simrun import on %s. %s", m.after.At.UTC().Format("2006-01-02 15:04 UTC"), load)
+	return slices.Concat([]string{written}, notes("Guessed", m.guessed), notes("Left out", append(m.omitted, "Users, ACLs and quotas.")))
 }
 
-func (w *writer) notes(title string, notes []string) {
-	w.line("#\n# %s:", title)
-	for _, note := range notes {
-		w.wrap("# - ", "#   ", strings.Fields(note))
+func notes(title string, list []string) []string {
+	paragraphs := []string{"", title + ":"}
+	for _, note := range list {
+		paragraphs = append(paragraphs, "- "+note)
 	}
+	return paragraphs
 }
 
-func (m *model) writeCluster(w *writer) {
-	zoneOf := func(n node) string { return scalar(n.zone) }
-	w.line("\ncluster:")
+func zonesOf(nodes []node) *yamltree.Node {
+	zones := yamltree.List()
+	for _, n := range nodes {
+		zones.Values = append(zones.Values, yamltree.Text(n.zone))
+	}
+	return wrapped(zones)
+}
+
+func (m *model) clusterTree() *yamltree.Node {
+	cluster := block()
 	if m.behavior != "" {
-		w.line("  behavior: %s # the cluster runs brokerd", scalar(m.behavior))
+		cluster.Add("behavior", remarked(yamltree.Text(m.behavior), "the cluster runs brokerd"))
 	}
-	w.list("  ", "zones", each(m.zones, scalar))
-	w.line("  controllers: { nodes: [%s] }\n  brokers:", strings.Join(each(m.controllers, zoneOf), ", "))
-	if m.nodes[0].id != 1 || int(m.nodes[len(m.nodes)-1].id) != len(m.nodes) {
-		ids := strings.Join(each(m.nodes, func(n node) string { return strconv.Itoa(int(n.id)) }), ", ")
-		w.wrap("    # ", "    # ", strings.Fields("Brokers are numbered from 1 here. In that order, their real ids are "+ids+"."))
-	}
-	w.list("    ", "nodes", each(m.nodes, zoneOf))
-	w.config("    ", m.brokerConfig)
-	if slices.ContainsFunc(m.nodes, func(n node) bool { return len(n.overrides) > 0 }) {
-		w.line("    overrides:")
-	}
-	for i, n := range m.nodes {
-		if len(n.overrides) > 0 {
-			w.line("      - nodes: [broker-%d]", i+1)
-			w.config("        ", n.overrides)
-		}
-	}
+	cluster.Add("zones", wrapped(yamltree.Words(m.zones)))
+	cluster.Add("controllers", flow().Add("nodes", zonesOf(m.controllers)))
+	return cluster.Add("brokers", m.brokersTree())
 }
 
-func (m *model) writeTopics(w *writer) {
-	factor, uses := m.usualFactor(), map[string]int{}
-	w.line("\ndefaults:\n  topics: { replication.factor: %d }\n\ntopics:", factor)
-	configOf := func(t *topic) string { return "{ " + strings.Join(each(t.config, property), ", ") + " }" }
-	for _, t := range m.topicList {
-		uses[configOf(t)]++
-	}
-	anchors := map[string]int{}
-	for _, t := range m.topicList {
-		keys := []string{fmt.Sprintf("partitions: %d", len(t.replicas))}
-		if t.replicationFactor() != factor {
-			keys = append(keys, fmt.Sprintf("replication.factor: %d", t.replicationFactor()))
+func (m *model) brokersTree() *yamltree.Node {
+	var ids []string
+	zones, overrides := zonesOf(m.nodes), yamltree.List()
+	for i, n := range m.nodes {
+		ids = append(ids, strconv.Itoa(int(n.id)))
+		if len(n.overrides) > 0 {
+			override := block().Add("nodes", yamltree.List(textf("broker-%d", i+1))).Add("config", properties(n.overrides))
+			overrides.Values = append(overrides.Values, override)
 		}
-		switch properties := configOf(t); {
-		case len(t.config) == 0:
-		case anchors[properties] > 0:
-			keys = append(keys, fmt.Sprintf("config: *config%d", anchors[properties]))
-		case uses[properties] > 1:
-			anchors[properties] = len(anchors) + 1
-			keys = append(keys, fmt.Sprintf("config: &config%d %s", anchors[properties], properties))
-		default:
-			keys = append(keys, "config: "+properties)
+	}
+	if m.nodes[0].id != 1 || int(m.nodes[len(m.nodes)-1].id) != len(m.nodes) {
+		zones.Layout.Above = []string{"Brokers are numbered from 1 here. In that order, their real ids are " + strings.Join(ids, ", ") + "."}
+	}
+	brokers := block().Add("nodes", zones)
+	addIfAny(brokers, "config", properties(m.brokerConfig))
+	addIfAny(brokers, "overrides", overrides)
+	return brokers
+}
+
+var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
+
+// topicsTree leaves out the usual replication factor, and writes properties that several topics have only once.
+func (m *model) topicsTree(usualFactor int) *yamltree.Node {
+	topics, shared := block(), sharedProperties{seen: map[string]*yamltree.Node{}}
+	for _, t := range m.topicList {
+		entry := flow().Add("partitions", whole(len(t.replicas)))
+		if t.replicationFactor() != usualFactor {
+			entry.Add("replication.factor", whole(t.replicationFactor()))
+		}
+		if len(t.config) > 0 {
+			entry.Add("config", shared.node(t.config))
 		}
 		if recordBytes, _ := t.recordBytes(); t.history > 0 {
-			keys = append(keys, fmt.Sprintf("history: { size: %s, message_size: %dB }", units.Format(t.history, decimalSizes), recordBytes))
+			size := yamltree.Text(units.Format(t.history, decimalSizes))
+			entry.Add("history", flow().Add("size", size).Add("message_size", textf("%dB", recordBytes)))
 		}
-		replicas := each(t.replicas, func(brokers []int) string { return "[" + strings.Join(each(brokers, strconv.Itoa), ",") + "]" })
-		replicas[0] = "replicas: [" + replicas[0]
-		w.flow("  ", scalar(t.name), "{ ", append(keys, replicas...), "] }")
+		topics.Add(t.name, entry.Add("replicas", assignment(t.replicas)))
 	}
-	if slices.ContainsFunc(m.consumers, func(c consumer) bool { return len(c.groupConfig) > 0 }) {
-		w.line("\ngroups:")
+	return topics
+}
+
+// sharedProperties gives equal lists of properties one node, with an anchor.
+type sharedProperties struct {
+	seen    map[string]*yamltree.Node // by their text
+	anchors int
+}
+
+func (s *sharedProperties) node(list []config.KV) *yamltree.Node {
+	n := properties(list)
+	text := yamltree.Inline(n)
+	first := s.seen[text]
+	if first == nil {
+		s.seen[text] = n
+		return n
 	}
+	if first.Layout.Anchor == "" {
+		s.anchors++
+		first.Layout.Anchor = fmt.Sprintf("config%d", s.anchors)
+	}
+	return first
+}
+
+func assignment(replicas [][]int) *yamltree.Node {
+	partitions := yamltree.List()
+	for _, brokers := range replicas {
+		list := yamltree.List()
+		for _, id := range brokers {
+			list.Values = append(list.Values, whole(id))
+		}
+		partitions.Values = append(partitions.Values, list)
+	}
+	return partitions
+}
+
+func (m *model) groupsTree() *yamltree.Node {
+	groups := block()
 	for _, c := range m.consumers {
 		if len(c.groupConfig) > 0 {
-			w.line("  %s:", scalar(c.group))
-			w.config("    ", c.groupConfig)
+			groups.Add(c.group, block().Add("config", properties(c.groupConfig)))
 		}
 	}
+	return groups
+}
+
+func (m *model) workloadTree() *yamltree.Node {
+	producers, consumers := yamltree.List(), yamltree.List()
+	for _, p := range m.producers {
+		producers.Values = append(producers.Values, flow().
+			Add("name", yamltree.Text(p.name)).
+			Add("topic", yamltree.Text(p.topic.name)).
+			Add("count", textf("%d", p.count)).
+			Add("rate", yamltree.Text(p.rate())).
+			Add("message_size", textf("%dB", p.recordBytes)).
+			Add("keys", yamltree.Text("uniform")))
+	}
+	for i := range m.replays {
+		producers.Values = append(producers.Values, m.replayTree(&m.replays[i]))
+	}
+	for i := range m.consumers {
+		consumers.Values = append(consumers.Values, m.consumers[i].tree())
+	}
+	workload := block().Add("producers", producers)
+	addIfAny(workload, "consumers", consumers)
+	return workload
+}
+
+func (m *model) replayTree(r *replay) *yamltree.Node {
+	entry := block().
+		Add("name", yamltree.Text(r.name)).
+		Add("count", whole(len(m.zones))).
+		Add("executor", yamltree.Text(scenarios.ExecutorReplay)).
+		Add("trace", yamltree.Text(m.recording.File)).
+		Add("loop", yamltree.Text("true"))
+	if len(m.replays) > 1 {
+		entry.Add("topic", wrapped(yamltree.Words(withRanges(r.topics))))
+	}
+	var list []config.KV
+	if r.codec != "none" {
+		entry.Add("compressibility", remarked(textf("%d%%", max(0, 100-100*r.stored/max(r.plain, 1))), "measured"))
+		list = append(list, config.KV{Name: "compression.type", Value: r.codec})
+	}
+	if r.sizeMax > recordBytesMax {
+		list = setProperty(list, "max.request.size", int64(r.sizeMax)+batchOverhead)
+	}
+	addIfAny(entry, "config", properties(list))
+	return entry
+}
+
+func (c *consumer) tree() *yamltree.Node {
+	entry := flow().Add("name", yamltree.Text(c.name)).Add("group", yamltree.Text(c.group)).Add("count", textf("%d", c.count))
+	for _, option := range []struct {
+		key string
+		on  bool
+	}{{"instance_ids", c.static}, {"racks", c.racks}, {"share", c.share}} {
+		if option.on {
+			entry.Add(option.key, yamltree.Text("true"))
+		}
+	}
+	addIfAny(entry, "config", properties(c.config))
+	return entry.Add("topic", yamltree.Words(withRanges(c.topics)))
+}
+
+// outage returns an event that takes a target down for a minute.
+func (m *model) outage(fault string, target *yamltree.Node) *yamltree.Node {
+	return flow().
+		Add("at", yamltree.Text(durationText(m.schedule.outageAt))).
+		Add("for", yamltree.Text("1m")).
+		Add("fault", yamltree.Text(fault)).
+		Add("target", target)
+}
+
+func expectations() *yamltree.Node {
+	duringFault := block().
+		Add("produce_unavailability", flow().Add("per_partition", yamltree.Text("max<=45s"))).
+		Add("produce_errors", flow().Add("count", yamltree.Text("==0")))
+	afterHeal := block().Add("in_sync_replicas", flow().Add("reach", yamltree.Text("100%")).Add("within", yamltree.Text("90s")))
+	expect := block().Add("during_fault", duringFault).Add("after_heal", afterHeal)
+	expect.Layout.Above = []string{"A starting point: write your own objectives. Loss, duplicates and order are checked in any case."}
+	return expect
 }
 
 // usualFactor is the replication factor that most topics have.
@@ -203,7 +280,7 @@ func withRanges(names []string) (items []string) {
 			n, _ := strconv.Atoi(parts[2])
 			numbers[parts[1]] = append(numbers[parts[1]], n)
 		} else {
-			items = append(items, scalar(name))
+			items = append(items, name)
 		}
 	}
 	for _, prefix := range slices.Sorted(maps.Keys(numbers)) {
@@ -216,54 +293,8 @@ func withRanges(names []string) (items []string) {
 			if n < 3 {
 				text, n = prefix+strconv.Itoa(list[0]), 1
 			}
-			items, list = append(items, scalar(text)), list[n:]
+			items, list = append(items, text), list[n:]
 		}
 	}
 	return items
-}
-
-func (m *model) writeReplay(w *writer, r *replay) {
-	w.line("    - name: %s\n      count: %d\n      executor: replay\n      trace: %s\n      loop: true", r.name, len(m.zones), scalar(m.recording.File))
-	if len(m.replays) > 1 {
-		w.list("      ", "topic", withRanges(r.topics))
-	}
-	var properties []config.KV
-	if r.codec != "none" {
-		w.line("      compressibility: %d%% # measured", max(0, 100-100*r.stored/max(r.plain, 1)))
-		properties = append(properties, config.KV{Name: "compression.type", Value: r.codec})
-	}
-	if r.sizeMax > recordBytesMax {
-		properties = setProperty(properties, "max.request.size", int64(r.sizeMax)+batchOverhead)
-	}
-	w.config("      ", properties)
-}
-
-var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
-
-func (m *model) writeWorkload(w *writer) {
-	w.line("\nworkload:\n  producers:")
-	for _, p := range m.producers {
-		w.line("    - { name: %s, topic: %s, count: %d, rate: %s, message_size: %dB, keys: uniform }",
-			scalar(p.name), scalar(p.topic.name), p.count, p.rate(), p.recordBytes)
-	}
-	for i := range m.replays {
-		m.writeReplay(w, &m.replays[i])
-	}
-	if len(m.consumers) > 0 {
-		w.line("  consumers:")
-	}
-	for _, c := range m.consumers {
-		keys := []string{"name: " + scalar(c.name), "group: " + scalar(c.group), fmt.Sprintf("count: %d", c.count)}
-		for key, on := range map[string]bool{"share": c.share, "instance_ids": c.static, "racks": c.racks} {
-			if on {
-				keys = append(keys, key+": true")
-			}
-		}
-		if slices.Sort(keys[3:]); len(c.config) > 0 {
-			keys = append(keys, "config: { "+strings.Join(each(c.config, property), ", ")+" }")
-		}
-		topics := withRanges(c.topics)
-		topics[0] = "topic: [" + topics[0]
-		w.wrap("    - { ", "        ", commaSeparated(append(keys, topics...), "] }"))
-	}
 }

@@ -4,8 +4,8 @@ import "github.com/windtunnel/windtunnel/broker/config"
 
 // applyBehavior passes cluster.behavior on to the nodes' settings.
 func (l *loader) applyBehavior(c *Cluster) *Error {
-	if place := "cluster/brokers/config//" + config.BehaviorProperty; l.has(place) {
-		return l.refuse(place, "a scenario sets this with the key cluster.behavior")
+	if place := "cluster/brokers/config//" + config.BehaviorProperty; l.Has(place) {
+		return l.Refuse(place, "a scenario sets this with the key cluster.behavior")
 	}
 	if c.Behavior == config.BehaviorApacheKafka.String() {
 		c.Brokers.Settings.Behavior = config.BehaviorApacheKafka

@@ -9,6 +9,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // Bounds on the size of a simulated cluster.
@@ -31,42 +32,33 @@ const (
 // check validates what no single key can know, and fills in what follows from other keys. It goes
 // on after an error with everything that does not depend on the failed part.
 func (l *loader) check(s *Scenario) {
-	if l.failed("duration") {
+	if l.Failed("duration") {
 		s.Duration = forEver
 	}
-	l.step("name", func() *Error { return l.checkName("name", "a scenario", s.Name) })
+	l.Step("name", func() *Error { return l.checkName("name", "a scenario", s.Name) })
 	l.checkCluster(s)
-	l.step("known_bugs", func() *Error { return l.checkBugs(s) })
+	l.Step("known_bugs", func() *Error { return l.checkBugs(s) })
 	l.checkTopics(s)
 	l.checkProducers(s)
 	l.checkConsumers(s)
-	l.step("groups", func() *Error { return l.checkGroups(s) }, "cluster", "topics", "workload")
-	l.step("quotas", func() *Error { return l.checkQuotas(s) }, "workload")
-	l.report("timeline", l.checkTimeline(s))
-	l.step("cluster/disks", func() *Error { return l.checkMachines(s) }, append([]string{"cluster/brokers/config", "timeline"}, nodePaths...)...)
-	l.step("topics", func() *Error { return l.checkTopicStarts(s) }, "cluster", "workload")
-	l.step("program", func() *Error { return l.checkProgram(s) }, "topics", "workload")
-	l.step("expect", func() *Error { return l.checkExpect(s) }, "program", "cluster", "topics", "workload", "timeline", "duration")
+	l.Step("groups", func() *Error { return l.checkGroups(s) }, "cluster", "topics", "workload")
+	l.Step("quotas", func() *Error { return l.checkQuotas(s) }, "workload")
+	l.Report("timeline", l.checkTimeline(s))
+	l.Step("cluster/disks", func() *Error { return l.checkMachines(s) }, append([]string{"cluster/brokers/config", "timeline"}, nodePaths...)...)
+	l.Step("topics", func() *Error { return l.checkTopicStarts(s) }, "cluster", "workload")
+	l.Step("program", func() *Error { return l.checkProgram(s) }, "topics", "workload")
+	l.Step("expect", func() *Error { return l.checkExpect(s) }, "program", "cluster", "topics", "workload", "timeline", "duration")
 	if s.Settle == 0 {
 		s.Settle = s.DefaultSettle()
 	}
-	l.step("scale", func() *Error { return l.checkScale(s) }, "workload")
-	l.step("", func() *Error { return l.checkClaims(s) })
+	l.Step("scale", func() *Error { return l.checkScale(s) }, "workload")
+	l.Step("", func() *Error { return l.checkClaims(s) })
 }
 
 // nodePaths decide which nodes the cluster has.
 var nodePaths = []string{
 	"cluster/zones", "cluster/brokers/count", "cluster/brokers/per_zone", "cluster/brokers/nodes",
 	"cluster/controllers/count", "cluster/controllers/per_zone", "cluster/controllers/nodes",
-}
-
-// step checks the value at a path, unless that or something it depends on has an error.
-func (l *loader) step(path string, check func() *Error, dependsOn ...string) {
-	if l.tooManyErrors() {
-		l.report(path, errSkipped)
-	} else if !l.failed(path) && !l.failed(dependsOn...) {
-		l.report(path, check())
-	}
 }
 
 // checkName refuses a name that would not be safe in a path, a host name or a command.
@@ -78,7 +70,7 @@ func (l *loader) checkName(path, what, name string) *Error {
 	if !legalName(meant) {
 		meant = ""
 	}
-	return l.refuse(path, "the name of "+what+" has 1 to 64 letters (A-Z, a-z), digits, dots, dashes or underscores, and starts with no dot or dash", meant)
+	return l.Refuse(path, "the name of "+what+" has 1 to 64 letters (A-Z, a-z), digits, dots, dashes or underscores, and starts with no dot or dash", meant)
 }
 
 // checkBugs turns on the switches of the museum.
@@ -86,7 +78,7 @@ func (l *loader) checkBugs(s *Scenario) *Error {
 	for i, name := range s.KnownBugs {
 		set, known := s.Cluster.Brokers.Settings.Bugs.With(name)
 		if !known {
-			return l.refuse(fmt.Sprintf("known_bugs[%d]", i), "unknown bug; docs/museum.md lists them", nearest(name, knownSwitches()))
+			return l.Refuse(fmt.Sprintf("known_bugs[%d]", i), "unknown bug; docs/museum.md lists them", nearest(name, knownSwitches()))
 		}
 		s.Cluster.Brokers.Settings.Bugs = set
 	}
@@ -96,25 +88,25 @@ func (l *loader) checkBugs(s *Scenario) *Error {
 func (l *loader) checkCluster(s *Scenario) {
 	c := &s.Cluster
 	c.Brokers.Settings = config.DefaultBroker()
-	l.step("cluster/zones", func() *Error { return l.checkZones(c) })
-	l.step("cluster/controllers/nodes", func() *Error { return l.checkNodes(s, "controllers", c.Controllers.Nodes, 9) }, "cluster/controllers/?", nodePaths[4], nodePaths[5])
-	l.step("cluster/brokers/nodes", func() *Error { return l.checkNodes(s, "brokers", c.Brokers.Nodes, brokersMax) }, "cluster/brokers/?", nodePaths[1], nodePaths[2])
+	l.Step("cluster/zones", func() *Error { return l.checkZones(c) })
+	l.Step("cluster/controllers/nodes", func() *Error { return l.checkNodes(s, "controllers", c.Controllers.Nodes, 9) }, "cluster/controllers/?", nodePaths[4], nodePaths[5])
+	l.Step("cluster/brokers/nodes", func() *Error { return l.checkNodes(s, "brokers", c.Brokers.Nodes, brokersMax) }, "cluster/brokers/?", nodePaths[1], nodePaths[2])
 	if c.brokerCount() == 0 || len(c.Zones) == 0 {
-		l.report("cluster/brokers/nodes", errSkipped)
+		l.Report("cluster/brokers/nodes", yamltree.Skipped)
 	}
-	l.step("cluster/network", func() *Error { return l.checkNetwork(s) }, nodePaths...)
+	l.Step("cluster/network", func() *Error { return l.checkNetwork(s) }, nodePaths...)
 	if c.Disks.Bandwidth > 0 && c.Disks.Bandwidth < diskBandwidthMin {
-		l.report("cluster/disks", l.refuse("cluster/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB/s"))
+		l.Report("cluster/disks", l.Refuse("cluster/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB/s"))
 	}
-	l.report("cluster/brokers/config", l.checkBrokerConfig(c))
+	l.Report("cluster/brokers/config", l.checkBrokerConfig(c))
 }
 
 func (l *loader) checkZones(c *Cluster) *Error {
 	if len(c.Zones) == 0 {
-		return l.refuse("cluster/zones", "zones must name at least one zone")
+		return l.Refuse("cluster/zones", "zones must name at least one zone")
 	}
-	if n := l.at("cluster/zones"); strings.Trim(n.text, "0123456789") == "" && n.kind == nodeScalar {
-		return l.failAt(n, "zones is a list of names, such as [a, b, c], or a number from 1 to 26")
+	if n := l.At("cluster/zones"); strings.Trim(n.Text, "0123456789") == "" && n.Kind == yamltree.Scalar {
+		return l.FailAt(n, "zones is a list of names, such as [a, b, c], or a number from 1 to 26")
 	}
 	for i, zone := range c.Zones {
 		if err := l.checkName(fmt.Sprintf("cluster/zones[%d]", i), "a zone", zone); err != nil {
@@ -143,11 +135,11 @@ func (l *loader) checkBrokerConfig(c *Cluster) *Error {
 // checkNodes holds controllers or brokers to one way of saying how many there are, and where.
 func (l *loader) checkNodes(s *Scenario, what string, zones []string, most int) *Error {
 	path, ways := "cluster/"+what, []string{"per_zone", "count", "nodes"}
-	if !l.has(path) || l.at(path).kind != nodeMapping {
-		return errSkipped
+	if !l.Has(path) || l.At(path).Kind != yamltree.Mapping {
+		return yamltree.Skipped
 	}
 	if len(l.given(path, ways...)) == 0 {
-		return l.refuse(path, what+" needs one of: "+strings.Join(ways, ", "))
+		return l.Refuse(path, what+" needs one of: "+strings.Join(ways, ", "))
 	}
 	if err := l.exclusive(path, ways...); err != nil {
 		return err
@@ -157,8 +149,8 @@ func (l *loader) checkNodes(s *Scenario, what string, zones []string, most int) 
 			return err
 		}
 	}
-	if n := len(zones); l.has(path+"/nodes") && (n == 0 || n > most) {
-		return l.refuse(path+"/nodes", fmt.Sprintf("nodes must name the zones of 1 to %d %s", most, what))
+	if n := len(zones); l.Has(path+"/nodes") && (n == 0 || n > most) {
+		return l.Refuse(path+"/nodes", fmt.Sprintf("nodes must name the zones of 1 to %d %s", most, what))
 	}
 	return nil
 }
@@ -174,19 +166,19 @@ func (l *loader) checkNetwork(s *Scenario) *Error {
 	for i := range n.Links {
 		z, path := &n.Links[i], fmt.Sprintf("cluster/network/links[%d]", i)
 		if len(z.Between) != 2 {
-			return l.refuse(path+"/between", "between must name two zones")
+			return l.Refuse(path+"/between", "between must name two zones")
 		}
 		for j, zone := range z.Between {
 			if err := l.knownZone(s, zone, fmt.Sprintf("%s/between[%d]", path, j)); err != nil {
 				return err
 			}
 			if !s.Inhabited(zone) {
-				return l.refuse(fmt.Sprintf("%s/between[%d]", path, j), emptyZone)
+				return l.Refuse(fmt.Sprintf("%s/between[%d]", path, j), emptyZone)
 			}
 		}
 		for j := range i {
 			if o := n.Links[j].Between; slices.Equal(o, z.Between) || o[0] == z.Between[1] && o[1] == z.Between[0] {
-				return l.refuse(path+"/between", "these two zones already have a link")
+				return l.Refuse(path+"/between", "these two zones already have a link")
 			}
 		}
 		if err := l.checkDelays(&z.Link, path+"/link", crossZoneLatency); err != nil {
@@ -207,11 +199,11 @@ func (l *loader) checkDelays(link *Link, path string, usual time.Duration) *Erro
 			return err
 		}
 	}
-	if l.has(path+"/p99") && (link.Latency == 0 || link.P99 < link.Latency) {
-		return l.refuse(path+"/p99", fmt.Sprintf("p99 must be at least the latency, which is %s and must not be zero", link.Latency))
+	if l.Has(path+"/p99") && (link.Latency == 0 || link.P99 < link.Latency) {
+		return l.Refuse(path+"/p99", fmt.Sprintf("p99 must be at least the latency, which is %s and must not be zero", link.Latency))
 	}
-	if l.has(path+"/measured") && (len(link.Measured) == 0 || len(link.Measured) > delaysMax) {
-		return l.refuse(path+"/measured", fmt.Sprintf("measured must list 1 to %d delays", delaysMax))
+	if l.Has(path+"/measured") && (len(link.Measured) == 0 || len(link.Measured) > delaysMax) {
+		return l.Refuse(path+"/measured", fmt.Sprintf("measured must list 1 to %d delays", delaysMax))
 	}
 	for i, text := range link.Measured {
 		delay, problem := quantity.Duration(text)
@@ -219,7 +211,7 @@ func (l *loader) checkDelays(link *Link, path string, usual time.Duration) *Erro
 			problem = &quantity.Problem{Message: "a delay must be from 0s to 1m"}
 		}
 		if problem != nil {
-			return l.refuse(fmt.Sprintf("%s/measured[%d]", path, i), problem.Message, problem.Suggestion)
+			return l.Refuse(fmt.Sprintf("%s/measured[%d]", path, i), problem.Message, problem.Suggestion)
 		}
 		link.Delays = append(link.Delays, delay)
 	}
@@ -233,8 +225,8 @@ func (l *loader) applyFlush(c *Cluster) *Error {
 	if c.Disks.Flush.Mode == FlushOS {
 		return nil
 	}
-	if place := "cluster/brokers/config//log.flush.interval.messages"; l.has(place) {
-		return l.refuse(place, "this contradicts cluster.disks.flush; remove one of them")
+	if place := "cluster/brokers/config//log.flush.interval.messages"; l.Has(place) {
+		return l.Refuse(place, "this contradicts cluster.disks.flush; remove one of them")
 	}
 	c.Brokers.Settings.TopicDefaults.FlushMessages = max(1, c.Disks.Flush.Every)
 	return nil
@@ -245,16 +237,16 @@ func (l *loader) applyFlush(c *Cluster) *Error {
 func parseProperties[T any](l *loader, path string, given []KV, parse func([]KV) (T, error)) (T, *Error) {
 	settings, err := parse(given)
 	var first *Error
-	incomplete := l.failed(path)
+	incomplete := l.Failed(path)
 	for next := &first; err != nil; {
 		e, _ := errors.AsType[*config.Error](err)
 		at := slices.IndexFunc(given, func(kv KV) bool { return e != nil && kv.Name == e.Name })
 		// A rule between two properties may be broken only because one of them has been left out.
 		if !incomplete || at >= 0 && (e.NameWrong || failsAlone(given[at], parse, e)) {
-			*next = l.property(path, err)
+			*next = propertyError(l.Decoder, path, err)
 			next = &(*next).Next
 		}
-		if at < 0 || len(given) > keysMax/10 {
+		if at < 0 || len(given) > yamltree.KeysMax/10 {
 			break
 		}
 		incomplete = incomplete || !e.NameWrong
@@ -262,7 +254,7 @@ func parseProperties[T any](l *loader, path string, given []KV, parse func([]KV)
 		_, err = parse(given)
 	}
 	if first == nil && incomplete {
-		first = errSkipped
+		first = yamltree.Skipped
 	}
 	return settings, first
 }
@@ -274,33 +266,33 @@ func failsAlone[T any](kv KV, parse func([]KV) (T, error), with *config.Error) b
 	return ok && *alone == *with
 }
 
-// property lays out an error of package config or clientconfig.
-func (l *loader) property(path string, err error) *Error {
+// propertyError lays out an error of package config or clientconfig.
+func propertyError(d *yamltree.Decoder, path string, err error) *Error {
 	var e *config.Error
 	if !errors.As(err, &e) {
-		return l.fail(l.at(path), err.Error(), "")
+		return d.Fail(d.At(path), err.Error(), "")
 	}
 	place := path + "//" + e.Name
 	if e.NameWrong {
-		return l.fail(l.at(place), e.What+" "+e.Problem, e.Name, e.Suggestion)
+		return d.Fail(d.At(place), e.What+" "+e.Problem, e.Name, e.Suggestion)
 	}
-	if l.has(place + "=") {
+	if d.Has(place + "=") {
 		place += "="
 	} else { // a default broke the rule against a property that was given
 		place = path
 		for _, word := range strings.Fields(e.Problem) {
-			if l.has(path + "//" + word + "=") {
+			if d.Has(path + "//" + word + "=") {
 				place = path + "//" + word
 			}
 		}
 	}
-	return l.fail(l.at(place), e.What+" "+e.Name+" "+e.Problem, e.Value, e.Suggestion)
+	return d.Fail(d.At(place), e.What+" "+e.Name+" "+e.Problem, e.Value, e.Suggestion)
 }
 
 // given are those of some keys below a path that the file has.
 func (l *loader) given(path string, keys ...string) (given []string) {
 	for _, key := range keys {
-		if l.has(path + "/" + key) {
+		if l.Has(path + "/" + key) {
 			given = append(given, key)
 		}
 	}
@@ -310,7 +302,7 @@ func (l *loader) given(path string, keys ...string) (given []string) {
 // exclusive refuses the second of several keys of which one may be given.
 func (l *loader) exclusive(path string, keys ...string) *Error {
 	if given := l.given(path, keys...); len(given) > 1 {
-		return l.refuse(path+"/"+given[1], fmt.Sprintf("%s and %s cannot be used together", given[0], given[1]))
+		return l.Refuse(path+"/"+given[1], fmt.Sprintf("%s and %s cannot be used together", given[0], given[1]))
 	}
 	return nil
 }
@@ -319,31 +311,31 @@ func (l *loader) knownZone(s *Scenario, zone, path string) *Error {
 	if slices.Contains(s.Cluster.Zones, zone) {
 		return nil
 	}
-	if l.failed("cluster/zones") || len(s.Cluster.Zones) == 0 {
-		return errSkipped
+	if l.Failed("cluster/zones") || len(s.Cluster.Zones) == 0 {
+		return yamltree.Skipped
 	}
-	return l.unknown(l.at(path), "zone", zone, s.Cluster.Zones)
+	return l.Unknown(l.At(path), "zone", zone, s.Cluster.Zones)
 }
 
 func (l *loader) checkTopics(s *Scenario) {
 	if len(s.Topics) == 0 {
-		l.step("topics", func() *Error { return l.refuse("topics", "topics must name at least one topic") })
+		l.Step("topics", func() *Error { return l.Refuse("topics", "topics must name at least one topic") })
 	}
 	replicas := int64(0)
 	for i := range s.Topics {
 		t, path := &s.Topics[i], fmt.Sprintf("topics[%d]", i)
 		if !legalTopic(t.Name) || strings.HasPrefix(t.Name, "__") {
-			l.report(path, l.refuse(path+"/name", "a topic's name has 1 to 249 letters (A-Z, a-z), digits, dots, dashes or underscores, and does not start with __"))
+			l.Report(path, l.Refuse(path+"/name", "a topic's name has 1 to 249 letters (A-Z, a-z), digits, dots, dashes or underscores, and does not start with __"))
 		}
-		if brokers := s.Cluster.brokerCount(); t.ReplicationFactor > brokers && !l.failed(nodePaths...) {
-			l.report(path+"/replication.factor", l.refuse(path+"/replication.factor", fmt.Sprintf("replication.factor is larger than the number of brokers, which is %d", brokers)))
+		if brokers := s.Cluster.brokerCount(); t.ReplicationFactor > brokers && !l.Failed(nodePaths...) {
+			l.Report(path+"/replication.factor", l.Refuse(path+"/replication.factor", fmt.Sprintf("replication.factor is larger than the number of brokers, which is %d", brokers)))
 		}
-		if !l.tooManyErrors() {
-			l.report(path+"/config", l.checkTopicConfig(s, t, path))
+		if !l.TooManyErrors() {
+			l.Report(path+"/config", l.checkTopicConfig(s, t, path))
 		}
 		before := replicas
 		if replicas += t.Partitions * t.ReplicationFactor; replicas > replicasMax && before <= replicasMax {
-			l.report(path, l.refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax)))
+			l.Report(path, l.Refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax)))
 		}
 	}
 }
@@ -356,7 +348,7 @@ func (l *loader) checkTopicConfig(s *Scenario, t *Topic, path string) (err *Erro
 	return err
 }
 
-// topic returns the topic that the value at a path names. One with an error of its own is errSkipped.
+// topic returns the topic that the value at a path names. One with an error of its own is yamltree.Skipped.
 func (l *loader) topic(s *Scenario, name, path string) (*Topic, *Error) {
 	if l.topics == nil {
 		l.topics = make(map[string]int, len(s.Topics))
@@ -366,10 +358,10 @@ func (l *loader) topic(s *Scenario, name, path string) (*Topic, *Error) {
 	}
 	i, known := l.topics[name]
 	switch {
-	case len(s.Topics) == 0, known && l.failed("topics") && l.failed(fmt.Sprintf("topics[%d]", i)):
-		return nil, errSkipped
+	case len(s.Topics) == 0, known && l.Failed("topics") && l.Failed(fmt.Sprintf("topics[%d]", i)):
+		return nil, yamltree.Skipped
 	case !known:
-		return nil, l.unknown(l.at(path), "topic", name, s.topics(func(string) bool { return true }))
+		return nil, l.Unknown(l.At(path), "topic", name, s.topics(func(string) bool { return true }))
 	}
 	return &s.Topics[i], nil
 }
@@ -389,7 +381,7 @@ func (l *loader) within(path string, at, limit time.Duration, what string) *Erro
 	if at <= limit {
 		return nil
 	}
-	return l.refuse(path, fmt.Sprintf("%s is after the end of the scenario at %s", what, limit))
+	return l.Refuse(path, fmt.Sprintf("%s is after the end of the scenario at %s", what, limit))
 }
 
 // legalName reports whether s can name a zone, a client or a scenario.

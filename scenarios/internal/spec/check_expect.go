@@ -23,22 +23,22 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 	if err := l.checkPhases(s); err != nil {
 		return err
 	}
-	if l.has("expect/after_heal") && len(x.AfterHeal) == 0 {
-		return l.refuse("expect/after_heal", "after_heal is empty; name a state, or leave it out")
+	if l.Has("expect/after_heal") && len(x.AfterHeal) == 0 {
+		return l.Refuse("expect/after_heal", "after_heal is empty; name a state, or leave it out")
 	}
 	for i := range x.AfterHeal {
 		if err := l.checkRecovery(s, &x.AfterHeal[i], fmt.Sprintf("expect/after_heal[%d]", i)); err != nil {
 			return err
 		}
 	}
-	if l.has("expect/minimums/faults") && x.Minimums.Faults > faults {
-		return l.refuse("expect/minimums/faults", fmt.Sprintf("the timeline has only %d faults", faults))
+	if l.Has("expect/minimums/faults") && x.Minimums.Faults > faults {
+		return l.Refuse("expect/minimums/faults", fmt.Sprintf("the timeline has only %d faults", faults))
 	}
-	if !l.has("expect/minimums/faults") {
+	if !l.Has("expect/minimums/faults") {
 		x.Minimums.Faults = faults
 	}
 	if most := s.OffersMost(); float64(x.Minimums.Acked) > most {
-		return l.refuse("expect/minimums/acked", fmt.Sprintf("the producers offer no more than %.0f records", most))
+		return l.Refuse("expect/minimums/acked", fmt.Sprintf("the producers offer no more than %.0f records", most))
 	}
 	if err := l.checkStuck(s); err != nil {
 		return err
@@ -53,12 +53,12 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 		return err
 	}
 	for _, key := range []string{"expect/thresholds/cross_zone_bytes", "expect/during_fault/cross_zone_bytes"} {
-		if l.has(key) && len(s.Cluster.Zones) < 2 {
-			return l.fail(l.at(key), "cross_zone_bytes has no meaning: there is one zone", "")
+		if l.Has(key) && len(s.Cluster.Zones) < 2 {
+			return l.Fail(l.At(key), "cross_zone_bytes has no meaning: there is one zone", "")
 		}
 	}
-	if l.has("expect/minimums/compacted") && x.Minimums.Compacted > 0 && !s.Compacts() {
-		return l.refuse("expect/minimums/compacted", "no topic is compacted")
+	if l.Has("expect/minimums/compacted") && x.Minimums.Compacted > 0 && !s.Compacts() {
+		return l.Refuse("expect/minimums/compacted", "no topic is compacted")
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (l *loader) checkStuck(s *Scenario) *Error {
 	}
 	for i, name := range s.Expect.Stuck {
 		if !slices.Contains(known, name) {
-			return l.refuse(fmt.Sprintf("expect/stuck[%d]", i), "no such producer or group; there are: "+strings.Join(known, ", "), nearest(name, known))
+			return l.Refuse(fmt.Sprintf("expect/stuck[%d]", i), "no such producer or group; there are: "+strings.Join(known, ", "), nearest(name, known))
 		}
 	}
 	return nil
@@ -80,13 +80,13 @@ func (l *loader) checkStuck(s *Scenario) *Error {
 // their time where they take none.
 func (l *loader) checkPhases(s *Scenario) *Error {
 	for _, key := range []string{"during_fault", "after_heal", "recovery", "thresholds/recovery_time"} {
-		if place := "expect/" + key; l.has(place) && len(s.Timeline) == 0 {
-			return l.fail(l.at(place), key[strings.LastIndex(key, "/")+1:]+" has no meaning: the timeline is empty", "")
+		if place := "expect/" + key; l.Has(place) && len(s.Timeline) == 0 {
+			return l.Fail(l.At(place), key[strings.LastIndex(key, "/")+1:]+" has no meaning: the timeline is empty", "")
 		}
 	}
 	lasts := func(e Event) bool { return e.Lasts() }
-	if l.has("expect/during_fault") && s.Expect.Recovery == 0 && !slices.ContainsFunc(s.Timeline, lasts) {
-		return l.refuse("expect/during_fault", "during_fault covers no time, because every event is instantaneous; set recovery to how long their effects count")
+	if l.Has("expect/during_fault") && s.Expect.Recovery == 0 && !slices.ContainsFunc(s.Timeline, lasts) {
+		return l.Refuse("expect/during_fault", "during_fault covers no time, because every event is instantaneous; set recovery to how long their effects count")
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func (l *loader) checkSeries(s *Scenario, list []Assertion, path string) *Error 
 			known = append(known, s.groupNames()...)
 		}
 		if a.Series != "" && !slices.Contains(known, a.Series) {
-			return l.refuse(path+"/"+a.Metric+"/"+a.Series, fmt.Sprintf("%s has no such series, and no such %s; it has: %s", a.Metric, m.clients, strings.Join(known, ", ")), nearest(a.Series, known))
+			return l.Refuse(path+"/"+a.Metric+"/"+a.Series, fmt.Sprintf("%s has no such series, and no such %s; it has: %s", a.Metric, m.clients, strings.Join(known, ", ")), nearest(a.Series, known))
 		}
 	}
 	return nil
@@ -121,15 +121,15 @@ func (l *loader) checkReaders(s *Scenario) *Error {
 	delivered := metric{name: "delivered", needs: needsDeliveries} // of expect.minimums
 	for _, key := range []string{"during_fault", "thresholds", "minimums"} {
 		for _, m := range append(slices.Clip(metrics), delivered) {
-			if n, ok := l.places["expect/"+key+"/"+m.name]; ok && s.lacks(m.needs) != "" {
-				return l.fail(n, s.lacks(m.needs), m.name)
+			if path := "expect/" + key + "/" + m.name; l.Has(path) && s.lacks(m.needs) != "" {
+				return l.Fail(l.At(path), s.lacks(m.needs), m.name)
 			}
 		}
 	}
 	states := map[string]readerNeed{"consumer_lag": needsDeliveries, "stable_groups": needsGroups}
 	for i := range s.Expect.AfterHeal {
 		if why := s.lacks(states[s.Expect.AfterHeal[i].Name]); why != "" {
-			return l.refuse(fmt.Sprintf("expect/after_heal[%d]/name", i), why)
+			return l.Refuse(fmt.Sprintf("expect/after_heal[%d]/name", i), why)
 		}
 	}
 	return nil
@@ -173,31 +173,31 @@ func (l *loader) checkRecovery(s *Scenario, r *Recovery, path string) *Error {
 		names[i] = recoveries[i].name
 	}
 	if !slices.Contains(names, r.Name) {
-		return l.unknown(l.at(path+"/name"), "state", r.Name, names)
+		return l.Unknown(l.At(path+"/name"), "state", r.Name, names)
 	}
-	n := l.at(path + "/reach")
+	n := l.At(path + "/reach")
 	relative := r.Name == "consumer_lag" || r.Name == "produce_latency"
 	r.Baseline = r.ReachText == "baseline"
 	switch {
 	case relative && !r.Baseline:
-		return l.failAt(n, r.Name+" can only reach baseline", "baseline")
+		return l.FailAt(n, r.Name+" can only reach baseline", "baseline")
 	case r.Baseline && !relative:
-		return l.failAt(n, r.Name+" reaches a percentage", "100%")
+		return l.FailAt(n, r.Name+" reaches a percentage", "100%")
 	case r.Baseline && slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.At == 0 }):
-		return l.failAt(n, "there is no baseline, because the first event is at 0s")
+		return l.FailAt(n, "there is no baseline, because the first event is at 0s")
 	case r.Name == "produce_latency" && !s.sendsBeforeEvents():
-		return l.failAt(n, "there is no baseline: no producer starts before the first event")
+		return l.FailAt(n, "there is no baseline: no producer starts before the first event")
 	case r.Name == "produce_latency" && !s.sendsAfterEvents():
-		return l.failAt(n, "cannot be reached: every producer stops before the last event has ended, or less than a second later")
+		return l.FailAt(n, "cannot be reached: every producer stops before the last event has ended, or less than a second later")
 	case r.Baseline:
 		return nil
 	}
 	value, problem := quantity.Percent(r.ReachText)
 	if problem != nil {
-		return l.failAt(n, problem.Message, problem.Suggestion)
+		return l.FailAt(n, problem.Message, problem.Suggestion)
 	}
 	if value <= 0 || value > 1_000_000 {
-		return l.failAt(n, "reach must be above 0%, which cannot fail, and at most 100%")
+		return l.FailAt(n, "reach must be above 0%, which cannot fail, and at most 100%")
 	}
 	r.Reach = PPM(value)
 	return nil
@@ -244,15 +244,15 @@ func (s *Scenario) sendsAfterEvents() bool {
 // contradicts itself in so many words, and where the claims that a run would make say so.
 func (l *loader) checkClaims(s *Scenario) *Error {
 	x := &s.Expect
-	if l.has("expect/safety") && len(x.Safety) == 0 {
-		return l.refuse("expect/safety", "safety is empty; leave it out to check every guarantee that the configuration provides")
+	if l.Has("expect/safety") && len(x.Safety) == 0 {
+		return l.Refuse("expect/safety", "safety is empty; leave it out to check every guarantee that the configuration provides")
 	}
 	var claims lin.Claims
 	if len(x.Safety) > 0 {
 		claims = append(s.Claims(0), s.NoPhantomReads())
 	}
 	for i, claim := range x.Safety {
-		n := l.at(fmt.Sprintf("expect/safety[%d]", i))
+		n := l.At(fmt.Sprintf("expect/safety[%d]", i))
 		why := ""
 		if claim == "no_lost_acks" && x.Loss != "none" {
 			why = "loss is " + x.Loss
@@ -286,7 +286,7 @@ func (l *loader) checkClaims(s *Scenario) *Error {
 				"; remove it from safety, and it is still checked for " + strings.Join(claims[i].Topics, ", ")
 		}
 		if why != "" {
-			return l.failAt(n, "this guarantee does not apply: "+why)
+			return l.FailAt(n, "this guarantee does not apply: "+why)
 		}
 	}
 	return nil

@@ -18,11 +18,11 @@ func (l *loader) checkReset(s *Scenario, e *Event, path string) *Error {
 	}
 	switch {
 	case !e.ToEarliest && !e.ToLatest && e.ByDuration == 0 && e.ShiftBy == 0:
-		return l.refuse(path+"/"+l.given(path, ways...)[0], "reset_offsets does nothing")
-	case l.has(path+"/topic") && l.has(path+"/partition"):
-		return l.refuse(path+"/topic", "topic and partition cannot be used together")
+		return l.Refuse(path+"/"+l.given(path, ways...)[0], "reset_offsets does nothing")
+	case l.Has(path+"/topic") && l.Has(path+"/partition"):
+		return l.Refuse(path+"/topic", "topic and partition cannot be used together")
 	case s.ShareGroup(e.Group) != nil:
-		return l.refuse(path+"/group", "a share group has no committed offsets; share.auto.offset.reset sets where it starts")
+		return l.Refuse(path+"/group", "a share group has no committed offsets; share.auto.offset.reset sets where it starts")
 	}
 	if err := l.checkResetTopics(s, e, path); err != nil {
 		return err
@@ -31,10 +31,10 @@ func (l *loader) checkReset(s *Scenario, e *Event, path string) *Error {
 		switch c := &s.Workload.Consumers[i]; {
 		case c.Group != e.Group:
 		case c.CopyTo != "":
-			return l.refuse(path+"/group", fmt.Sprintf("%s uses copy_to, and a reset would duplicate or skip copies", c.Name))
+			return l.Refuse(path+"/group", fmt.Sprintf("%s uses copy_to, and a reset would duplicate or skip copies", c.Name))
 		default:
 			if why := s.occupies(c, e.At); why != "" {
-				return l.refuse(path+"/at", fmt.Sprintf("Kafka resets offsets only while the group is empty, and %s %s", c.Name, why))
+				return l.Refuse(path+"/at", fmt.Sprintf("Kafka resets offsets only while the group is empty, and %s %s", c.Name, why))
 			}
 		}
 	}
@@ -61,7 +61,7 @@ func (l *loader) checkResetTopics(s *Scenario, e *Event, path string) *Error {
 		return nil
 	}
 	if !slices.Contains(e.Topics, only) {
-		return l.refuse(place, fmt.Sprintf("the group %s reads %s", e.Group, strings.Join(e.Topics, ", ")), nearest(only, e.Topics))
+		return l.Refuse(place, fmt.Sprintf("the group %s reads %s", e.Group, strings.Join(e.Topics, ", ")), nearest(only, e.Topics))
 	}
 	e.Topics = []string{only}
 	return nil
@@ -74,7 +74,7 @@ func (l *loader) checkPill(s *Scenario, e *Event, path string) *Error {
 	}
 	topic, _, _ := ParsePartition(e.Partition)
 	if !s.written(topic) || !s.readBy(topic, func(c *Consumer) bool { return !c.Share }) {
-		return l.refuse(path+"/partition", "no consumer would reach this record: the topic needs a producer, and a consumer that is not in a share group")
+		return l.Refuse(path+"/partition", "no consumer would reach this record: the topic needs a producer, and a consumer that is not in a share group")
 	}
 	return nil
 }

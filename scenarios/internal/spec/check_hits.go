@@ -21,7 +21,7 @@ func (l *loader) checkHits(s *Scenario) *Error {
 		}
 		e := &s.Timeline[i]
 		got := map[string]string{"/target": e.Target.Text, "/from": e.From.Text, "/to": e.To.Text, "/api": e.API}[key]
-		return l.fail(l.at(fmt.Sprintf("timeline[%d]%s", i, key)), why, got)
+		return l.Fail(l.At(fmt.Sprintf("timeline[%d]%s", i, key)), why, got)
 	}
 	return nil
 }

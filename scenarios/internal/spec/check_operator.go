@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // checkDecommission holds it to one broker by name, and to leaving enough others to
@@ -13,7 +14,7 @@ import (
 func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 	place := path + "/target"
 	if e.Target.Kind != TargetNodes || len(e.Target.Nodes) != 1 || !strings.HasPrefix(e.Target.Nodes[0], "broker-") {
-		return l.fail(l.at(place), "decommission needs one broker by name, such as { node: broker-1 }", e.Target.Text)
+		return l.Fail(l.At(place), "decommission needs one broker by name, such as { node: broker-1 }", e.Target.Text)
 	}
 	brokers, leaving := s.Cluster.brokerCount(), int64(0)
 	for i := range s.Timeline {
@@ -23,7 +24,7 @@ func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 		case o.Operator == e.Operator && o.At <= e.At:
 			leaving++
 			if o != e && slices.Equal(o.Target.Nodes, e.Target.Nodes) {
-				return l.refuse(place, fmt.Sprintf("%s is already decommissioned on line %d", e.Target.Text, o.Line))
+				return l.Refuse(place, fmt.Sprintf("%s is already decommissioned on line %d", e.Target.Text, o.Line))
 			}
 		}
 	}
@@ -35,7 +36,7 @@ func (l *loader) checkDecommission(s *Scenario, e *Event, path string) *Error {
 		copies = max(copies, s.Topics[i].ReplicationFactor)
 	}
 	if brokers-leaving < copies {
-		return l.refuse(place, fmt.Sprintf("the %d remaining brokers cannot hold %d replicas of a partition", brokers-leaving, copies))
+		return l.Refuse(place, fmt.Sprintf("the %d remaining brokers cannot hold %d replicas of a partition", brokers-leaving, copies))
 	}
 	return nil
 }
@@ -54,7 +55,7 @@ func (l *loader) checkGrowth(s *Scenario, e *Event, path string) *Error {
 		}
 	}
 	if e.Partitions <= had {
-		return l.refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions at that time, and the number can only increase", topic.Name, had))
+		return l.Refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions at that time, and the number can only increase", topic.Name, had))
 	}
 	return l.checkReplicaCount(s, path+"/partitions")
 }
@@ -66,7 +67,7 @@ func (l *loader) checkReplicaCount(s *Scenario, path string) *Error {
 		replicas += s.PartitionsEver(&s.Topics[i]) * s.Topics[i].ReplicationFactor
 	}
 	if replicas > replicasMax {
-		return l.refuse(path, fmt.Sprintf("more than %d replicas in the cluster", replicasMax))
+		return l.Refuse(path, fmt.Sprintf("more than %d replicas in the cluster", replicasMax))
 	}
 	return nil
 }
@@ -78,15 +79,15 @@ func (l *loader) checkAlteration(s *Scenario, e *Event, path string) *Error {
 		return err
 	}
 	if len(e.Config) == 0 {
-		return l.refuse(path+"/config", "alter_config changes nothing")
+		return l.Refuse(path+"/config", "alter_config changes nothing")
 	}
 	settings, wrong := config.ParseTopic(e.Config, topic.Settings)
 	if wrong != nil {
-		return l.property(path+"/config", wrong)
+		return propertyError(l.Decoder, path+"/config", wrong)
 	}
 	for _, kv := range e.Config {
 		if !slices.Contains(alterable, kv.Name) {
-			return l.refuse(path+"/config//"+kv.Name, "only these properties can change during a run: "+strings.Join(alterable, ", "))
+			return l.Refuse(path+"/config//"+kv.Name, "only these properties can change during a run: "+strings.Join(alterable, ", "))
 		}
 	}
 	e.Settings = settings
@@ -122,7 +123,7 @@ func (s *Scenario) minISRWarnings() []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("min.insync.replicas is above the replication.factor of %s. Kafka 4 uses the smaller of the two, "+
-		"so writes succeed with fewer copies, and stop when any replica fails. Raise replication.factor.", listNames(names))}
+		"so writes succeed with fewer copies, and stop when any replica fails. Raise replication.factor.", yamltree.ListNames(names))}
 }
 
 // MinInsyncReplicas is the least min.insync.replicas that a topic has in the run. As in Kafka 4, it is at most the
@@ -148,7 +149,7 @@ func (l *loader) checkDeletion(s *Scenario, e *Event, path string) *Error {
 	}
 	topic, _, _ := ParsePartition(e.Partition)
 	if s.Topic(topic).Settings.CleanupPolicy == config.CleanupCompact {
-		return l.refuse(path, "brokers refuse to delete records unless the topic's cleanup.policy includes delete")
+		return l.Refuse(path, "brokers refuse to delete records unless the topic's cleanup.policy includes delete")
 	}
 	return nil
 }
@@ -162,7 +163,7 @@ func (l *loader) checkMove(s *Scenario, e *Event, path string) *Error {
 
 func (l *loader) checkBackup(s *Scenario, e *Event, path string) *Error {
 	if e.Age > e.At {
-		return l.refuse(path+"/age", "the backup would be older than the start of the scenario")
+		return l.Refuse(path+"/age", "the backup would be older than the start of the scenario")
 	}
 	return l.checkDown(s, e, path, "age")
 }
@@ -178,16 +179,16 @@ func (l *loader) checkReplicas(s *Scenario, e *Event, path string) *Error {
 	}
 	if e.To.Kind == TargetNone {
 		if e.Throttle > 0 {
-			return l.refuse(path+"/throttle", "there is nothing to throttle: without 'to' a reassignment is cancelled")
+			return l.Refuse(path+"/throttle", "there is nothing to throttle: without 'to' a reassignment is cancelled")
 		}
 		return nil
 	}
 	if e.To.Kind != TargetNodes {
-		return l.refuse(path+"/to", "reassign needs brokers by name, like { nodes: [broker-1, broker-4] }")
+		return l.Refuse(path+"/to", "reassign needs brokers by name, like { nodes: [broker-1, broker-4] }")
 	}
 	for _, name := range e.To.Nodes {
 		if slices.ContainsFunc(s.Cluster.Nodes(), func(n Node) bool { return n.Name == name && n.Controller }) {
-			return l.refuse(path+"/to", fmt.Sprintf("%s is a controller and holds no partitions", name))
+			return l.Refuse(path+"/to", fmt.Sprintf("%s is a controller and holds no partitions", name))
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -24,14 +25,14 @@ var optionKeys = sync.OnceValue(func() (keys []string) {
 
 func (l *loader) checkTimeline(s *Scenario) *Error {
 	if len(s.Timeline) > eventsMax {
-		return l.refuse("timeline", fmt.Sprintf("more than %d events in the timeline", eventsMax))
+		return l.Refuse("timeline", fmt.Sprintf("more than %d events in the timeline", eventsMax))
 	}
-	l.step("timeline", func() *Error { return l.addBrokers(s) }, nodePaths...)
+	l.Step("timeline", func() *Error { return l.addBrokers(s) }, nodePaths...)
 	for i := range s.Timeline {
 		path := fmt.Sprintf("timeline[%d]", i)
-		l.step(path, func() *Error { return l.checkEvent(s, &s.Timeline[i], path) })
+		l.Step(path, func() *Error { return l.checkEvent(s, &s.Timeline[i], path) })
 	}
-	if l.failed("cluster", "topics", "workload", "timeline") {
+	if l.Failed("cluster", "topics", "workload", "timeline") {
 		return nil
 	}
 	if err := l.checkUpgrades(s); err != nil {
@@ -47,17 +48,17 @@ func (l *loader) checkTimeline(s *Scenario) *Error {
 }
 
 func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
-	n := l.at(path)
-	e.Line = n.line
+	n := l.At(path)
+	e.Line = n.Line
 	if (e.Fault == "") == (e.Operator == "") {
-		return l.failAt(n, `an event needs either the key "fault" or the key "operator"`)
+		return l.FailAt(n, `an event needs either the key "fault" or the key "operator"`)
 	}
 	v, _ := findVerb(e.Verb())
 	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
 	adds := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator == "add_brokers" })
-	if !l.failed(nodePaths...) && !(adds && l.failed("timeline")) {
+	if !l.Failed(nodePaths...) && !(adds && l.Failed("timeline")) {
 		parts = append(parts, l.checkTargets)
-		if !l.failed("cluster", "topics", "workload") {
+		if !l.Failed("cluster", "topics", "workload") {
 			parts = append(parts, l.checkVerb)
 		}
 	}
@@ -77,8 +78,8 @@ func (l *loader) addBrokers(s *Scenario) *Error {
 		if e.Operator != "add_brokers" {
 			continue
 		}
-		if l.has(path) && len(e.Zones) == 0 {
-			return l.refuse(path, "zones must list the zone of each new broker")
+		if l.Has(path) && len(e.Zones) == 0 {
+			return l.Refuse(path, "zones must list the zone of each new broker")
 		}
 		for j, zone := range e.Zones {
 			if err := l.knownZone(s, zone, fmt.Sprintf("%s[%d]", path, j)); err != nil {
@@ -87,7 +88,7 @@ func (l *loader) addBrokers(s *Scenario) *Error {
 			s.Cluster.Brokers.Added = append(s.Cluster.Brokers.Added, AddedBroker{Zone: zone, Event: i})
 		}
 		if s.Cluster.brokerCount()+int64(len(s.Cluster.Brokers.Added)) > brokersMax {
-			return l.refuse(path, fmt.Sprintf("more than %d brokers in the cluster", brokersMax))
+			return l.Refuse(path, fmt.Sprintf("more than %d brokers in the cluster", brokersMax))
 		}
 	}
 	return nil
@@ -96,38 +97,38 @@ func (l *loader) addBrokers(s *Scenario) *Error {
 // checkKeys holds an event to the keys of its verb.
 func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
 	for _, key := range optionKeys() {
-		if l.has(path+"/"+key) && !slices.Contains(v.options, key) {
+		if l.Has(path+"/"+key) && !slices.Contains(v.options, key) {
 			takes := "it takes none"
 			if len(v.options) > 0 {
 				takes = "it takes: " + strings.Join(v.options, ", ")
 			}
-			return l.refuse(path+"/"+key, fmt.Sprintf("%s does not take the key %q; %s", v.name, key, takes))
+			return l.Refuse(path+"/"+key, fmt.Sprintf("%s does not take the key %q; %s", v.name, key, takes))
 		}
 	}
 	missing := func(key string) *Error {
-		return l.refuse(path, fmt.Sprintf("%s needs the key %q", v.name, key))
+		return l.Refuse(path, fmt.Sprintf("%s needs the key %q", v.name, key))
 	}
 	for _, key := range v.needs {
-		if !l.has(path + "/" + key) {
+		if !l.Has(path + "/" + key) {
 			return missing(key)
 		}
 	}
-	if len(v.oneOf) > 0 && !slices.ContainsFunc(v.oneOf, func(key string) bool { return l.has(path + "/" + key) }) {
-		return l.refuse(path, fmt.Sprintf("%s does nothing: it needs one of: %s", v.name, strings.Join(v.oneOf, ", ")))
+	if len(v.oneOf) > 0 && !slices.ContainsFunc(v.oneOf, func(key string) bool { return l.Has(path + "/" + key) }) {
+		return l.Refuse(path, fmt.Sprintf("%s does nothing: it needs one of: %s", v.name, strings.Join(v.oneOf, ", ")))
 	}
 	for _, key := range []struct {
 		name string
 		need need
 	}{{"for", v.lasts}, {"target", v.target}} {
-		given := l.has(path + "/" + key.name)
+		given := l.Has(path + "/" + key.name)
 		if key.need == required && !given {
 			return missing(key.name)
 		}
 		if key.name == "for" && given && slices.Contains(v.options, "down_for") {
-			return l.refuse(path+"/for", v.name+" lasts until its nodes serve again; down_for says how long each stays down")
+			return l.Refuse(path+"/for", v.name+" lasts until its nodes serve again; down_for says how long each stays down")
 		}
 		if key.need == never && given {
-			return l.refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.name, key.name))
+			return l.Refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.name, key.name))
 		}
 	}
 	return nil
@@ -137,23 +138,23 @@ func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
 // when" equal.
 func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
 	if e.At >= s.Duration {
-		return l.refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
+		return l.Refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
 	}
-	if l.has(path+"/for") && e.For == 0 {
-		return l.refuse(path+"/for", "for must be above zero")
+	if l.Has(path+"/for") && e.For == 0 {
+		return l.Refuse(path+"/for", "for must be above zero")
 	}
-	if l.has(path+"/restart_after") && e.RestartAfter == 0 {
-		return l.refuse(path+"/restart_after", "restart_after must be above zero; leave it out to keep the node down")
+	if l.Has(path+"/restart_after") && e.RestartAfter == 0 {
+		return l.Refuse(path+"/restart_after", "restart_after must be above zero; leave it out to keep the node down")
 	}
-	if l.has(path+"/for") && l.has(path+"/restart_after") {
-		return l.refuse(path+"/restart_after", "for and restart_after mean the same; use one")
+	if l.Has(path+"/for") && l.Has(path+"/restart_after") {
+		return l.Refuse(path+"/restart_after", "for and restart_after mean the same; use one")
 	}
 	if e.End() > s.Duration {
 		key := "/for"
 		if e.RestartAfter > 0 {
 			key = "/restart_after"
 		}
-		return l.refuse(path+key, fmt.Sprintf("%s ends at %s, after the end of the scenario at %s", v.name, e.End(), s.Duration))
+		return l.Refuse(path+key, fmt.Sprintf("%s ends at %s, after the end of the scenario at %s", v.name, e.End(), s.Duration))
 	}
 	if slices.Contains(v.options, "restart_after") {
 		e.For = max(e.For, e.RestartAfter)
@@ -172,18 +173,18 @@ func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Erro
 		}
 		for _, name := range t.target.Nodes {
 			if at := addedAt(s, name); at > e.At {
-				return l.fail(l.at(path+t.key), fmt.Sprintf("%s is added only at %s", name, at), t.target.Text)
+				return l.Fail(l.At(path+t.key), fmt.Sprintf("%s is added only at %s", name, at), t.target.Text)
 			}
 		}
 	}
 	if e.Target.Kind != TargetNone && !slices.Contains(v.kinds, "nodes") && e.Target.Kind != TargetZone {
-		return l.fail(l.at(path+"/target"), v.name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
+		return l.Fail(l.At(path+"/target"), v.name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
 	}
 	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") && !s.IsProgram(&e.Target) {
-		return l.refuse(path+"/target", v.name+" affects nodes, not clients")
+		return l.Refuse(path+"/target", v.name+" affects nodes, not clients")
 	}
 	if e.To.Kind == TargetClients {
-		return l.refuse(path+"/to", v.name+" affects nodes, not clients")
+		return l.Refuse(path+"/to", v.name+" affects nodes, not clients")
 	}
 	return nil
 }
@@ -201,12 +202,12 @@ func addedAt(s *Scenario, name string) time.Duration {
 // checkTarget refuses a target that is nothing.
 func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 	place := path
-	if l.has(path + "/value") {
+	if l.Has(path + "/value") {
 		place += "/value"
 	}
-	n := l.at(place)
-	if l.failed("workload") && (t.Kind == TargetClients || t.Kind == TargetCoordinatorOf) {
-		return errSkipped
+	n := l.At(place)
+	if l.Failed("workload") && (t.Kind == TargetClients || t.Kind == TargetCoordinatorOf) {
+		return yamltree.Skipped
 	}
 	switch t.Kind {
 	case TargetZone:
@@ -220,7 +221,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 	case TargetClients:
 		for i, name := range t.Clients {
 			if names := append(s.Workload.clients(), s.programNames()...); !slices.Contains(names, name) {
-				return l.refuse(l.item(place, i), "no client of the workload has this name", nearest(name, names))
+				return l.Refuse(l.item(place, i), "no client of the workload has this name", nearest(name, names))
 			}
 		}
 	case TargetLeaderOf, TargetFollowerOf:
@@ -229,10 +230,10 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 			return err
 		}
 		if count := s.PartitionsEver(topic); int64(t.Partition) >= count {
-			return l.failAt(n, fmt.Sprintf("%s has partitions 0 to %d", topic.Name, count-1))
+			return l.FailAt(n, fmt.Sprintf("%s has partitions 0 to %d", topic.Name, count-1))
 		}
 		if t.Kind == TargetFollowerOf && topic.ReplicationFactor == 1 {
-			return l.failAt(n, topic.Name+" has no followers: its replication.factor is 1")
+			return l.FailAt(n, topic.Name+" has no followers: its replication.factor is 1")
 		}
 	case TargetCoordinatorOf:
 		if len(s.groupNames()) == 0 || s.Program != nil {
@@ -241,7 +242,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 		return l.knownGroup(s, t.Group, place)
 	case TargetRandom:
 		if brokers := s.Cluster.brokerCount(); t.Count > brokers {
-			return l.failAt(n, fmt.Sprintf("there are only %d brokers", brokers))
+			return l.FailAt(n, fmt.Sprintf("there are only %d brokers", brokers))
 		}
 	}
 	return nil
@@ -249,7 +250,7 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 
 // item is where the i-th word of a list stands: a list of one may be the word alone.
 func (l *loader) item(list string, i int) string {
-	if item := fmt.Sprintf("%s[%d]", list, i); l.has(item) {
+	if item := fmt.Sprintf("%s[%d]", list, i); l.Has(item) {
 		return item
 	}
 	return list
@@ -289,7 +290,7 @@ func (l *loader) knownNode(s *Scenario, name, path string) *Error {
 	if len(names) > 12 {
 		known = fmt.Sprintf("%s to %s", names[0], names[len(names)-1])
 	}
-	return l.fail(l.at(path), "unknown node; choose from: "+known, name, nearest(name, names))
+	return l.Fail(l.At(path), "unknown node; choose from: "+known, name, nearest(name, names))
 }
 
 // checkVerb holds each verb to its own rules.
@@ -304,7 +305,7 @@ func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
 	target := Target{Kind: TargetLeaderOf, Text: name}
 	var ok bool
 	if target.Topic, target.Partition, ok = ParsePartition(name); !ok {
-		return l.refuse(path, "partition must be topic/partition, like orders/3")
+		return l.Refuse(path, "partition must be topic/partition, like orders/3")
 	}
 	return l.checkTarget(s, &target, path)
 }
@@ -313,13 +314,13 @@ func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
 	given := l.given(path, "bump", "strobe", "drift")
 	switch {
 	case len(given) > 1:
-		return l.refuse(path+"/"+given[1], given[0]+" and "+given[1]+" cannot be used together; write two events")
+		return l.Refuse(path+"/"+given[1], given[0]+" and "+given[1]+" cannot be used together; write two events")
 	case e.Bump == 0 && e.Strobe == 0 && e.Drift.Truncate(time.Microsecond) == 0:
-		return l.refuse(path, "clock has no effect: the jump is zero and the drift is below 1us a second")
+		return l.Refuse(path, "clock has no effect: the jump is zero and the drift is below 1us a second")
 	case (e.Bump == 0) != (e.For > 0):
-		return l.refuse(path, "strobe and drift need 'for'; bump happens once and takes none")
-	case l.has(path+"/period") && e.Strobe == 0:
-		return l.refuse(path+"/period", "period applies only to strobe")
+		return l.Refuse(path, "strobe and drift need 'for'; bump happens once and takes none")
+	case l.Has(path+"/period") && e.Strobe == 0:
+		return l.Refuse(path+"/period", "period applies only to strobe")
 	}
 	return nil
 }
@@ -328,13 +329,13 @@ func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
 func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
 	switch {
 	case e.Fail && e.ChangeIP:
-		return l.refuse(path+"/change_ip", "fail has a duration and change_ip happens once: write two events")
+		return l.Refuse(path+"/change_ip", "fail has a duration and change_ip happens once: write two events")
 	case !e.Fail && !e.ChangeIP:
-		return l.refuse(path, "dns does nothing: fail and change_ip are false")
+		return l.Refuse(path, "dns does nothing: fail and change_ip are false")
 	case e.Fail != (e.For > 0):
-		return l.refuse(path, "fail needs 'for'; change_ip happens once and takes none")
+		return l.Refuse(path, "fail needs 'for'; change_ip happens once and takes none")
 	case e.ChangeIP && e.Target.Kind == TargetClients:
-		return l.refuse(path+"/target", "change_ip affects nodes; no process looks up a client's name")
+		return l.Refuse(path+"/target", "change_ip affects nodes; no process looks up a client's name")
 	}
 	return nil
 }
@@ -344,18 +345,18 @@ func (l *loader) checkPartition(s *Scenario, e *Event, path string) *Error {
 		return err
 	}
 	isolate := e.Shape == "isolate"
-	if l.has(path+"/direction") && e.Shape != "" && !isolate {
-		return l.refuse(path+"/direction", fmt.Sprintf("the shape %s cuts both ways; direction belongs to between and isolate", e.Shape))
+	if l.Has(path+"/direction") && e.Shape != "" && !isolate {
+		return l.Refuse(path+"/direction", fmt.Sprintf("the shape %s cuts both ways; direction belongs to between and isolate", e.Shape))
 	}
-	if given := l.has(path + "/target"); given != isolate {
+	if given := l.Has(path + "/target"); given != isolate {
 		if isolate {
-			return l.refuse(path+"/shape", "isolate needs a target")
+			return l.Refuse(path+"/shape", "isolate needs a target")
 		}
-		return l.fail(l.at(path+"/target"), "only the shape isolate takes a target", e.Target.Text)
+		return l.Fail(l.At(path+"/target"), "only the shape isolate takes a target", e.Target.Text)
 	}
 	if least := map[string]int{"halves": 2, "bridge": 3, "majorities-ring": 3, "majority": 3}[e.Shape]; least > 0 {
 		if parts := s.shapedParts(e); parts < least {
-			return l.refuse(path+"/shape", fmt.Sprintf("%s needs at least %d zones (or %d brokers in one zone), there are %d", e.Shape, least, least, parts))
+			return l.Refuse(path+"/shape", fmt.Sprintf("%s needs at least %d zones (or %d brokers in one zone), there are %d", e.Shape, least, least, parts))
 		}
 	}
 	return l.checkSets(s, e, path)
@@ -376,24 +377,24 @@ func (l *loader) checkSets(s *Scenario, e *Event, path string) *Error {
 	setOf := map[string]int{} // of each node; only looked up
 	for i, set := range e.Between {
 		if len(set) == 0 {
-			return l.refuse(path+"/between", "each set must name at least one zone or node")
+			return l.Refuse(path+"/between", "each set must name at least one zone or node")
 		}
 		for j, name := range set {
-			item := l.at(l.item(fmt.Sprintf("%s/between[%d]", path, i), j))
+			item := l.At(l.item(fmt.Sprintf("%s/between[%d]", path, i), j))
 			nodes, isZone := members(s, name), slices.Contains(s.Cluster.Zones, name)
 			switch {
 			case isZone && !s.Inhabited(name):
-				return l.failAt(item, emptyZone)
+				return l.FailAt(item, emptyZone)
 			case !isZone && len(nodes) == 0:
 				all := slices.Clone(s.Cluster.Zones)
 				for _, node := range s.Cluster.Nodes() {
 					all = append(all, node.Name)
 				}
-				return l.failAt(item, "neither a zone nor a node; zones are: "+strings.Join(s.Cluster.Zones, ", "), nearest(name, all))
+				return l.FailAt(item, "neither a zone nor a node; zones are: "+strings.Join(s.Cluster.Zones, ", "), nearest(name, all))
 			}
 			for _, node := range nodes {
 				if earlier, known := setOf[node]; known && earlier != i {
-					return l.failAt(item, "this node is in both sets")
+					return l.FailAt(item, "this node is in both sets")
 				}
 				setOf[node] = i
 			}
@@ -414,11 +415,11 @@ func members(s *Scenario, name string) []string {
 }
 
 func (l *loader) checkLink(s *Scenario, e *Event, path string) *Error {
-	if l.has(path+"/zones") == l.has(path+"/between") {
-		return l.refuse(path, "link needs either 'zones' or 'between'")
+	if l.Has(path+"/zones") == l.Has(path+"/between") {
+		return l.Refuse(path, "link needs either 'zones' or 'between'")
 	}
-	if l.has(path+"/zones") && (len(e.Zones) != 2 || e.Zones[0] == e.Zones[1]) {
-		return l.refuse(path+"/zones", "zones must name two zones")
+	if l.Has(path+"/zones") && (len(e.Zones) != 2 || e.Zones[0] == e.Zones[1]) {
+		return l.Refuse(path+"/zones", "zones must name two zones")
 	}
 	for i, zone := range e.Zones {
 		place := fmt.Sprintf("%s/zones[%d]", path, i)
@@ -426,11 +427,11 @@ func (l *loader) checkLink(s *Scenario, e *Event, path string) *Error {
 			return err
 		}
 		if !s.Inhabited(zone) {
-			return l.refuse(place, emptyZone)
+			return l.Refuse(place, emptyZone)
 		}
 	}
 	if e.Latency+e.Jitter == 0 && e.LostPackets()+e.Duplicate+e.Reorder == 0 && e.Bandwidth == 0 {
-		return l.refuse(path, "link does nothing: every option is zero")
+		return l.Refuse(path, "link does nothing: every option is zero")
 	}
 	return l.checkSets(s, e, path)
 }
@@ -443,7 +444,7 @@ func (l *loader) checkAPI(_ *Scenario, e *Event, path string) *Error {
 		}
 	}
 	if !slices.Contains(names, e.API) {
-		return l.refuse(path+"/api", "not a Kafka request", nearest(e.API, names))
+		return l.Refuse(path+"/api", "not a Kafka request", nearest(e.API, names))
 	}
 	return nil
 }
@@ -453,15 +454,15 @@ func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
 	once := e.BitFlip > 0 || e.Truncate > 0 || e.Lose
 	switch {
 	case lasting && once:
-		return l.refuse(path, "latency, full and error have a duration; bitflip, truncate and lose happen once: write two events")
+		return l.Refuse(path, "latency, full and error have a duration; bitflip, truncate and lose happen once: write two events")
 	case !lasting && !once:
-		return l.refuse(path, "disk does nothing: every option is zero or false")
+		return l.Refuse(path, "disk does nothing: every option is zero or false")
 	case lasting && e.For == 0:
-		return l.refuse(path, "a slow, full or faulty disk needs the key \"for\"")
+		return l.Refuse(path, "a slow, full or faulty disk needs the key \"for\"")
 	case once && e.For > 0:
-		return l.refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
+		return l.Refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
 	case e.Bandwidth > 0 && e.Bandwidth.BytesPerSecond() < 1000:
-		return l.refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
+		return l.Refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
 	case e.Lose:
 		return l.checkDown(s, e, path, "lose")
 	}
@@ -474,13 +475,13 @@ func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
 func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
 	nodes := s.nodesOf(&e.Target)
 	if len(nodes) == 0 {
-		return l.fail(l.at(path+"/target"), key+" needs nodes by name, or a zone, that an event before it takes down", e.Target.Text)
+		return l.Fail(l.At(path+"/target"), key+" needs nodes by name, or a zone, that an event before it takes down", e.Target.Text)
 	}
 	for _, name := range nodes {
 		if !slices.ContainsFunc(s.Timeline, func(o Event) bool {
 			return o.TakesDown() && o.At < e.At && e.At < until(s, &o) && slices.Contains(down(s, &o), name)
 		}) {
-			return l.refuse(path+"/"+key, fmt.Sprintf("%s is running at that time; take it down with kill or power_loss first", name))
+			return l.Refuse(path+"/"+key, fmt.Sprintf("%s is running at that time; take it down with kill or power_loss first", name))
 		}
 	}
 	return nil
@@ -531,7 +532,7 @@ func (l *loader) checkOverlap(s *Scenario) *Error {
 			}
 			for _, name := range hit {
 				if slices.Contains(down(s, a), name) {
-					return l.refuse(fmt.Sprintf("timeline[%d]/target", second), fmt.Sprintf("%s is already down at that time (line %d)", name, a.Line))
+					return l.Refuse(fmt.Sprintf("timeline[%d]/target", second), fmt.Sprintf("%s is already down at that time (line %d)", name, a.Line))
 				}
 			}
 		}

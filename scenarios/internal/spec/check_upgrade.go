@@ -39,22 +39,22 @@ func (l *loader) checkUpgrades(s *Scenario) *Error {
 // checkSoftware reads which release the nodes are to be of.
 func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels config.FeatureLevels) *Error {
 	for _, key := range []string{"features", "release_version"} {
-		if l.has(path + "/" + key) {
-			return l.refuse(path+"/"+key, "feature levels can change only after every node has the new software; use a separate event")
+		if l.Has(path + "/" + key) {
+			return l.Refuse(path+"/"+key, "feature levels can change only after every node has the new software; use a separate event")
 		}
 	}
 	if err := e.Release.Parse(e.Software); err != nil {
-		return l.refuse(path+"/software", "software "+err.Error())
+		return l.Refuse(path+"/software", "software "+err.Error())
 	}
 	switch order := cmp.Compare(e.Release.Metadata(), now.Metadata()); {
 	case order == 0:
-		return l.refuse(path+"/software", fmt.Sprintf("the nodes already run %s at that time", &now))
+		return l.Refuse(path+"/software", fmt.Sprintf("the nodes already run %s at that time", &now))
 	case (order < 0) != (e.Operator == "downgrade"):
-		return l.refuse(path+"/software", fmt.Sprintf("the nodes run %s at that time; upgrade needs a newer release, and downgrade an older one", &now))
+		return l.Refuse(path+"/software", fmt.Sprintf("the nodes run %s at that time; upgrade needs a newer release, and downgrade an older one", &now))
 	}
 	for _, level := range levels {
 		if why := config.Supports(e.Release.Features(), level); why != "" {
-			return l.refuse(path+"/software", fmt.Sprintf("the cluster has %s %d by then, and %s %s", level.Name, level.Level, &e.Release, why))
+			return l.Refuse(path+"/software", fmt.Sprintf("the cluster has %s %d by then, and %s %s", level.Name, level.Level, &e.Release, why))
 		}
 	}
 	return nil
@@ -63,45 +63,45 @@ func (l *loader) checkSoftware(e *Event, path string, now config.Release, levels
 // checkLevels reads which features change.
 func (l *loader) checkLevels(e *Event, path string, release config.Release, levels config.FeatureLevels) *Error {
 	down := e.Operator == "downgrade"
-	if l.has(path + "/gap") {
-		return l.refuse(path+"/gap", "gap applies only to software; feature levels change at once")
+	if l.Has(path + "/gap") {
+		return l.Refuse(path+"/gap", "gap applies only to software; feature levels change at once")
 	}
-	if l.has(path+"/features") && l.has(path+"/release_version") {
-		return l.refuse(path+"/features", "features and release_version cannot be used together")
+	if l.Has(path+"/features") && l.Has(path+"/release_version") {
+		return l.Refuse(path+"/features", "features and release_version cannot be used together")
 	}
 	at := func(string) string { return path + "/release_version" }
 	if e.ReleaseVersion != "" {
 		var to config.Release
 		if err := to.Parse(e.ReleaseVersion); err != nil {
-			return l.refuse(path+"/release_version", "release_version "+err.Error())
+			return l.Refuse(path+"/release_version", "release_version "+err.Error())
 		}
 		e.Levels = levels.Towards(config.LevelsAt(to.Metadata()), down)
 		if len(e.Levels) == 0 {
-			return l.refuse(path+"/release_version", fmt.Sprintf("the cluster already has the levels of %s at that time", &to))
+			return l.Refuse(path+"/release_version", fmt.Sprintf("the cluster already has the levels of %s at that time", &to))
 		}
 	} else {
 		at = func(name string) string { return path + "/features//" + name }
 		for _, kv := range e.Features {
 			level, err := config.ParseFeatureLevel(kv)
 			if err != nil {
-				return l.refuse(at(kv.Name), err.Error())
+				return l.Refuse(at(kv.Name), err.Error())
 			}
 			if levels.Of(level.Name) == level.Level {
-				return l.refuse(at(kv.Name), fmt.Sprintf("%s is at level %d at that time", level.Name, level.Level))
+				return l.Refuse(at(kv.Name), fmt.Sprintf("%s is at level %d at that time", level.Name, level.Level))
 			}
 			e.Levels = append(e.Levels, level)
 		}
 		if len(e.Levels) == 0 {
-			return l.refuse(path+"/features", e.Operator+" changes nothing")
+			return l.Refuse(path+"/features", e.Operator+" changes nothing")
 		}
 	}
 	next := levels.With(e.Levels)
 	for _, level := range e.Levels {
 		if why := config.Supports(release.Features(), level); why != "" {
-			return l.refuse(at(level.Name), fmt.Sprintf("%s cannot be at level %d: the nodes run %s at that time, which %s", level.Name, level.Level, &release, why))
+			return l.Refuse(at(level.Name), fmt.Sprintf("%s cannot be at level %d: the nodes run %s at that time, which %s", level.Name, level.Level, &release, why))
 		}
 		if why := levels.Refuse(level, down, next); why != "" {
-			return l.refuse(at(level.Name), fmt.Sprintf("%s cannot be at %d: %s", level.Name, level.Level, why))
+			return l.Refuse(at(level.Name), fmt.Sprintf("%s cannot be at %d: %s", level.Name, level.Level, why))
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -41,14 +42,14 @@ var distributions = []choice{
 func (l *loader) checkChoice(choices []choice, key, word, path string) *Error {
 	chosen := choices[slices.IndexFunc(choices, func(c choice) bool { return c.word == word })]
 	for _, needed := range chosen.must {
-		if !l.has(path + "/" + needed) {
-			return l.refuse(path+"/"+key, fmt.Sprintf("%s needs the key %q", word, needed))
+		if !l.Has(path + "/" + needed) {
+			return l.Refuse(path+"/"+key, fmt.Sprintf("%s needs the key %q", word, needed))
 		}
 	}
 	for _, c := range choices {
 		for _, other := range slices.Concat(c.must, c.may) {
-			if l.has(path+"/"+other) && !slices.Contains(chosen.must, other) && !slices.Contains(chosen.may, other) {
-				return l.refuse(path+"/"+other, fmt.Sprintf("%s has no meaning for the %s %s", other, key, word))
+			if l.Has(path+"/"+other) && !slices.Contains(chosen.must, other) && !slices.Contains(chosen.may, other) {
+				return l.Refuse(path+"/"+other, fmt.Sprintf("%s has no meaning for the %s %s", other, key, word))
 			}
 		}
 	}
@@ -56,22 +57,22 @@ func (l *loader) checkChoice(choices []choice, key, word, path string) *Error {
 }
 
 func (l *loader) checkProducers(s *Scenario) {
-	if len(s.Workload.Producers) == 0 && l.has("workload/producers") && !l.failed("workload") {
-		l.report("workload/producers", l.refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing"))
+	if len(s.Workload.Producers) == 0 && l.Has("workload/producers") && !l.Failed("workload") {
+		l.Report("workload/producers", l.Refuse("workload/producers", "producers must have at least one entry: a run without load proves nothing"))
 	}
 	clients := int64(0)
-	for i := 0; i < len(s.Workload.Producers) && !l.tooManyErrors(); i++ {
+	for i := 0; i < len(s.Workload.Producers) && !l.TooManyErrors(); i++ {
 		p, path := &s.Workload.Producers[i], fmt.Sprintf("workload/producers[%d]", i)
 		if !l.checkClients(s, clientEntry{p.Name, p.Zone, p.Count}, path, &clients) {
 			continue
 		}
 		var err *Error
-		l.step(path+"/topic", func() *Error { return l.checkProducerTopics(s, p, path) }, path+"/?")
-		l.step(path+"/executor", func() *Error { return l.checkLoad(s, p, path) }, below(path, loadKeys)...)
-		l.step(path+"/keys", func() *Error { return l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys") })
+		l.Step(path+"/topic", func() *Error { return l.checkProducerTopics(s, p, path) }, path+"/?")
+		l.Step(path+"/executor", func() *Error { return l.checkLoad(s, p, path) }, below(path, loadKeys)...)
+		l.Step(path+"/keys", func() *Error { return l.checkChoice(distributions, "distribution", p.Keys.Distribution, path+"/keys") })
 		p.Settings, err = parseProperties(l, path+"/config", p.Config, clientconfig.ParseProducer)
-		l.report(path+"/config", err)
-		l.step(path, func() *Error { return l.checkEachTopic(s, p, path) }, "cluster")
+		l.Report(path+"/config", err)
+		l.Step(path, func() *Error { return l.checkEachTopic(s, p, path) }, "cluster")
 	}
 }
 
@@ -94,20 +95,20 @@ type clientEntry struct {
 // checkClients checks an entry's name and placement, and adds its clients to total. It reports
 // whether the entry is a mapping, which can be checked further.
 func (l *loader) checkClients(s *Scenario, entry clientEntry, path string, total *int64) bool {
-	if l.at(path).kind != nodeMapping {
+	if l.At(path).Kind != yamltree.Mapping {
 		return false
 	}
-	l.step(path+"/name", func() *Error {
+	l.Step(path+"/name", func() *Error {
 		if l.clients[entry.name] {
-			return l.refuse(path+"/name", "another entry of producers or consumers has this name")
+			return l.Refuse(path+"/name", "another entry of producers or consumers has this name")
 		}
 		l.clients[entry.name] = true
 		return l.checkName(path+"/name", "a client", entry.name)
 	})
-	l.step(path+"/zone", func() *Error { return l.placed(s, path, entry.zone) })
+	l.Step(path+"/zone", func() *Error { return l.placed(s, path, entry.zone) })
 	before := *total
 	if *total += entry.count; *total > clientsMax && before <= clientsMax {
-		l.report(path, l.refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax)))
+		l.Report(path, l.Refuse(path+"/count", fmt.Sprintf("more than %d clients", clientsMax)))
 	}
 	return true
 }
@@ -124,7 +125,7 @@ func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path strin
 		return err
 	}
 	if largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes); int64(p.MessageSize)+framingBytesMin > largest {
-		return l.refuse(path+"/message_size", fmt.Sprintf("a record of %d bytes is too large: max.message.bytes and max.request.size allow %d, and a batch adds at least %d",
+		return l.Refuse(path+"/message_size", fmt.Sprintf("a record of %d bytes is too large: max.message.bytes and max.request.size allow %d, and a batch adds at least %d",
 			p.MessageSize, largest, framingBytesMin))
 	}
 	return l.checkProducerLimits(p, path)
@@ -138,12 +139,12 @@ func (l *loader) checkProducerLimits(p *Producer, path string) *Error {
 		bytes int64
 	}{{"max.request.size", s.MaxRequestSizeBytes}, {"buffer.memory", s.BufferMemoryBytes}} {
 		if size > limit.bytes {
-			return l.refuse(path+"/message_size", fmt.Sprintf("every send would fail with RecordTooLargeException: the producer reserves %d bytes for a record "+
+			return l.Refuse(path+"/message_size", fmt.Sprintf("every send would fail with RecordTooLargeException: the producer reserves %d bytes for a record "+
 				"of this size, and %s is %d; raise it or send smaller records", size, limit.name, limit.bytes))
 		}
 	}
 	if s.BatchSizeBytes > s.BufferMemoryBytes {
-		return l.refuse(path+"/config", fmt.Sprintf("every send would fail: the producer cannot allocate a batch.size of %d bytes from a buffer.memory of %d; "+
+		return l.Refuse(path+"/config", fmt.Sprintf("every send would fail: the producer cannot allocate a batch.size of %d bytes from a buffer.memory of %d; "+
 			"raise buffer.memory or lower batch.size", s.BatchSizeBytes, s.BufferMemoryBytes))
 	}
 	return nil
@@ -171,16 +172,16 @@ const compactedKeysMax = 1_000_000
 func (l *loader) checkRecordKeys(p *Producer, topic *Topic, path string) *Error {
 	keyless := p.Keys.Distribution == "none"
 	place := path + "/keys/distribution"
-	if !l.has(place) {
+	if !l.Has(place) {
 		place = path + "/topic"
 	}
 	switch {
 	case keyless && topic.Compacted():
-		return l.refuse(place, fmt.Sprintf("the topic %s is compacted and rejects records without a key; add keys: uniform", topic.Name))
+		return l.Refuse(place, fmt.Sprintf("the topic %s is compacted and rejects records without a key; add keys: uniform", topic.Name))
 	case keyless && p.Tombstones > 0:
-		return l.refuse(path+"/tombstones", "tombstones need keys; add keys: uniform")
+		return l.Refuse(path+"/tombstones", "tombstones need keys; add keys: uniform")
 	case topic.Compacted() && p.Keys.Cardinality > compactedKeysMax:
-		return l.refuse(path+"/keys/cardinality", fmt.Sprintf("a compacted topic can be checked with at most %d keys", compactedKeysMax))
+		return l.Refuse(path+"/keys/cardinality", fmt.Sprintf("a compacted topic can be checked with at most %d keys", compactedKeysMax))
 	}
 	return nil
 }
@@ -190,10 +191,10 @@ func (l *loader) checkTransactionState(s *Scenario, place string) *Error {
 	b, brokers := &s.Cluster.Brokers.Settings, s.Cluster.brokerCount()
 	switch {
 	case b.TransactionStateReplicationFactor > brokers:
-		return l.refuse(place, fmt.Sprintf("__transaction_state needs %d replicas, which is more than there are brokers; set transaction.state.log.replication.factor: %d in cluster.brokers.config",
+		return l.Refuse(place, fmt.Sprintf("__transaction_state needs %d replicas, which is more than there are brokers; set transaction.state.log.replication.factor: %d in cluster.brokers.config",
 			b.TransactionStateReplicationFactor, brokers))
 	case b.TransactionStateMinISR > b.TransactionStateReplicationFactor:
-		return l.refuse(place, fmt.Sprintf("__transaction_state has %d replicas and needs %d in sync; lower transaction.state.log.min.isr in cluster.brokers.config",
+		return l.Refuse(place, fmt.Sprintf("__transaction_state has %d replicas and needs %d in sync; lower transaction.state.log.min.isr in cluster.brokers.config",
 			b.TransactionStateReplicationFactor, b.TransactionStateMinISR))
 	}
 	return nil
@@ -204,13 +205,13 @@ func (l *loader) checkTransaction(s *Scenario, p *Producer, path string) *Error 
 	place, name := path+"/transaction", path+"/config//transactional.id"
 	switch on := p.Transaction.Every > 0; {
 	case !on && p.Settings.TransactionalID != "":
-		return l.refuse(name, "a transactional.id needs transactions; add transaction: { every: 100ms }")
+		return l.Refuse(name, "a transactional.id needs transactions; add transaction: { every: 100ms }")
 	case !on:
 		return nil
 	case p.Settings.TransactionalID != "" && p.Count > 1:
-		return l.refuse(name, "producers that share a transactional.id fence each other; remove it, and each uses its own name")
+		return l.Refuse(name, "producers that share a transactional.id fence each other; remove it, and each uses its own name")
 	case !p.Settings.EnableIdempotence:
-		return l.refuse(place, "transactions need enable.idempotence, which needs acks=all, at most 5 requests in flight and retries")
+		return l.Refuse(place, "transactions need enable.idempotence, which needs acks=all, at most 5 requests in flight and retries")
 	}
 	return l.checkTransactionState(s, place)
 }
@@ -242,13 +243,14 @@ var impliedExecutors = [][2]string{
 
 // convertByteRate turns a rate that was written in bytes into records of the producer's size.
 func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
-	bytes, inBytes := l.byteRates[path]
-	if !inBytes {
+	text := l.At(path).Text
+	if !l.Has(path) || !quantity.IsByteRate(text) {
 		return nil
 	}
+	bytes, _ := parseByteRate(text) // the decoder has accepted it
 	records, problem := quantity.RateOf(big.NewRat(bytes, int64(p.MessageSize)), time.Second)
 	if problem != nil {
-		return l.refuse(path, problem.Message)
+		return l.Refuse(path, problem.Message)
 	}
 	*rate = Rate(records)
 	return nil
@@ -256,29 +258,29 @@ func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
 
 func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
 	for _, implied := range impliedExecutors {
-		if p.Executor == "" && l.has(path+"/"+implied[0]) {
+		if p.Executor == "" && l.Has(path+"/"+implied[0]) {
 			p.Executor = implied[1]
 		}
 	}
 	if p.Executor == "" {
-		return l.refuse(path, "a producer needs a load: give it a rate, such as rate: 1000/s, or an executor")
+		return l.Refuse(path, "a producer needs a load: give it a rate, such as rate: 1000/s, or an executor")
 	}
 	if err := l.checkChoice(executors, "executor", p.Executor, path); err != nil {
 		return err
 	}
 	if given := l.given(path, "message_size", "keys", "tombstones", "batch_records"); p.Executor == ExecutorReplay && len(given) > 0 {
-		return l.refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
+		return l.Refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
 	}
-	l.report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
+	l.Report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
 	for i := range p.Stages {
-		l.report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
+		l.Report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
 	}
-	if l.has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
-		return l.refuse(path+"/rate", "the rate must be above zero")
+	if l.Has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
+		return l.Refuse(path+"/rate", "the rate must be above zero")
 	}
 	loud := func(stage Stage) bool { return stage.Target.Count > 0 }
 	if p.Executor == "ramping-arrival-rate" && p.Rate.Count == 0 && !slices.ContainsFunc(p.Stages, loud) {
-		return l.refuse(path+"/stages", "the rate or the target of a stage must be above zero")
+		return l.Refuse(path+"/stages", "the rate or the target of a stage must be above zero")
 	}
 	ramp := time.Duration(0)
 	for i, stage := range p.Stages {
@@ -288,33 +290,33 @@ func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
 		}
 	}
 	if p.StartAt >= s.Duration {
-		return l.refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
+		return l.Refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
 	}
 	return l.within(path+"/for", p.StartAt+p.For, s.Duration, "the end of the load")
 }
 
 func (l *loader) checkConsumers(s *Scenario) {
 	clients := int64(0)
-	for i := 0; i < len(s.Workload.Consumers) && !l.tooManyErrors(); i++ {
+	for i := 0; i < len(s.Workload.Consumers) && !l.TooManyErrors(); i++ {
 		c, path := &s.Workload.Consumers[i], fmt.Sprintf("workload/consumers[%d]", i)
 		if !l.checkClients(s, clientEntry{c.Name, c.Zone, c.Count}, path, &clients) {
 			continue
 		}
-		l.step(path+"/topic", func() *Error { return l.knownTopics(s, c.Topics, path+"/topic") })
-		l.step(path+"/start_at", func() *Error { return l.checkTimes(s, c, path) }, below(path, []string{"stop_at", "pauses", "stalls"})...)
-		l.report(path+"/config", l.checkConsumerConfig(s, c, path))
-		l.step(path, func() *Error { return l.checkShare(s, c, path) }, "cluster", "groups")
-		l.step(path, func() *Error { return l.checkCopy(s, c, path) }, "cluster")
+		l.Step(path+"/topic", func() *Error { return l.knownTopics(s, c.Topics, path+"/topic") })
+		l.Step(path+"/start_at", func() *Error { return l.checkTimes(s, c, path) }, below(path, []string{"stop_at", "pauses", "stalls"})...)
+		l.Report(path+"/config", l.checkConsumerConfig(s, c, path))
+		l.Step(path, func() *Error { return l.checkShare(s, c, path) }, "cluster", "groups")
+		l.Step(path, func() *Error { return l.checkCopy(s, c, path) }, "cluster")
 	}
 }
 
 func (l *loader) knownTopics(s *Scenario, names []string, path string) *Error {
 	if len(names) == 0 {
-		return l.refuse(path, "topic must name at least one topic")
+		return l.Refuse(path, "topic must name at least one topic")
 	}
-	for i := 0; i < len(names) && !l.tooManyErrors(); i++ {
+	for i := 0; i < len(names) && !l.TooManyErrors(); i++ {
 		_, err := l.topic(s, names[i], fmt.Sprintf("%s[%d]", path, i))
-		l.report(path, err)
+		l.Report(path, err)
 	}
 	return nil
 }
@@ -332,23 +334,23 @@ func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Err
 	if err != nil {
 		return err
 	}
-	if c.Group = cmp.Or(c.Group, settings.GroupID); c.Group == "" && !l.failed(path+"/group", path+"/?") {
-		return l.refuse(path, `a consumer needs the key "group", or group.id in its config`)
+	if c.Group = cmp.Or(c.Group, settings.GroupID); c.Group == "" && !l.Failed(path+"/group", path+"/?") {
+		return l.Refuse(path, `a consumer needs the key "group", or group.id in its config`)
 	}
-	if c.Group == "" || l.failed("cluster") {
-		return errSkipped
+	if c.Group == "" || l.Failed("cluster") {
+		return yamltree.Skipped
 	}
 	if settings.GroupID != "" && settings.GroupID != c.Group {
-		return l.refuse(path+"/config//group.id=", "group.id contradicts the key group", c.Group)
+		return l.Refuse(path+"/config//group.id=", "group.id contradicts the key group", c.Group)
 	}
 	if settings.GroupInstanceID != "" && c.Count > 1 {
-		return l.refuse(path+"/config//group.instance.id=", "several members cannot share one group.instance.id; use instance_ids: true")
+		return l.Refuse(path+"/config//group.instance.id=", "several members cannot share one group.instance.id; use instance_ids: true")
 	}
-	if place := path + "/config//group.instance.id"; c.InstanceIDs && l.has(place) {
-		return l.refuse(place, "instance_ids gives each member a group.instance.id of its own")
+	if place := path + "/config//group.instance.id"; c.InstanceIDs && l.Has(place) {
+		return l.Refuse(place, "instance_ids gives each member a group.instance.id of its own")
 	}
-	if place := path + "/config//client.rack"; c.Racks && l.has(place) {
-		return l.refuse(place, "racks gives each member its zone as client.rack")
+	if place := path + "/config//client.rack"; c.Racks && l.Has(place) {
+		return l.Refuse(place, "racks gives each member its zone as client.rack")
 	}
 	settings.GroupID = c.Group
 	b := &s.Cluster.Brokers.Settings
@@ -358,24 +360,24 @@ func (l *loader) checkConsumerConfig(s *Scenario, c *Consumer, path string) *Err
 		settings.SessionTimeoutMillis = b.ConsumerGroups.SessionTimeoutMillis
 		settings.HeartbeatIntervalMillis = b.ConsumerGroups.HeartbeatIntervalMillis
 		if known := b.ConsumerGroups.Assignors; settings.RemoteAssignor != "" && !slices.Contains(known, settings.RemoteAssignor) {
-			return l.refuse(path+"/config//group.remote.assignor=", "the brokers' group.consumer.assignors are "+strings.Join(known, ", "),
+			return l.Refuse(path+"/config//group.remote.assignor=", "the brokers' group.consumer.assignors are "+strings.Join(known, ", "),
 				nearest(settings.RemoteAssignor, known))
 		}
 	} else if t := settings.SessionTimeoutMillis; t < b.GroupMinSessionTimeoutMillis || t > b.GroupMaxSessionTimeoutMillis {
 		place := path + "/config//session.timeout.ms="
-		if !l.has(place) {
+		if !l.Has(place) {
 			place = path + "/group"
 		}
-		return l.refuse(place, fmt.Sprintf("the brokers allow session.timeout.ms from %d to %d", b.GroupMinSessionTimeoutMillis, b.GroupMaxSessionTimeoutMillis))
+		return l.Refuse(place, fmt.Sprintf("the brokers allow session.timeout.ms from %d to %d", b.GroupMinSessionTimeoutMillis, b.GroupMaxSessionTimeoutMillis))
 	}
 	brokers := s.Cluster.brokerCount()
 	if b.OffsetsTopicReplicationFactor > brokers {
-		n := l.at(path + "/group")
-		return l.failAt(n, fmt.Sprintf("__consumer_offsets needs %d replicas, which is more than there are brokers; set offsets.topic.replication.factor: %d in cluster.brokers.config",
+		n := l.At(path + "/group")
+		return l.FailAt(n, fmt.Sprintf("__consumer_offsets needs %d replicas, which is more than there are brokers; set offsets.topic.replication.factor: %d in cluster.brokers.config",
 			b.OffsetsTopicReplicationFactor, brokers))
 	}
 	if r := b.ShareCoordinator.TopicReplicationFactor; c.Share && r > brokers {
-		return l.refuse(path+"/share", fmt.Sprintf("a share group needs __share_group_state with share.coordinator.state.topic.replication.factor %d, but there are %d brokers", r, brokers))
+		return l.Refuse(path+"/share", fmt.Sprintf("a share group needs __share_group_state with share.coordinator.state.topic.replication.factor %d, but there are %d brokers", r, brokers))
 	}
 	c.Settings = settings
 	return nil
@@ -400,13 +402,13 @@ func (l *loader) checkCopy(s *Scenario, c *Consumer, path string) *Error {
 	most := s.Cluster.Brokers.Settings.TransactionMaxTimeoutMillis
 	switch {
 	case len(c.copyProperties()) > 0 && producer.TransactionTimeoutMillis > most:
-		return l.refuse(path+"/config//transaction.timeout.ms=", fmt.Sprintf("the brokers' transaction.max.timeout.ms is %d", most))
+		return l.Refuse(path+"/config//transaction.timeout.ms=", fmt.Sprintf("the brokers' transaction.max.timeout.ms is %d", most))
 	case s.comesBack(c, c.CopyTo, len(s.Workload.Consumers)):
-		return l.refuse(place, "the copies would return to a topic that this group reads, in an endless loop")
+		return l.Refuse(place, "the copies would return to a topic that this group reads, in an endless loop")
 	case c.Settings.EnableAutoCommit:
-		return l.refuse(place, "the transactions commit the offsets: copy_to needs enable.auto.commit: false")
+		return l.Refuse(place, "the transactions commit the offsets: copy_to needs enable.auto.commit: false")
 	case c.Settings.AutoOffsetReset != clientconfig.ResetEarliest:
-		return l.refuse(place, "copy_to needs auto.offset.reset: earliest, or skipped records are never copied")
+		return l.Refuse(place, "copy_to needs auto.offset.reset: earliest, or skipped records are never copied")
 	}
 	return nil
 }
@@ -448,16 +450,16 @@ func (c *Consumer) copyProperties() (given []KV) {
 
 func (l *loader) checkTimes(s *Scenario, c *Consumer, path string) *Error {
 	if c.StartAt >= s.Duration {
-		return l.refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
+		return l.Refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
 	}
 	if c.StopAt != 0 && c.StopAt <= c.StartAt {
-		return l.refuse(path+"/stop_at", "stop_at must be after start_at")
+		return l.Refuse(path+"/stop_at", "stop_at must be after start_at")
 	}
 	if err := l.within(path+"/stop_at", c.StopAt, s.Duration, "stop_at"); err != nil {
 		return err
 	}
 	if len(c.Pauses) > pausesMax {
-		return l.refuse(path+"/pauses", fmt.Sprintf("more than %d pauses", pausesMax))
+		return l.Refuse(path+"/pauses", fmt.Sprintf("more than %d pauses", pausesMax))
 	}
 	if err := l.checkWindows(s, c, c.Pauses, path, "pause"); err != nil {
 		return err
@@ -474,7 +476,7 @@ func (l *loader) checkWindows(s *Scenario, c *Consumer, windows []Window, path, 
 	for i, w := range windows {
 		place := fmt.Sprintf("%s/%ss[%d]", path, what, i)
 		if w.At < end {
-			return l.refuse(place+"/at", what+"s must be in order, must not overlap and must begin after start_at")
+			return l.Refuse(place+"/at", what+"s must be in order, must not overlap and must begin after start_at")
 		}
 		end = w.At + w.For
 		limit := s.Duration

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // forEver is how long an event lasts that somebody is to end; no scenario takes longer.
@@ -14,33 +16,33 @@ const forEver = 720 * time.Hour
 // error is an *Error.
 func (s *Scenario) EventNow(text []byte) (*Event, error) {
 	l := newLoader("event")
-	n, err := l.parse(text)
+	n, err := l.Parse(text)
 	if err != nil {
 		return nil, err
 	}
-	n = l.canonical(n, reflect.TypeFor[Event]())
+	n = l.Canonical(n, &schema, reflect.TypeFor[Event]())
 	given := func(key string) int {
-		return slices.IndexFunc(n.keys, func(k *node) bool { return k.text == key })
+		return slices.IndexFunc(n.Keys, func(k *yamltree.Node) bool { return k.Text == key })
 	}
 	if at := given("at"); at >= 0 {
-		return nil, l.failAt(n.keys[at], "this event happens at once; remove the key at")
+		return nil, l.FailAt(n.Keys[at], "this event happens at once; remove the key at")
 	}
 	now := *s
 	now.Duration, now.Timeline, now.Cluster.Brokers.Added = forEver, make([]Event, 1), nil
-	if n.kind == nodeMapping {
-		n.add("at", scalar("0s"))
+	if n.Kind == yamltree.Mapping {
+		n.Add("at", yamltree.Text("0s"))
 		lasts := given("for") < 0 && given("restart_after") < 0
-		for i := range n.keys {
-			if v, known := findVerb(n.values[i].text); known && v.lasts != never && lasts && !slices.ContainsFunc(v.once, func(key string) bool { return given(key) >= 0 }) {
-				n.add("for", scalar(forEver.String()))
+		for i := range n.Keys {
+			if v, known := findVerb(n.Values[i].Text); known && v.lasts != never && lasts && !slices.ContainsFunc(v.once, func(key string) bool { return given(key) >= 0 }) {
+				n.Add("for", yamltree.Text(forEver.String()))
 				break
 			}
 		}
 	}
-	l.report("timeline[0]", l.decodeStruct(n, "timeline[0]", "the event", reflect.ValueOf(&now.Timeline[0]).Elem()))
-	l.places["timeline[0]"] = n
-	l.report("timeline", l.checkTimeline(&now))
-	if err := l.allErrors(); err != nil {
+	l.Decode(n, "timeline[0]", "the event", &now.Timeline[0])
+	l.SetPlace("timeline[0]", n)
+	l.Report("timeline", l.checkTimeline(&now))
+	if err := l.Errors(); err != nil {
 		return nil, err
 	}
 	return &now.Timeline[0], nil

@@ -214,7 +214,11 @@ func parseAssertion(m metric, series, text string) (Assertion, string, string) {
 	case UnitShare:
 		a.Limit, problem = quantity.Percent(rest)
 	case UnitBytes:
-		a.Limit, problem = parseBytes(rest, field{perSecond: strings.HasSuffix(m.name, "_throughput")})
+		parse := quantity.Size
+		if strings.HasSuffix(m.name, "_throughput") {
+			parse = parseByteRate
+		}
+		a.Limit, problem = parse(rest)
 	case UnitCount:
 		a.Limit, problem = parseCount(rest, "the limit of "+m.name)
 	}

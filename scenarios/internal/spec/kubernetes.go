@@ -35,7 +35,7 @@ func (l *loader) readAdvertisedListeners(b *Brokers) (others []KV, problem *Erro
 		_, endpoint, _ := strings.Cut(strings.TrimSpace(listener), "://")
 		colon := strings.LastIndexByte(endpoint, ':')
 		if colon < 0 {
-			return nil, l.refuse("cluster/brokers/config//"+advertisedListeners,
+			return nil, l.Refuse("cluster/brokers/config//"+advertisedListeners,
 				"write each listener as NAME://HOST:PORT; the host POD_IP stands for the broker's own IP address")
 		}
 		host := strings.Trim(endpoint[:colon], "[]")
@@ -48,7 +48,7 @@ func (l *loader) readAdvertisedListeners(b *Brokers) (others []KV, problem *Erro
 // checkDownFor keeps the first node's return inside the scenario.
 func (l *loader) checkDownFor(s *Scenario, e *Event, path string) *Error {
 	if back := e.At + e.DownFor; back > s.Duration {
-		return l.refuse(path+"/down_for", fmt.Sprintf("the node would return at %s, after the end of the scenario at %s", back, s.Duration))
+		return l.Refuse(path+"/down_for", fmt.Sprintf("the node would return at %s, after the end of the scenario at %s", back, s.Duration))
 	}
 	return nil
 }

@@ -1,31 +1,11 @@
 package spec
 
 import (
-	"fmt"
 	"strconv"
-	"strings"
-
-	"github.com/goccy/go-yaml/token"
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/traffic"
-)
-
-// Limits of a scenario file. They admit 10,000 topics with the placement of 100,000 replicas.
-// They are checked before the YAML library parses the file, because its cost grows with the
-// square of the nesting, of the keys in one mapping, and of the entries without a value.
-const (
-	fileBytesMax   = 4 << 20
-	lineBytesMax   = 4096
-	punctuationMax = 600_000
-	depthMax       = 24
-	keysMax        = 10_000
-	emptyValuesMax = 5_000
-	anchorsMax     = 10_000
-	// expandedMax bounds the values that aliases, defaults and ranges add to those of the file.
-	expandedMax = 1_000_000
-	// pathBytesMax bounds the paths, such as $.topics.orders.config, that the library builds for every value.
-	pathBytesMax = 128 << 20
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // limitsText states the limits for the reference.
@@ -35,10 +15,10 @@ func limitsText() string {
 		what string
 		most int64
 	}{
-		{"MiB in a file", fileBytesMax >> 20}, {"bytes in a line", lineBytesMax}, {"punctuation marks in a file", punctuationMax},
-		{"levels of nesting", depthMax}, {"keys in a mapping, topics, and names in a range", keysMax}, {"entries without a value", emptyValuesMax},
-		{"MiB in the paths of all values (topics.orders.config and so on)", pathBytesMax >> 20},
-		{"anchors", anchorsMax}, {"values that aliases, defaults and ranges add", expandedMax}, {"errors reported at once", errorsMax},
+		{"MiB in a file", yamltree.FileBytesMax >> 20}, {"bytes in a line", yamltree.LineBytesMax}, {"punctuation marks in a file", yamltree.PunctuationMax},
+		{"levels of nesting", yamltree.DepthMax}, {"keys in a mapping, topics, and names in a range", yamltree.KeysMax}, {"entries without a value", yamltree.EmptyValuesMax},
+		{"MiB in the paths of all values (topics.orders.config and so on)", yamltree.PathBytesMax >> 20},
+		{"anchors", yamltree.AnchorsMax}, {"values that aliases, defaults and ranges add", yamltree.ExpandedMax}, {"errors reported at once", yamltree.ErrorsMax},
 		{"characters in the name of a scenario, zone or client", 64}, {"brokers", brokersMax}, {"controllers in `count` or `nodes`", 9},
 		{"replicas of all topics", replicasMax}, {"producers; as many consumers", clientsMax}, {"events in the timeline", eventsMax},
 		{"pauses of a consumer", pausesMax}, {"measured delays of a link", delaysMax}, {"the number in a rate", quantity.RateCountMax},
@@ -53,149 +33,4 @@ func limitsText() string {
 		text += "| " + row.what + " | " + digits + " |\n"
 	}
 	return text
-}
-
-// checkLines bounds the number of tokens before they are made: there are at most two for each mark.
-func (s *source) checkLines() *Error {
-	marks := 0
-	for i, line := range s.lines {
-		if len(line) > lineBytesMax {
-			return s.failAt(place(i+1, 1), fmt.Sprintf("the line is too long: %d bytes, at most %d", len(line), lineBytesMax))
-		}
-		for at := range len(line) {
-			dash := line[at] == '-' && (at+1 == len(line) || line[at+1] == ' ' || line[at+1] == '\t')
-			if dash || strings.IndexByte(`,:[]{}?#&*!|>"'%`, line[at]) >= 0 {
-				marks++
-			}
-		}
-		if marks > punctuationMax {
-			return s.failAt(place(i+1, 1), fmt.Sprintf("the file is too large: more than %d punctuation marks", punctuationMax))
-		}
-	}
-	return nil
-}
-
-// level is a list or mapping that is open at a token, or the key of an entry between brackets.
-type level struct {
-	opener token.Type
-	column int
-	// inBrackets is set within [] and {}.
-	inBrackets       bool
-	depth, pathBytes int
-	keys             int
-}
-
-// nesting follows the structure of a file closely enough to bound the cost of parsing it.
-type nesting []level
-
-func isBracket(t token.Type) bool { return t == token.SequenceStartType || t == token.MappingStartType }
-
-func (n nesting) top() level { return n[len(n)-1] }
-
-func (n *nesting) pop() { *n = (*n)[:len(*n)-1] }
-
-func (n *nesting) popToBracket() {
-	for n.top().inBrackets && !isBracket(n.top().opener) {
-		n.pop()
-	}
-}
-
-// open begins a bracket, a list item or a key, and closes the blocks that its column ends.
-func (n *nesting) open(opener token.Type, column, keyBytes int) {
-	bracket := isBracket(opener)
-	keys := 0
-	for !bracket && !isBracket(n.top().opener) && len(*n) > 1 && n.top().column >= column {
-		closed := n.top()
-		if closed.column == column && closed.opener == token.MappingValueType {
-			if opener == token.SequenceEntryType { // a list need not be indented below its key
-				break
-			}
-			keys = closed.keys
-		}
-		n.pop()
-	}
-	parent := n.top()
-	next := level{opener, column, bracket || parent.inBrackets, parent.depth + 1, parent.pathBytes + keyBytes + len("[10000]"), keys + 1}
-	if parent.opener == token.MappingStartType && opener == token.MappingValueType {
-		next.depth-- // the bracket has counted this mapping
-	}
-	*n = append(*n, next)
-}
-
-// checkTokens refuses a file that would be costly to parse.
-func (s *source) checkTokens(tokens token.Tokens) *Error {
-	open := nesting{{}}
-	pathBytes, emptyValues, anchors := 0, 0, 0
-	previous := &token.Token{Position: &token.Position{}}
-	for _, t := range tokens {
-		at, before := t.Position, len(open)
-		switch t.Type {
-		case token.CommentType:
-			continue
-		case token.TagType:
-			return s.fail(place(at.Line, at.Column), noTags, t.Value)
-		case token.AnchorType:
-			if before := beforeComments(previous.Prev); before != nil && before.Type == token.AnchorType || previous.Type == token.AnchorType {
-				return s.fail(place(at.Line, at.Column), "a value can have only one anchor", "")
-			}
-			anchors++
-		case token.SequenceStartType, token.MappingStartType, token.SequenceEntryType, token.MappingKeyType:
-			open.open(t.Type, at.Column, 0)
-		case token.MappingValueType:
-			at = previous.Position
-			open.open(t.Type, at.Column, len(previous.Value))
-		case token.CollectEntryType:
-			open.popToBracket()
-		case token.SequenceEndType, token.MappingEndType:
-			if open.popToBracket(); open.top().inBrackets {
-				open.pop()
-			}
-		}
-		if endsEmptyValue(previous, t, open.top(), len(open) <= before) {
-			emptyValues++
-		}
-		pathBytes += open.top().pathBytes
-		problem := ""
-		switch {
-		case open.top().depth > depthMax+1: // the document itself is the first level
-			problem = fmt.Sprintf("nested more than %d deep", depthMax)
-		case open.top().keys > keysMax:
-			problem = fmt.Sprintf("more than %d keys in one mapping", keysMax)
-		case emptyValues > emptyValuesMax:
-			problem = fmt.Sprintf("more than %d entries without a value", emptyValuesMax)
-		case anchors > anchorsMax:
-			problem = fmt.Sprintf("more than %d anchors", anchorsMax)
-		case pathBytes > pathBytesMax:
-			problem = "too many values below such long keys; shorten the keys"
-		}
-		if problem != "" {
-			return s.failAt(place(at.Line, at.Column), problem)
-		}
-		previous = t
-	}
-	return nil
-}
-
-// endsEmptyValue reports whether a token shows that the entry before it has no value.
-func endsEmptyValue(previous, t *token.Token, now level, sibling bool) bool {
-	opened := func(t *token.Token) bool {
-		return t != nil && (t.Type == token.MappingValueType || t.Type == token.SequenceEntryType || t.Type == token.MappingKeyType)
-	}
-	switch t.Type {
-	case token.MappingValueType:
-		return sibling && opened(beforeComments(previous.Prev))
-	case token.SequenceEntryType, token.MappingKeyType:
-		return sibling && opened(previous)
-	case token.CollectEntryType, token.MappingEndType, token.SequenceEndType:
-		bareKey := now.opener == token.MappingStartType && previous.Indicator != token.FlowCollectionIndicator && !opened(beforeComments(previous.Prev))
-		return opened(previous) || t.Type == token.CollectEntryType && bareKey
-	}
-	return false
-}
-
-func beforeComments(t *token.Token) *token.Token {
-	for t != nil && t.Type == token.CommentType {
-		t = t.Prev
-	}
-	return t
 }

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // Goal: every way to make the YAML library slow or large is refused by its own limit, before
@@ -25,7 +27,7 @@ func TestLimits(t *testing.T) {
 		"an alias of itself":       {"a: &a [*a]", "unknown anchor"},
 		"anchored brackets":        {"a: " + strings.Repeat("&a [\n", 9000), "nested more than 24 deep"},
 		"anchored keys":            {"a: " + strings.Repeat("&a b: ", 600), "nested more than 24 deep"},
-		"many anchors":             {strings.Repeat("- &a b\n", anchorsMax+1), "more than 10000 anchors"},
+		"many anchors":             {strings.Repeat("- &a b\n", yamltree.AnchorsMax+1), "more than 10000 anchors"},
 		"ranges of ranges":         {"topics:\n  t{1..9999}{1..9999}: {}", "at most 10000 names"},
 		"large entries in a range": {"topics:\n  t{1..9999}: [" + strings.Repeat("a,", 1000) + "a]", "expand to more than 1000000 values"},
 		"brackets":                 {"a: " + strings.Repeat("[\n", 30_000), "nested more than 24 deep"},
@@ -34,7 +36,7 @@ func TestLimits(t *testing.T) {
 		"keys in keys":             {"a: {" + strings.Repeat("b: {\n", 10_000), "nested more than 24 deep"},
 		"questions":                {strings.Repeat("? ", 2000), "nested more than 24 deep"},
 		"anchors":                  {strings.Repeat("&a\n", 20_000), "only one anchor"},
-		"keys":                     {"a:\n" + strings.Repeat("  b:\n  - 1\n", keysMax+1), "more than 10000 keys in one mapping"},
+		"keys":                     {"a:\n" + strings.Repeat("  b:\n  - 1\n", yamltree.KeysMax+1), "more than 10000 keys in one mapping"},
 		"empty items":              {strings.Repeat("-\n", 20_000), "entries without a value"},
 		"empty keys":               {strings.Repeat("a: # none\n", 9000), "entries without a value"},
 		"bare keys":                {"{" + strings.Repeat("a,\n", 20_000), "entries without a value"},
@@ -75,7 +77,7 @@ func TestLoadsManyTopics(t *testing.T) {
 }
 
 func BenchmarkLoadManyTopics(b *testing.B) {
-	text := manyTopics(keysMax)
+	text := manyTopics(yamltree.KeysMax)
 	for b.Loop() {
 		if _, err := Load(text, "many.yaml"); err != nil {
 			b.Fatal(err)

@@ -1,55 +1,71 @@
 package spec
 
 import (
-	"reflect"
 	"slices"
-	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
-// loader turns a tree into a Scenario and remembers where everything stood.
+// The types of package yamltree that are part of the released API.
+type (
+	Error        = yamltree.Error
+	Setting      = yamltree.Setting
+	SettingError = yamltree.SettingError
+)
+
+// loader decodes a file, and checks the result.
 type loader struct {
-	source
-	// places maps a path such as "timeline[0]/for" to its value. It is only
-	// looked up, for the position of an error and to know what was given.
-	places map[string]*node
-	// failures holds each path that has an error, and all of its ancestors.
-	failures map[string]bool
-	// byteRates holds the rates that were written in bytes a second, by path.
-	byteRates map[string]int64
-	topics    map[string]int // the index of each topic
-	clients   map[string]bool
-	pasted    pastedProperties
-	notes     []string
+	*yamltree.Decoder
+	topics  map[string]int // the index of each topic
+	clients map[string]bool
 }
 
 func newLoader(name string) *loader {
-	return &loader{
-		source: source{file: name}, places: map[string]*node{}, failures: map[string]bool{}, byteRates: map[string]int64{}, clients: map[string]bool{},
-	}
+	return &loader{Decoder: schema.NewDecoder(name), clients: map[string]bool{}}
 }
 
 // Load reads and checks a scenario. name is used in errors and reports, and traces are looked for
 // beside it. The error is an *Error, whose Next leads to the file's other errors.
 func Load(data []byte, name string) (*Scenario, error) {
 	l := newLoader(name)
-	root, err := l.parse(data)
+	root, err := l.Parse(data)
 	if err != nil {
 		return nil, err
 	}
-	if root, err = l.expand(l.canonical(root, reflect.TypeFor[Scenario]())); err != nil {
-		l.record(err)
-		return nil, l.allErrors()
+	if root, err = expand(&l.Source, l.Canonical(root, &schema, schema.Root)); err != nil {
+		l.Record(err)
+		return nil, l.Errors()
 	}
 	s := &Scenario{File: name}
-	if l.report("", l.decodeStruct(root, "", "the scenario", reflect.ValueOf(s).Elem())); root.kind == nodeMapping {
+	l.Decode(root, "", "the scenario", s)
+	if root.Kind == yamltree.Mapping {
 		l.check(s)
 	}
-	if err := l.allErrors(); err != nil {
+	if err := l.Errors(); err != nil {
 		return nil, err
 	}
-	s.PropertyWarnings = append(l.pasted.warnings(), l.notes...)
+	s.PropertyWarnings = append(l.propertyWarnings(), l.Notes(assumedOfTraces)...)
 	return s, nil
 }
+
+// Marshal writes a Scenario as a file that Load reads back to the same Scenario.
+func Marshal(s *Scenario) []byte { return yamltree.Print(schema.Encode(s)) }
+
+// Apply returns the text of a scenario file with the settings applied in order; see [yamltree.Schema.Apply].
+func Apply(data []byte, name string, settings []Setting) ([]byte, error) {
+	return schema.Apply(data, name, settings, func(text []byte) error {
+		_, err := Load(text, name)
+		return err
+	})
+}
+
+// ParseSetting reads PATH=VALUE.
+func ParseSetting(text string) (Setting, error) { return yamltree.ParseSetting(text) }
+
+// Settings lists every key and property of the scenario that differs from its default, in the
+// form that Apply takes.
+func (s *Scenario) Settings() []Setting { return yamltree.Settings(schema.Encode(s)) }
 
 // Warnings returns what a user should know before the scenario runs: which Kafka properties were
 // ignored or translated, and which machines cannot sustain the load.
@@ -60,25 +76,11 @@ func (s *Scenario) Warnings() []string {
 // ClusterWarnings are those of Warnings that a report repeats: the cluster is weaker than it seems.
 func (s *Scenario) ClusterWarnings() []string { return append(s.minISRWarnings(), s.Overloads()...) }
 
-// report records an error of the value at a path, and reports whether there was none. Checks
-// that depend on a failed path are skipped, so that one mistake gives one error.
-func (l *loader) report(path string, err *Error) (ok bool) {
-	if err == nil {
-		return true
-	}
-	l.record(err)
-	for l.failures[""] = true; path != ""; path = path[:max(0, strings.LastIndexAny(path, "/["))] {
-		l.failures[path] = true
-	}
-	return false
-}
+// The subjects of the decoder's notes.
+const (
+	ignoredProperties    = "ignored"
+	translatedProperties = "translated"
+	assumedOfTraces      = "traces"
+)
 
-// failed reports whether there is an error at or below one of the paths.
-func (l *loader) failed(paths ...string) bool {
-	for _, path := range paths {
-		if l.failures[path] {
-			return true
-		}
-	}
-	return false
-}
+func nearest(word string, candidates []string) string { return config.Nearest(word, candidates) }

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // Goal: every file that is shipped loads, every mistake gives its one error,
@@ -120,7 +120,7 @@ func nested(depth int) string {
 }
 
 func TestTooLarge(t *testing.T) {
-	_, err := Load(bytes.Repeat([]byte("a: 1\n"), fileBytesMax/4), "large.yaml")
+	_, err := Load(bytes.Repeat([]byte("a: 1\n"), yamltree.FileBytesMax/4), "large.yaml")
 	if want := "large.yaml:1:1: the file has more than 4194304 bytes"; err == nil || err.Error() != want {
 		t.Errorf("got %v", err)
 	}
@@ -242,39 +242,6 @@ func TestComparisons(t *testing.T) {
 		got := [3]bool{a.Compare.Holds(4e6, a.Limit), a.Compare.Holds(5e6, a.Limit), a.Compare.Holds(6e6, a.Limit)}
 		if problem != "" || got != want || a.Stat != "p99" {
 			t.Errorf("%s: %v, %q, %+v", text, got, problem, a)
-		}
-	}
-}
-
-func TestUnitsAreExact(t *testing.T) {
-	for _, test := range []struct {
-		text  string
-		units []units.Unit
-		want  int64
-		ok    bool
-	}{
-		{"1500us", units.Durations, 1_500_000, true},
-		{"0.5ms", units.Durations, 500_000, true},
-		{"0.1ns", units.Durations, 0, false},
-		{"-3m", units.Durations, -180e9, true},
-		{"1m30s", units.Durations, 90e9, true},
-		{"-1h0m1.5s", units.Durations, -3601_500_000_000, true},
-		{"30s1m", units.Durations, 0, false},
-		{"1m1m", units.Durations, 0, false},
-		{"1m30", units.Durations, 0, false},
-		{"200000h200000000000s9000000000000000000ns", units.Durations, 0, false},
-		{"9223372036854775808ns", units.Durations, 0, false},
-		{"200000000h", units.Durations, 0, false},
-		{"1KiB", units.Sizes, 1024, true},
-		{"1.5KiB", units.Sizes, 1536, true},
-		{"5Gbit", bandwidthUnits, 5e9, true},
-		{"0", units.Durations, 0, true},
-		{".5s", units.Durations, 0, false},
-		{"s", units.Durations, 0, false},
-	} {
-		got, problem, _ := units.Parse(test.text, test.units, "duration")
-		if got != test.want || (problem == "") != test.ok {
-			t.Errorf("%s: %d, %q", test.text, got, problem)
 		}
 	}
 }

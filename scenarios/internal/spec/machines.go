@@ -166,11 +166,11 @@ func mayDifferPerBroker(name string) bool {
 func (l *loader) checkMachines(s *Scenario) *Error {
 	c := &s.Cluster
 	if d := c.Machine(Node{Controller: true}).Disks; d.DirtyLimit > d.PageCache {
-		return l.refuse("cluster/disks/dirty_limit", dirtyAboveCache(&d))
+		return l.Refuse("cluster/disks/dirty_limit", dirtyAboveCache(&d))
 	}
 	for i := range c.Brokers.Overrides {
-		if path := fmt.Sprintf("cluster/brokers/overrides[%d]", i); !l.failed(path) {
-			l.report(path, l.checkOverride(s, i))
+		if path := fmt.Sprintf("cluster/brokers/overrides[%d]", i); !l.Failed(path) {
+			l.Report(path, l.checkOverride(s, i))
 		}
 	}
 	return nil
@@ -190,10 +190,10 @@ func (l *loader) checkOverride(s *Scenario, index int) *Error {
 		return err
 	}
 	if len(o.Config) == 0 && o.Disks == (DiskOverride{}) && o.Interface == nil && o.StartTime == nil && o.CPUSpeed == 0 {
-		return l.refuse(path, "the override changes nothing: give config, disks, interface, start_time or cpu_speed")
+		return l.Refuse(path, "the override changes nothing: give config, disks, interface, start_time or cpu_speed")
 	}
 	if b := o.Disks.Bandwidth; b != nil && *b > 0 && *b < diskBandwidthMin {
-		return l.refuse(path+"/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB")
+		return l.Refuse(path+"/disks/bandwidth", "a disk's bandwidth must be at least 1MB/s", "1MB")
 	}
 	earlier := *c
 	earlier.Brokers.Overrides = c.Brokers.Overrides[:index]
@@ -204,12 +204,12 @@ func (l *loader) checkOverride(s *Scenario, index int) *Error {
 			return err
 		}
 		if d := c.Machine(n).Disks; d.DirtyLimit > d.PageCache && (o.Disks.DirtyLimit != nil || o.Disks.PageCache != nil) {
-			return l.refuse(path+"/disks", "on "+n.Name+", "+dirtyAboveCache(&d))
+			return l.Refuse(path+"/disks", "on "+n.Name+", "+dirtyAboveCache(&d))
 		}
 	}
 	for _, kv := range o.Config {
 		if !mayDifferPerBroker(kv.Name) {
-			return l.refuse(path+"/config//"+kv.Name, "this property must be the same on all nodes of a scenario: set it in cluster.brokers.config")
+			return l.Refuse(path+"/config//"+kv.Name, "this property must be the same on all nodes of a scenario: set it in cluster.brokers.config")
 		}
 	}
 	return nil
@@ -221,7 +221,7 @@ func (l *loader) overriddenBrokers(s *Scenario, o *Override, path string) (cover
 		return nil, err
 	}
 	if o.Zone == "" && len(o.Nodes) == 0 {
-		return nil, l.refuse(path, "an override needs nodes or zone")
+		return nil, l.Refuse(path, "an override needs nodes or zone")
 	}
 	var names []string
 	for _, n := range s.Cluster.Nodes() {
@@ -235,7 +235,7 @@ func (l *loader) overriddenBrokers(s *Scenario, o *Override, path string) (cover
 	for i, name := range o.Nodes {
 		if !slices.Contains(names, name) {
 			problem := fmt.Sprintf("no such broker; the cluster has broker-1 to %s", names[len(names)-1])
-			return nil, l.refuse(fmt.Sprintf("%s/nodes[%d]", path, i), problem, nearest(name, names))
+			return nil, l.Refuse(fmt.Sprintf("%s/nodes[%d]", path, i), problem, nearest(name, names))
 		}
 	}
 	if len(covered) > 0 {
@@ -244,5 +244,5 @@ func (l *loader) overriddenBrokers(s *Scenario, o *Override, path string) (cover
 	if err := l.knownZone(s, o.Zone, path+"/zone"); err != nil {
 		return nil, err
 	}
-	return nil, l.refuse(path+"/zone", "this zone has no broker")
+	return nil, l.Refuse(path+"/zone", "this zone has no broker")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -31,10 +32,10 @@ func (l *loader) checkProducerTopics(s *Scenario, p *Producer, path string) *Err
 	switch {
 	case p.Topic != "":
 		return l.knownTopics(s, p.TopicNames(), path+"/topic")
-	case l.has(path + "/trace"):
+	case l.Has(path + "/trace"):
 		return nil
 	}
-	return l.refuse(path+"/topic", `a producer needs the key "topic", with at least one topic`)
+	return l.Refuse(path+"/topic", `a producer needs the key "topic", with at least one topic`)
 }
 
 // checkEachTopic checks that each of the producer's topics takes what it sends.
@@ -45,7 +46,7 @@ func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *Error {
 		}
 	}
 	if len(p.Topics) > 1 && p.Transaction.Every > 0 {
-		return l.refuse(path+"/transaction", "transactions over several topics are not simulated; write one entry for each topic")
+		return l.Refuse(path+"/transaction", "transactions over several topics are not simulated; write one entry for each topic")
 	}
 	for _, name := range p.TopicNames() {
 		topic, err := l.topic(s, name, path+"/topic")
@@ -53,7 +54,7 @@ func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *Error {
 			return err
 		}
 		if len(p.Topics) > 1 && slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Operator == "recreate_topic" && e.Topic == name }) {
-			return l.refuse(path+"/topic", fmt.Sprintf("recreate_topic deletes %s, so that topic needs an entry of its own", name))
+			return l.Refuse(path+"/topic", fmt.Sprintf("recreate_topic deletes %s, so that topic needs an entry of its own", name))
 		}
 		if err := l.checkRecords(s, p, topic, path); err != nil {
 			return err
@@ -92,7 +93,7 @@ func (s *Scenario) compressionWarnings() []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("The values of %s compress to almost nothing, which spares disks and links. Set compressibility to that of your data, such as 70%%.", listNames(names))}
+	return []string{fmt.Sprintf("The values of %s compress to almost nothing, which spares disks and links. Set compressibility to that of your data, such as 70%%.", yamltree.ListNames(names))}
 }
 
 const diskBandwidthDefault = 500_000_000

@@ -83,14 +83,14 @@ func (s *Scenario) NeedsProgram() error {
 }
 
 func (l *loader) checkProgram(s *Scenario) *Error {
-	if len(s.Workload.Producers) == 0 && !l.has("expect/minimums/acked") {
+	if len(s.Workload.Producers) == 0 && !l.Has("expect/minimums/acked") {
 		s.Expect.Minimums.Acked = 0 // the minimums are about the workload
 	}
 	if s.Program == nil {
 		return nil
 	}
 	if s.programNames() == nil {
-		return l.refuse("program", "a client of the workload is named program too: give it another name")
+		return l.Refuse("program", "a client of the workload is named program too: give it another name")
 	}
 	for i := range s.Program.Work {
 		if err := l.checkWork(s, &s.Program.Work[i], fmt.Sprintf("program/work[%d]", i)); err != nil {
@@ -111,19 +111,19 @@ func (l *loader) checkWork(s *Scenario, w *Work, path string) *Error {
 	}
 	switch {
 	case w.To == w.From:
-		return l.refuse(path+"/to", "the results must go to another topic than the source")
+		return l.Refuse(path+"/to", "the results must go to another topic than the source")
 	case w.To == "" && w.Match+w.In != "":
-		return l.refuse(path, `match and in need the key "to"; leave them out to check the positions in SIMRUN_PROCESSED`)
+		return l.Refuse(path, `match and in need the key "to"; leave them out to check the positions in SIMRUN_PROCESSED`)
 	case w.To == "":
 		return nil
 	case w.Match == "":
-		return l.refuse(path, `work with "to" needs the key "match", which says what identifies a record: key, value, header:NAME, json:FIELD or "{partition}-{offset}"`)
+		return l.Refuse(path, `work with "to" needs the key "match", which says what identifies a record: key, value, header:NAME, json:FIELD or "{partition}-{offset}"`)
 	}
 	if _, err := selector.Parse(w.Match); err != nil {
-		return l.refuse(path+"/match", err.Error())
+		return l.Refuse(path+"/match", err.Error())
 	}
 	if in, err := selector.Parse(w.In); w.In != "" && (err != nil || in.IsPosition()) {
-		return l.refuse(path+"/in", "write key, value, header:NAME or json:FIELD")
+		return l.Refuse(path+"/in", "write key, value, header:NAME or json:FIELD")
 	}
 	return nil
 }
@@ -131,19 +131,19 @@ func (l *loader) checkWork(s *Scenario, w *Work, path string) *Error {
 // checkProgramEvent checks the keys of an event that are about the user's program.
 func (l *loader) checkProgramEvent(s *Scenario, e *Event, v *verb, path string) *Error {
 	if e.Within > 0 && e.At+e.Within >= s.Duration {
-		return l.refuse(path+"/within", fmt.Sprintf("the event could begin at %s, and the scenario ends at %s", e.At+e.Within, s.Duration))
+		return l.Refuse(path+"/within", fmt.Sprintf("the event could begin at %s, and the scenario ends at %s", e.At+e.Within, s.Duration))
 	}
 	if e.Operator == "restore_backup" && (e.When != "" || e.Within > 0) {
-		return l.refuse(path, "restore_backup needs a fixed time for its copy: leave out when and within")
+		return l.Refuse(path, "restore_backup needs a fixed time for its copy: leave out when and within")
 	}
 	if !s.IsProgram(&e.Target) {
 		return nil
 	}
 	if slices.ContainsFunc(e.Target.Clients, func(name string) bool { return !slices.Contains(s.programNames(), name) }) {
-		return l.refuse(path+"/target", "the target mixes the program with clients of the workload: write two events")
+		return l.Refuse(path+"/target", "the target mixes the program with clients of the workload: write two events")
 	}
 	if !slices.Contains(v.kinds, "clients") && !e.has(restarts) || e.ChangeIP {
-		return l.refuse(path+"/target", "the program can be the target of kill, pause, restart, rolling_restart, partition, reset_connections and a failing dns")
+		return l.Refuse(path+"/target", "the program can be the target of kill, pause, restart, rolling_restart, partition, reset_connections and a failing dns")
 	}
 	return nil
 }

@@ -82,10 +82,10 @@ func (l *loader) checkQuotas(s *Scenario) *Error {
 			return err
 		}
 		if slices.ContainsFunc(s.Quotas[:i], func(o Quota) bool { return o.Client == q.Client }) {
-			return l.refuse(path+"/client", "this client already has an entry; put all its quotas there")
+			return l.Refuse(path+"/client", "this client already has an entry; put all its quotas there")
 		}
 		if !slices.ContainsFunc(q.Limits(), func(x Limit) bool { return x.Value > 0 }) {
-			return l.refuse(path, "a quota needs at least one limit")
+			return l.Refuse(path, "a quota needs at least one limit")
 		}
 	}
 	return nil
@@ -106,14 +106,14 @@ func (l *loader) checkQuota(s *Scenario, q *Quota, path string) *Error {
 	known := slices.Concat(writes, reads, []string{AdminClientID, QuotaDefault})
 	switch {
 	case !slices.Contains(known, q.Client):
-		return l.refuse(path+"/client", "no client has this client.id; choose from: "+strings.Join(slices.Compact(known), ", "), nearest(q.Client, known))
+		return l.Refuse(path+"/client", "no client has this client.id; choose from: "+strings.Join(slices.Compact(known), ", "), nearest(q.Client, known))
 	case q.Client == QuotaDefault:
 	case q.ProducerByteRate > 0 && !slices.Contains(writes, q.Client):
-		return l.refuse(path+"/producer_byte_rate", q.Client+" writes nothing")
+		return l.Refuse(path+"/producer_byte_rate", q.Client+" writes nothing")
 	case q.ConsumerByteRate > 0 && !slices.Contains(reads, q.Client):
-		return l.refuse(path+"/consumer_byte_rate", q.Client+" reads nothing")
+		return l.Refuse(path+"/consumer_byte_rate", q.Client+" reads nothing")
 	case q.ControllerMutationRate > 0 && q.Client != AdminClientID:
-		return l.refuse(path+"/controller_mutation_rate", q.Client+" creates and deletes no topics; only "+AdminClientID+" does")
+		return l.Refuse(path+"/controller_mutation_rate", q.Client+" creates and deletes no topics; only "+AdminClientID+" does")
 	}
 	return nil
 }

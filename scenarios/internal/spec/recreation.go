@@ -47,10 +47,10 @@ func (l *loader) checkRecreations(s *Scenario) *Error {
 			return err
 		}
 		if e.Partitions > 0 && e.Partitions < topic.Partitions {
-			return l.refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions, and the new topic may not have fewer", topic.Name, topic.Partitions))
+			return l.Refuse(path+"/partitions", fmt.Sprintf("%s has %d partitions, and the new topic may not have fewer", topic.Name, topic.Partitions))
 		}
 		if why := s.Keeps(topic, e); why != "" {
-			return l.refuse(path+"/topic", why)
+			return l.Refuse(path+"/topic", why)
 		}
 		if err := l.checkReplicaCount(s, path+"/partitions"); err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -36,6 +37,7 @@ var typeNames = []struct {
 	{reflect.TypeFor[int64](), "whole number", ""},
 	{reflect.TypeFor[bool](), "true or false", ""},
 	{reflect.TypeFor[string](), "text", ""},
+	{reflect.TypeFor[topicList](), "text", ""},
 	{reflect.TypeFor[Flush](), "`os`, `every N` or `before_ack`", `^(os|before_ack|every [0-9]+)$`},
 	{reflect.TypeFor[Target](), "[target](#targets)", ""},
 	{reflect.TypeFor[[]string](), "word or list of words", ""},
@@ -46,21 +48,12 @@ var typeNames = []struct {
 }
 
 func typeName(t reflect.Type) (name, pattern string) {
-	t = pointee(t)
 	for _, row := range typeNames {
 		if row.of == t {
 			return row.name, row.pattern
 		}
 	}
 	return "", ""
-}
-
-// pointee is the type of an optional key's value.
-func pointee(t reflect.Type) reflect.Type {
-	if t.Kind() == reflect.Pointer {
-		return t.Elem()
-	}
-	return t
 }
 
 // sections are the structs of the reference, in reading order.
@@ -113,8 +106,8 @@ func Reference() []byte {
 	b.WriteString(introduction + limitsText())
 	for _, section := range sections {
 		fmt.Fprintf(&b, "\n## %s\n\n| key | type | default | meaning |\n| --- | --- | --- | --- |\n", section.title)
-		for _, f := range fieldsOf(section.of) {
-			writeField(&b, section.of, f)
+		for _, f := range schema.Fields(section.of) {
+			writeField(&b, f)
 		}
 		if section.of == reflect.TypeFor[Scenario]() {
 			b.WriteString("| `defaults` | mapping |  | " + defaultsDoc + " See [Large clusters](#large-clusters). |\n")
@@ -154,35 +147,35 @@ func anchor(title string) string {
 	}, title)
 }
 
-func writeField(b *bytes.Buffer, of reflect.Type, f field) {
-	name, _ := typeName(of.Field(f.index).Type)
-	if f.perSecond {
+func writeField(b *bytes.Buffer, f *yamltree.Field) {
+	name, _ := typeName(f.ValueType())
+	if isPerSecond(f) {
 		name = "bandwidth"
 	}
 	if name == "" {
 		name = "mapping"
-		if of.Field(f.index).Type.Kind() == reflect.Slice {
+		if f.Type.Kind() == reflect.Slice {
 			name = "list"
-			if f.named {
+			if f.Named {
 				name = "mapping by name"
 			}
 		}
 	}
-	if len(f.words) > 0 && !strings.Contains(of.Field(f.index).Tag.Get("enum"), "@") {
-		name = "`" + strings.Join(f.words, "`, `") + "`"
+	if len(f.Words) > 0 && !strings.Contains(f.Tag.Get("enum"), "@") {
+		name = "`" + strings.Join(f.Words, "`, `") + "`"
 	}
 	byDefault := ""
 	switch {
-	case f.required:
+	case f.Required:
 		byDefault = "required"
-	case f.hasDefault:
-		byDefault = "`" + f.byDefault + "`"
+	case f.HasDefault:
+		byDefault = "`" + f.Default + "`"
 	}
-	doc := f.doc
-	if f.minimum != "" && f.maximum != "" {
-		doc += fmt.Sprintf(" (%s to %s)", f.minimum, f.maximum)
+	doc := f.Doc
+	if f.Min != "" && f.Max != "" {
+		doc += fmt.Sprintf(" (%s to %s)", f.Min, f.Max)
 	}
-	fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.key, name, byDefault, strings.ReplaceAll(doc, "|", "\\|"))
+	fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.Key, name, byDefault, strings.ReplaceAll(doc, "|", "\\|"))
 }
 
 func writeVerbs(b *bytes.Buffer) {
@@ -317,8 +310,8 @@ func Schema() []byte {
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
 	root["patternProperties"] = object{"^x-": object{"description": "Ignored; a place for anchors."}}
 	defaults := object{}
-	for _, kind := range defaultsTypes {
-		defaults[kind.key] = object{"$ref": "#/properties/workload/properties/" + kind.key + "/items"}
+	for _, f := range schema.Fields(schema.Defaults) {
+		defaults[f.Key] = object{"$ref": "#/properties/workload/properties/" + f.Key + "/items"}
 	}
 	defaults["topics"] = object{"$ref": "#/properties/topics/additionalProperties"}
 	root["properties"].(object)["defaults"] = object{"type": "object", "additionalProperties": false, "properties": defaults, "description": defaultsDoc}
@@ -336,34 +329,26 @@ const defaultsDoc = "Keys that all topics, producers or consumers have unless th
 
 // hasDefaultsKey reports whether the top-level key defaults may supply a struct's required keys.
 func hasDefaultsKey(t reflect.Type) bool {
-	for _, kind := range defaultsTypes {
-		if kind.of == t {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(schema.Fields(schema.Defaults), func(f *yamltree.Field) bool { return f.Type == t })
 }
 
 func schemaOf(t reflect.Type) object {
 	properties, needs := object{}, []string{}
-	for _, f := range fieldsOf(t) {
-		if f.key == "known_bugs" {
-			f.words = knownSwitches()
+	for _, f := range schema.Fields(t) {
+		if f.Key == "known_bugs" {
+			f = &yamltree.Field{Key: f.Key, Type: f.Type, Doc: f.Doc, Words: knownSwitches()}
 		}
-		property := schemaOfField(pointee(t.Field(f.index).Type), f)
-		if t.Field(f.index).Type == reflect.TypeFor[[]KV]() {
+		property := schemaOfField(f.ValueType(), f)
+		if f.Type == reflect.TypeFor[[]KV]() {
 			property["properties"] = schemaOfProperties(t)
 		}
-		if t == reflect.TypeFor[Producer]() && f.key == "topic" {
-			property = schemaOfField(reflect.TypeFor[[]string](), f)
-		}
-		if f.short != "" {
+		if f.Short != "" {
 			property["type"] = []string{"object", "string", "integer"}
 		}
-		property["description"] = f.doc
-		properties[f.key] = property
-		if f.required && !hasDefaultsKey(t) {
-			needs = append(needs, f.key)
+		property["description"] = f.Doc
+		properties[f.Key] = property
+		if f.Required && !hasDefaultsKey(t) {
+			needs = append(needs, f.Key)
 		}
 	}
 	out := object{"type": "object", "additionalProperties": false, "properties": properties}
@@ -373,15 +358,15 @@ func schemaOf(t reflect.Type) object {
 	return out
 }
 
-func schemaOfField(t reflect.Type, f field) object {
+func schemaOfField(t reflect.Type, f *yamltree.Field) object {
 	word := object{"type": "string"}
-	if len(f.words) > 0 {
-		word["enum"] = f.words
+	if len(f.Words) > 0 {
+		word["enum"] = f.Words
 	}
 	switch t {
 	case reflect.TypeFor[string]():
 		return word
-	case reflect.TypeFor[[]string]():
+	case reflect.TypeFor[[]string](), reflect.TypeFor[topicList]():
 		return object{"oneOf": []object{word, {"type": "array", "items": word}}}
 	case reflect.TypeFor[[][]string]():
 		return object{"type": "array", "minItems": 2, "maxItems": 2, "items": object{"type": "array", "items": word}}
@@ -405,12 +390,12 @@ func schemaOfField(t reflect.Type, f field) object {
 		return schemaOfTarget()
 	}
 	if _, pattern := typeName(t); pattern != "" {
-		if f.bare {
+		if isBare(f) {
 			return object{"type": []string{"string", "integer"}, "pattern": pattern}
 		}
 		return object{"anyOf": []object{{"type": "string", "pattern": pattern}, {"const": 0}}}
 	}
-	if t.Kind() == reflect.Slice && f.named {
+	if t.Kind() == reflect.Slice && f.Named {
 		return object{"type": "object", "additionalProperties": schemaOf(t.Elem())}
 	}
 	if t.Kind() == reflect.Slice {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/traffic"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // ExecutorReplay is the executor that sends the records of a trace.
@@ -93,17 +94,17 @@ func tracedTopic(t *traffic.Trace, name string) traffic.Topic {
 func (l *loader) checkReplay(s *Scenario, p *Producer, path string) *Error {
 	t, err := s.OpenTrace(p)
 	if errors.Is(err, fs.ErrNotExist) {
-		return l.refuse(path+"/trace", "no such file beside the scenario or in the working directory; simrun import --record FILE writes a trace")
+		return l.Refuse(path+"/trace", "no such file beside the scenario or in the working directory; simrun import --record FILE writes a trace")
 	}
 	if err != nil {
-		return l.fail(l.at(path+"/trace"), err.Error(), "")
+		return l.Fail(l.At(path+"/trace"), err.Error(), "")
 	}
 	if t.Assumption != "" {
-		addOnce(&l.notes, strings.Map(printable, fmt.Sprintf("The trace %s: %s.", p.Trace, t.Assumption)))
+		l.Note(assumedOfTraces, fmt.Sprintf("The trace %s: %s.", p.Trace, t.Assumption))
 	}
 	if t.Topics[0].Name == "" {
 		if p.Topic == "" || len(p.Topics) > 1 {
-			return l.refuse(path+"/trace", "the trace has no topic column, so the producer needs the key \"topic\" with one topic")
+			return l.Refuse(path+"/trace", "the trace has no topic column, so the producer needs the key \"topic\" with one topic")
 		}
 		return nil
 	}
@@ -115,10 +116,10 @@ func (l *loader) checkReplay(s *Scenario, p *Producer, path string) *Error {
 	}
 	switch {
 	case p.Topic != "" && !slices.ContainsFunc(p.TopicNames(), func(name string) bool { return slices.Contains(traced, name) }):
-		return l.refuse(path+"/trace", "the trace has no record of the producer's topics; it has: "+listNames(traced))
+		return l.Refuse(path+"/trace", "the trace has no record of the producer's topics; it has: "+yamltree.ListNames(traced))
 	case p.Topic != "":
 	case len(missing) > 0:
-		return l.refuse(path+"/trace", "the trace has topics that the scenario lacks; add them, or list those to replay under topic: "+listNames(missing))
+		return l.Refuse(path+"/trace", "the trace has topics that the scenario lacks; add them, or list those to replay under topic: "+yamltree.ListNames(missing))
 	default:
 		p.setTopics(traced)
 	}
@@ -129,7 +130,7 @@ func (l *loader) checkReplay(s *Scenario, p *Producer, path string) *Error {
 func (l *loader) checkTracedRecords(s *Scenario, p *Producer, topic *Topic, path string) *Error {
 	t, err := s.OpenTrace(p)
 	if err != nil {
-		return l.fail(l.at(path+"/trace"), err.Error(), "")
+		return l.Fail(l.At(path+"/trace"), err.Error(), "")
 	}
 	traced := tracedTopic(t, topic.Name)
 	largest := min(topic.Settings.MaxMessageBytes, p.Settings.MaxRequestSizeBytes, p.Settings.BufferMemoryBytes) - tracedFramingBytes
@@ -146,7 +147,7 @@ func (l *loader) checkTracedRecords(s *Scenario, p *Producer, topic *Topic, path
 	default:
 		return nil
 	}
-	return l.refuse(path+"/trace", problem)
+	return l.Refuse(path+"/trace", problem)
 }
 
 // tracedFramingBytes is the most that Java's producer adds to a value when it checks its limits.

@@ -338,14 +338,20 @@ func (l *loader) checkScale(s *Scenario) *Error {
 	n := int64(s.Scale)
 	for i := range s.Workload.Producers {
 		if p := &s.Workload.Producers[i]; n > 1 && p.Executor == "constant-vus" && p.VUs%n != 0 {
-			return l.refuse("scale", fmt.Sprintf("the %d vus of %s cannot be divided by %d; choose a scale that divides them, or give a rate", p.VUs, p.Name, n))
+			return l.Refuse("scale", fmt.Sprintf("the %d vus of %s cannot be divided by %d; choose a scale that divides them, or give a rate", p.VUs, p.Name, n))
 		}
 	}
 	for i := range s.Workload.Consumers {
 		if c := &s.Workload.Consumers[i]; c.ProcessingTime > 0 && c.Settings.MaxPollRecords < n {
-			return l.refuse("scale", fmt.Sprintf("one record would take %s longer than a whole poll does at full size; use a scale of at most 1/%d (its max.poll.records)",
+			return l.Refuse("scale", fmt.Sprintf("one record would take %s longer than a whole poll does at full size; use a scale of at most 1/%d (its max.poll.records)",
 				c.Name, c.Settings.MaxPollRecords))
 		}
 	}
 	return nil
+}
+
+func addOnce(list *[]string, text string) {
+	if !slices.Contains(*list, text) {
+		*list = append(*list, text)
+	}
 }

@@ -136,7 +136,7 @@ func TestApplyKeepsEveryShippedScenario(t *testing.T) {
 	for _, file := range shipped(t) {
 		text := read(t, file)
 		name := mustLoad(t, text).Name
-		got, err := Apply(text, name, []Setting{{"name", name}})
+		got, err := Apply(text, name, []Setting{{Path: "name", Value: name}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -154,7 +154,7 @@ func TestSettingsCanBeApplied(t *testing.T) {
 	}
 	settings := s.Settings()
 	got, err := Apply([]byte(settingsBase), "base.yaml", settings)
-	if err != nil || !slices.Contains(settings, Setting{"workload.producers.shop.rate", "100/s"}) {
+	if err != nil || !slices.Contains(settings, Setting{Path: "workload.producers.shop.rate", Value: "100/s"}) {
 		t.Fatalf("%v: %v", settings, err)
 	}
 	if diff := cmp.Diff(string(Marshal(s)), canonical(t, got)); diff != "" {

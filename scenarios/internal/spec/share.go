@@ -63,9 +63,9 @@ func (l *loader) knownGroup(s *Scenario, name, path string) *Error {
 		return nil
 	}
 	if len(groups) == 0 {
-		return l.refuse(path, "the workload has no consumers, and so no groups")
+		return l.Refuse(path, "the workload has no consumers, and so no groups")
 	}
-	return l.unknown(l.at(path), "group", name, groups)
+	return l.Unknown(l.At(path), "group", name, groups)
 }
 
 func (l *loader) checkGroups(s *Scenario) *Error {
@@ -73,7 +73,7 @@ func (l *loader) checkGroups(s *Scenario) *Error {
 	for i := range s.Groups {
 		path := fmt.Sprintf("groups[%d]", i)
 		if name := s.Groups[i].Name; !slices.Contains(known, name) {
-			return l.refuse(path+"/name", "no consumer joins this group", nearest(name, known))
+			return l.Refuse(path+"/name", "no consumer joins this group", nearest(name, known))
 		}
 		parse := func(given []KV) (config.Groups, error) {
 			return config.ParseGroup(given, s.Cluster.Brokers.Settings.Groups)
@@ -94,8 +94,8 @@ const queueProperty = "errors.deadletterqueue.topic.name"
 func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 	queue := s.DeadLetterQueue(group)
 	if queue == "" {
-		if l.has(path) {
-			return l.refuse(path, "only share groups have dead-letter queues; set share: true on its consumers")
+		if l.Has(path) {
+			return l.Refuse(path, "only share groups have dead-letter queues; set share: true on its consumers")
 		}
 		return nil
 	}
@@ -106,13 +106,13 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 	prefix := s.Cluster.Brokers.Settings.ShareGroups.DeadLetters.TopicPrefix
 	switch {
 	case !strings.HasPrefix(queue, prefix):
-		return l.refuse(path, fmt.Sprintf("a dead-letter topic's name must start with %s (errors.deadletterqueue.topic.name.prefix)", prefix))
+		return l.Refuse(path, fmt.Sprintf("a dead-letter topic's name must start with %s (errors.deadletterqueue.topic.name.prefix)", prefix))
 	case !t.Settings.DeadLetterQueue:
-		return l.refuse(path, "a dead-letter topic needs errors.deadletterqueue.group.enable: true")
+		return l.Refuse(path, "a dead-letter topic needs errors.deadletterqueue.group.enable: true")
 	case t.Compacted():
-		return l.refuse(path, "a dead-letter topic cannot be compacted, because its records have no keys")
+		return l.Refuse(path, "a dead-letter topic cannot be compacted, because its records have no keys")
 	case s.written(queue) || s.readBy(queue, func(*Consumer) bool { return true }):
-		return l.refuse(path, "the workload's producers and consumers cannot use a dead-letter topic; the checker reads it")
+		return l.Refuse(path, "the workload's producers and consumers cannot use a dead-letter topic; the checker reads it")
 	}
 	return nil
 }
@@ -121,39 +121,39 @@ func (l *loader) checkQueue(s *Scenario, group, path string) *Error {
 // what follows.
 func (l *loader) checkShare(s *Scenario, c *Consumer, path string) *Error {
 	for i := range s.Workload.Consumers {
-		if o := &s.Workload.Consumers[i]; o.Group == c.Group && o.Share != c.Share && !l.failed(fmt.Sprintf("workload/consumers[%d]", i)) {
-			return l.refuse(path+"/group", "a group is either a share group or not; set share: true on all of its consumers or on none")
+		if o := &s.Workload.Consumers[i]; o.Group == c.Group && o.Share != c.Share && !l.Failed(fmt.Sprintf("workload/consumers[%d]", i)) {
+			return l.Refuse(path+"/group", "a group is either a share group or not; set share: true on all of its consumers or on none")
 		}
 	}
 	if !c.Share {
 		for _, key := range []string{"release", "reject", "renew"} {
-			if l.has(path + "/" + key) {
-				return l.refuse(path+"/"+key, key+" applies only to share groups; set share: true")
+			if l.Has(path + "/" + key) {
+				return l.Refuse(path+"/"+key, key+" applies only to share groups; set share: true")
 			}
 		}
 		return nil
 	}
 	for _, key := range []string{"copy_to", "instance_ids", "racks", "on_poison_pill"} {
-		if l.has(path + "/" + key) {
-			return l.refuse(path+"/"+key, key+" has no meaning in a share group")
+		if l.Has(path + "/" + key) {
+			return l.Refuse(path+"/"+key, key+" has no meaning in a share group")
 		}
 	}
 	for i, name := range c.Topics {
 		if s.Topic(name).Compacted() {
-			return l.refuse(fmt.Sprintf("%s/topic[%d]", path, i), fmt.Sprintf("share groups cannot be checked on a compacted topic, and %s is compacted", name))
+			return l.Refuse(fmt.Sprintf("%s/topic[%d]", path, i), fmt.Sprintf("share groups cannot be checked on a compacted topic, and %s is compacted", name))
 		}
 	}
 	if s.ShareGroup(c.Group).IsolationLevel == 1 {
 		c.Settings.Isolation = clientconfig.ReadCommitted // which leaders see to
 	}
 	if c.Release+c.Reject > 0 || c.Renew {
-		if place := path + "/config//share.acknowledgement.mode="; l.has(place) && c.Settings.Acknowledgement == clientconfig.AcknowledgeImplicit {
-			return l.refuse(place, "release, reject and renew need share.acknowledgement.mode: explicit")
+		if place := path + "/config//share.acknowledgement.mode="; l.Has(place) && c.Settings.Acknowledgement == clientconfig.AcknowledgeImplicit {
+			return l.Refuse(place, "release, reject and renew need share.acknowledgement.mode: explicit")
 		}
 		c.Settings.Acknowledgement = clientconfig.AcknowledgeExplicit
 	}
 	if c.Release+c.Reject > 1_000_000 {
-		return l.refuse(path+"/reject", "release and reject add up to more than 100%")
+		return l.Refuse(path+"/reject", "release and reject add up to more than 100%")
 	}
 	return nil
 }

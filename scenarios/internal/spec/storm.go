@@ -21,14 +21,14 @@ const stormRateMax = 1000
 // names from being the scenario's.
 func (l *loader) checkStorm(s *Scenario, e *Event, path string) *Error {
 	if e.Rate.Count == 0 || e.Rate.PerSecond() > stormRateMax {
-		return l.refuse(path+"/rate", fmt.Sprintf("the rate of admin_storm must be above 0 and at most %d/s, such as 10/s", stormRateMax))
+		return l.Refuse(path+"/rate", fmt.Sprintf("the rate of admin_storm must be above 0 and at most %d/s, such as 10/s", stormRateMax))
 	}
 	if e.Names*e.Partitions*s.Cluster.StormReplicas() > replicasMax {
-		return l.refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax))
+		return l.Refuse(path+"/partitions", fmt.Sprintf("more than %d replicas in the cluster", replicasMax))
 	}
 	for i := range s.Topics {
 		if strings.HasPrefix(s.Topics[i].Name, StormPrefix) {
-			return l.refuse(path+"/operator", fmt.Sprintf("topic names that start with %s are reserved for admin_storm; rename %s", StormPrefix, s.Topics[i].Name))
+			return l.Refuse(path+"/operator", fmt.Sprintf("topic names that start with %s are reserved for admin_storm; rename %s", StormPrefix, s.Topics[i].Name))
 		}
 	}
 	return nil

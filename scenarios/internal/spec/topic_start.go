@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
 // Assignment lists the broker ids of each partition's replicas, the preferred leader first.
@@ -56,22 +58,22 @@ func (t *Topic) HistorySegmentBytes() int64 {
 	return max(1, min(t.Settings.SegmentBytes, int64(h.Size)/t.Partitions/rolls))
 }
 
-func (l *loader) decodeAssignment(n *node, path string, out *Assignment) *Error {
+func decodeAssignment(d *yamltree.Decoder, n *yamltree.Node, path string, _ *yamltree.Field, out *Assignment) *Error {
 	const like = "replicas is a list with a list of brokers for each partition, like [[1, 2, 3], [2, 3, 1]]"
-	if n.kind != nodeSequence || len(n.values) == 0 {
-		return l.failAt(n, like)
+	if n.Kind != yamltree.Sequence || len(n.Values) == 0 {
+		return d.FailAt(n, like)
 	}
-	for p, list := range n.values {
-		l.places[fmt.Sprintf("%s[%d]", path, p)] = list
-		if list.kind != nodeSequence {
-			return l.failAt(list, like)
+	for p, list := range n.Values {
+		d.SetPlace(fmt.Sprintf("%s[%d]", path, p), list)
+		if list.Kind != yamltree.Sequence {
+			return d.FailAt(list, like)
 		}
 		var ids []int32
-		for i, item := range list.values {
-			l.places[fmt.Sprintf("%s[%d][%d]", path, p, i)] = item
-			id, err := strconv.ParseInt(strings.TrimPrefix(item.text, "broker-"), 10, 32)
+		for i, item := range list.Values {
+			d.SetPlace(fmt.Sprintf("%s[%d][%d]", path, p, i), item)
+			id, err := strconv.ParseInt(strings.TrimPrefix(item.Text, "broker-"), 10, 32)
 			if err != nil {
-				return l.failAt(item, "a replica is a broker's number or name, like 2 or broker-2")
+				return d.FailAt(item, "a replica is a broker's number or name, like 2 or broker-2")
 			}
 			ids = append(ids, int32(id))
 		}
@@ -80,14 +82,14 @@ func (l *loader) decodeAssignment(n *node, path string, out *Assignment) *Error 
 	return nil
 }
 
-func encodeAssignment(a Assignment) *node {
-	out := &node{kind: nodeSequence}
+func encodeAssignment(a Assignment) *yamltree.Node {
+	out := &yamltree.Node{Kind: yamltree.Sequence}
 	for _, ids := range a {
-		list := &node{kind: nodeSequence}
+		list := &yamltree.Node{Kind: yamltree.Sequence}
 		for _, id := range ids {
-			list.values = append(list.values, scalar(strconv.Itoa(int(id))))
+			list.Values = append(list.Values, yamltree.Text(strconv.Itoa(int(id))))
 		}
-		out.values = append(out.values, list)
+		out.Values = append(out.Values, list)
 	}
 	return out
 }
@@ -110,11 +112,11 @@ func (l *loader) checkTopicStarts(s *Scenario) *Error {
 		segments += int64(h.Size) / max(t.HistorySegmentBytes(), int64(h.MessageSize)) * t.ReplicationFactor
 		records += int64(h.Size / h.MessageSize)
 		if segments > historySegmentsMax {
-			return l.refuse(path+"/history/size", fmt.Sprintf(
+			return l.Refuse(path+"/history/size", fmt.Sprintf(
 				"the history has more than %d segments, replicas included: lower its size, or raise segment.bytes or segment.ms", historySegmentsMax))
 		}
 		if records > historyRecordsMax {
-			return l.refuse(path+"/history/size", "the history has more than 200 billion records: lower its size, or raise its message_size")
+			return l.Refuse(path+"/history/size", "the history has more than 200 billion records: lower its size, or raise its message_size")
 		}
 	}
 	return l.checkHistoryFits(s)
@@ -122,20 +124,20 @@ func (l *loader) checkTopicStarts(s *Scenario) *Error {
 
 func (l *loader) checkAssignment(s *Scenario, t *Topic, path string) *Error {
 	if t.Replicas != nil && int64(len(t.Replicas)) != t.Partitions {
-		return l.refuse(path, fmt.Sprintf("replicas lists %d partitions, and the topic has %d", len(t.Replicas), t.Partitions))
+		return l.Refuse(path, fmt.Sprintf("replicas lists %d partitions, and the topic has %d", len(t.Replicas), t.Partitions))
 	}
 	brokers := s.Cluster.brokerCount()
 	for p, ids := range t.Replicas {
 		if int64(len(ids)) != t.ReplicationFactor {
-			return l.refuse(fmt.Sprintf("%s[%d]", path, p), fmt.Sprintf("partition %d has %d replicas, and replication.factor is %d", p, len(ids), t.ReplicationFactor))
+			return l.Refuse(fmt.Sprintf("%s[%d]", path, p), fmt.Sprintf("partition %d has %d replicas, and replication.factor is %d", p, len(ids), t.ReplicationFactor))
 		}
 		for i, id := range ids {
 			place := fmt.Sprintf("%s[%d][%d]", path, p, i)
 			if id < 1 || int64(id) > brokers {
-				return l.refuse(place, fmt.Sprintf("no such broker; the cluster starts with brokers 1 to %d", brokers))
+				return l.Refuse(place, fmt.Sprintf("no such broker; the cluster starts with brokers 1 to %d", brokers))
 			}
 			if slices.Contains(ids[:i], id) {
-				return l.refuse(place, fmt.Sprintf("partition %d names this broker twice", p))
+				return l.Refuse(place, fmt.Sprintf("partition %d names this broker twice", p))
 			}
 		}
 	}
@@ -146,26 +148,26 @@ func (l *loader) checkHistory(s *Scenario, t *Topic, path string) *Error {
 	h, c := t.InitialHistory(), &t.Settings
 	switch {
 	case t.Compacted():
-		return l.refuse(path, "a compacted topic cannot have history, because the checkers must know each key's newest record")
+		return l.Refuse(path, "a compacted topic cannot have history, because the checkers must know each key's newest record")
 	case s.HoldsLetters(t.Name):
-		return l.refuse(path, "a dead-letter topic cannot have history")
+		return l.Refuse(path, "a dead-letter topic cannot have history")
 	case int64(h.Size) < t.Partitions*int64(h.MessageSize):
-		return l.refuse(path+"/size", fmt.Sprintf("size is less than one record of %s for each of the %d partitions", sizeText(h.MessageSize), t.Partitions))
+		return l.Refuse(path+"/size", fmt.Sprintf("size is less than one record of %s for each of the %d partitions", sizeText(h.MessageSize), t.Partitions))
 	case int64(h.MessageSize) >= min(c.MaxMessageBytes, c.SegmentBytes):
-		return l.refuse(path+"/message_size", "such a record does not fit the topic's max.message.bytes or segment.bytes")
+		return l.Refuse(path+"/message_size", "such a record does not fit the topic's max.message.bytes or segment.bytes")
 	case c.RetentionMillis >= 0 && h.Age.Milliseconds() > max(c.RetentionMillis, 1):
-		return l.refuse(path+"/age", "age is more than the topic's retention.ms, so the oldest records would be gone: raise retention.ms")
+		return l.Refuse(path+"/age", "age is more than the topic's retention.ms, so the oldest records would be gone: raise retention.ms")
 	case c.RetentionBytes >= 0 && int64(h.Size)/t.Partitions-c.SegmentBytes > c.RetentionBytes:
-		return l.refuse(path+"/size", "each partition would have more than retention.bytes and one segment, so the oldest records would be gone")
+		return l.Refuse(path+"/size", "each partition would have more than retention.bytes and one segment, so the oldest records would be gone")
 	}
 	for i := range s.Workload.Consumers {
 		if r := &s.Workload.Consumers[i]; slices.Contains(r.Topics, t.Name) && (r.Share || r.CopyTo != "") {
-			return l.refuse(path, fmt.Sprintf("%s reads this topic as a share group or with copy_to, which the checkers cannot follow through history", r.Name))
+			return l.Refuse(path, fmt.Sprintf("%s reads this topic as a share group or with copy_to, which the checkers cannot follow through history", r.Name))
 		}
 	}
 	for i := range s.Timeline {
 		if e := &s.Timeline[i]; e.Operator == "recreate_topic" && e.Topic == t.Name {
-			return l.refuse(path, "a topic that recreate_topic deletes cannot have history")
+			return l.Refuse(path, "a topic that recreate_topic deletes cannot have history")
 		}
 	}
 	return nil
@@ -188,7 +190,7 @@ func (l *loader) checkHistoryFits(s *Scenario) *Error {
 	}
 	for b, n := range brokers {
 		if capacity := s.Cluster.Machine(n).Disks.Capacity; capacity > 0 && held[b] >= float64(capacity) {
-			return l.refuse(fmt.Sprintf("topics[%d]/history/size", first),
+			return l.Refuse(fmt.Sprintf("topics[%d]/history/size", first),
 				fmt.Sprintf("%s would hold %s of history on a disk of %s", n.Name, roundBytes(held[b]), sizeText(capacity)))
 		}
 	}

@@ -2,10 +2,13 @@ package spec
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/units"
 )
 
@@ -78,19 +81,49 @@ var (
 )
 
 // parseFlush reads "os", "every 100" and "before_ack".
-func parseFlush(text string) (Flush, string, string) {
+func parseFlush(text string) (Flush, *quantity.Problem) {
 	const like = "must be os, 'every N' (records) or before_ack"
-	switch text = spelled(text, []string{"os", "before_ack"}); {
+	switch text = yamltree.Spelled(text, []string{"os", "before_ack"}); {
 	case text == "os":
-		return Flush{Mode: FlushOS}, "", ""
+		return Flush{Mode: FlushOS}, nil
 	case text == "before_ack":
-		return Flush{Mode: FlushBeforeAck}, "", ""
+		return Flush{Mode: FlushBeforeAck}, nil
 	case strings.HasPrefix(text, "every "):
 		n, err := strconv.ParseInt(strings.TrimSpace(text[len("every "):]), 10, 64)
 		if err != nil || n < 1 {
-			return Flush{}, like, ""
+			return Flush{}, &quantity.Problem{Message: like}
 		}
-		return Flush{Mode: FlushEvery, Every: n}, "", ""
+		return Flush{Mode: FlushEvery, Every: n}, nil
 	}
-	return Flush{}, like, nearest(text, []string{"os", "before_ack", "every 1"})
+	return Flush{}, &quantity.Problem{Message: like, Suggestion: nearest(text, []string{"os", "before_ack", "every 1"})}
+}
+
+// String is the policy as written in a file.
+func (f Flush) String() string {
+	switch f.Mode {
+	case FlushEvery:
+		return fmt.Sprintf("every %d", f.Every)
+	case FlushBeforeAck:
+		return "before_ack"
+	}
+	return "os"
+}
+
+func perText(per time.Duration) string {
+	for _, u := range rateUnits {
+		if u.Factor == int64(per) {
+			return u.Suffix
+		}
+	}
+	return "s"
+}
+
+// decimal writes value / 10^places without trailing zeros.
+func decimal(value int64, places int) string {
+	text := fmt.Sprintf("%0*d", places+1, value)
+	whole, fraction := text[:len(text)-places], strings.TrimRight(text[len(text)-places:], "0")
+	if fraction == "" {
+		return whole
+	}
+	return whole + "." + fraction
 }

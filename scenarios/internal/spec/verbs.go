@@ -2,7 +2,6 @@ package spec
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 )
@@ -229,47 +228,6 @@ func vocabulary(tag string) []string {
 		for _, claim := range safetyClaims {
 			out = append(out, claim.name)
 		}
-	default:
-		out = strings.Split(tag, "|")
 	}
 	return out
-}
-
-// targetForms documents every way to write a target; the loader's own list of
-// words is taken from it.
-var targetForms = []struct {
-	key     string // of a mapping; empty for a bare word
-	word    string
-	kind    TargetKind
-	written string
-	doc     string
-}{
-	{"zone", "", TargetZone, "{ zone: b }", "Every node of a zone."},
-	{"node", "", TargetNodes, "{ node: broker-1 }", "One node."},
-	{"nodes", "", TargetNodes, "{ nodes: [broker-1, broker-4] }", "Several nodes."},
-	{"clients", "", TargetClients, "{ clients: [billing, checkout-2] }", "All clients of an entry, or one of them. kill, pause, partition, reset_connections, dns and hold_rpc (from) accept clients."},
-	{"", ProgramName, TargetClients, "program", "Your own program under simrun exec. As clients, program-2 is one instance, and program-any one that the seed picks."},
-	{"leader_of", "", TargetLeaderOf, "{ leader_of: orders/3 }", "The broker that leads the partition when the event begins."},
-	{"follower_of", "", TargetFollowerOf, "{ follower_of: orders/3 }", "Its first in-sync follower."},
-	{"coordinator_of", "", TargetCoordinatorOf, "{ coordinator_of: billing }", "The group's coordinator."},
-	{"random", "", TargetRandom, "{ random: 2 }", "That many brokers, drawn from the seed."},
-	{"", "active_controller", TargetActiveController, "active_controller", "The controller that leads the quorum."},
-	{"", "one", TargetOne, "one", "A broker, drawn from the seed."},
-	{"", "minority", TargetMinority, "minority", "The largest minority of the brokers, drawn from the seed."},
-	{"", "majority", TargetMajority, "majority", "The smallest majority of the brokers, drawn from the seed."},
-	{"", "primaries", TargetPrimaries, "primaries", "Every broker that leads a partition."},
-	{"", "all", TargetAll, "all", "Every node."},
-	{"", "brokers", TargetBrokers, "brokers", "Every broker."},
-	{"", "controllers", TargetControllers, "controllers", "Every controller."},
-}
-
-func targetWords() (keys, words []string) {
-	for _, form := range targetForms {
-		if form.key != "" {
-			keys = append(keys, form.key)
-		} else {
-			words = append(words, form.word)
-		}
-	}
-	return append(keys, "role"), words
 }

@@ -1,4 +1,4 @@
-package spec
+package yamltree
 
 import (
 	"cmp"
@@ -21,37 +21,38 @@ type Error struct {
 	Next       *Error // the file's next error, or nil
 }
 
-// errorsMax is how many errors of one file are reported, and repeatsMax how often aliases and
+// ErrorsMax is how many errors of one file are reported, and repeatsMax how often aliases and
 // ranges may repeat them, before the loader stops looking.
 const (
-	errorsMax  = 50
+	ErrorsMax  = 50
 	repeatsMax = 200
 )
 
-// errSkipped stands for a check that cannot be made because of an error that is already recorded.
-var errSkipped = &Error{Message: "skipped"}
+// Skipped stands for a check that cannot be made because of an error that is already recorded.
+var Skipped = &Error{Message: "skipped"}
 
-// record adds errors to those of the file, each once. On a line with a character that only looks
+// Record adds errors to those of the file, each once. On a line with a character that only looks
 // like ASCII, that character is the error.
-func (s *source) record(err *Error) {
-	for ; err != nil && err != errSkipped; err = err.Next {
+func (s *Source) Record(err *Error) {
+	for ; err != nil && err != Skipped; err = err.Next {
 		e := *cmp.Or(s.lookalikeError(err.Line), err)
 		e.Next = nil
 		if slices.ContainsFunc(s.problems, func(o *Error) bool { return o.Line == e.Line && o.Column == e.Column && o.Message == e.Message }) {
 			s.repeats++
-		} else if !s.tooManyErrors() {
+		} else if !s.TooManyErrors() {
 			s.problems = append(s.problems, &e)
 		}
 	}
 }
 
-func (s *source) tooManyErrors() bool { return len(s.problems) >= errorsMax || s.repeats >= repeatsMax }
+// TooManyErrors reports whether it is time to stop looking for more.
+func (s *Source) TooManyErrors() bool { return len(s.problems) >= ErrorsMax || s.repeats >= repeatsMax }
 
-// allErrors returns the recorded errors in the order of the file, or nil.
-func (s *source) allErrors() (first *Error) {
+// Errors returns the recorded errors in the order of the file, or nil.
+func (s *Source) Errors() (first *Error) {
 	slices.SortStableFunc(s.problems, func(a, b *Error) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
-	if len(s.problems) >= errorsMax {
-		first = &Error{File: s.file, Line: s.problems[len(s.problems)-1].Line, Column: 1, Message: fmt.Sprintf("stopped after %d errors", errorsMax)}
+	if len(s.problems) >= ErrorsMax {
+		first = &Error{File: s.File, Line: s.problems[len(s.problems)-1].Line, Column: 1, Message: fmt.Sprintf("stopped after %d errors", ErrorsMax)}
 	}
 	for _, e := range slices.Backward(s.problems) {
 		e.Next, first = first, e
@@ -62,7 +63,8 @@ func (s *source) allErrors() (first *Error) {
 // listedMax bounds the names that a message lists.
 const listedMax = 40
 
-func listNames(names []string) string {
+// ListNames joins names for a message, and leaves out most of a long list.
+func ListNames(names []string) string {
 	if len(names) > listedMax {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:10], ", "), len(names)-10)
 	}
@@ -82,7 +84,7 @@ func (e *Error) Error() string {
 		return first.Error() + "\n" + e.Next.Error()
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s:%d:%d: %s", e.File, e.Line, e.Column, strings.Map(printable, e.Message))
+	fmt.Fprintf(&b, "%s:%d:%d: %s", e.File, e.Line, e.Column, strings.Map(Printable, e.Message))
 	if e.Got != "" {
 		fmt.Fprintf(&b, "; got %q", clip(e.Got))
 	}
@@ -99,15 +101,15 @@ func (e *Error) Error() string {
 	}
 	b.WriteString("\n  ")
 	for _, r := range line {
-		b.WriteRune(printable(r))
+		b.WriteRune(Printable(r))
 	}
 	b.WriteString("\n  " + strings.Repeat(" ", min(column, len(line))) + "^")
 	return b.String()
 }
 
-// printable keeps the caret under its character: one column for each rune, and
+// Printable keeps the caret under its character: one column for each rune, and
 // nothing that moves a terminal's cursor.
-func printable(r rune) rune {
+func Printable(r rune) rune {
 	if r < ' ' || r >= 0x7f && r < 0xa0 {
 		return ' '
 	}

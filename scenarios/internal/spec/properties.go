@@ -1,17 +1,15 @@
 package spec
 
 import (
-	"fmt"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/properties"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -56,68 +54,76 @@ func splitBroker(all []KV) (applied []KV, ignored []string) {
 	return applied, ignored
 }
 
-// pastedProperties collects what the loader has made of properties that it does not take as they are.
-type pastedProperties struct{ ignored, translated []string }
-
-func addOnce(list *[]string, names ...string) {
-	for _, name := range names {
-		if len(*list) <= keysMax/10 && !slices.Contains(*list, name) {
-			*list = append(*list, name)
+func isPropertyName(name string) bool {
+	for _, kind := range configKinds() {
+		if kind.rows[name] != nil {
+			return true
 		}
 	}
+	return false
 }
 
-func (p *pastedProperties) warnings() (texts []string) {
-	if len(p.ignored) > 0 {
-		texts = append(texts, "These properties have no effect in a simulation and are ignored: "+strings.Join(p.ignored, ", ")+".")
+func javaPropertyName(owner reflect.Type, name string) string {
+	return configKinds()[owner].client.JavaName(name)
+}
+
+// propertyWarnings says what the loader has made of properties that it does not take as they are.
+func (l *loader) propertyWarnings() (texts []string) {
+	if names := l.Notes(ignoredProperties); len(names) > 0 {
+		texts = append(texts, "These properties have no effect in a simulation and are ignored: "+strings.Join(names, ", ")+".")
 	}
-	if len(p.translated) > 0 {
-		texts = append(texts, "The simulated clients are Java's, with Java's defaults. These librdkafka properties are translated: "+strings.Join(p.translated, ", ")+".")
-	}
-	for i := range texts {
-		texts[i] = strings.Map(printable, texts[i])
+	if names := l.Notes(translatedProperties); len(names) > 0 {
+		texts = append(texts, "The simulated clients are Java's, with Java's defaults. These librdkafka properties are translated: "+strings.Join(names, ", ")+".")
 	}
 	return texts
 }
 
+func decodeLevels(d *yamltree.Decoder, n *yamltree.Node, path string, f *yamltree.Field, out *Levels) *Error {
+	return d.DecodeProperties(n, path, f.Key, (*[]KV)(out))
+}
+
+func encodeLevels(levels Levels) *yamltree.Node { return yamltree.EncodeProperties(levels) }
+
 // decodeConfig reads Kafka properties and leaves them as Kafka and its Java clients take them:
 // without units, under Java's names, and without those that cannot matter.
-func (l *loader) decodeConfig(n *node, path string, kind configKind, out *[]KV) *Error {
+func decodeConfig(d *yamltree.Decoder, n *yamltree.Node, path string, f *yamltree.Field, out *[]KV) *Error {
+	kind := configKinds()[f.Owner]
 	var written []KV
-	if err := l.decodeProperties(n, path, "config", &written); err != nil {
+	if err := d.DecodeProperties(n, path, "config", &written); err != nil {
 		return err
 	}
 	written, ignored := kind.split(written)
-	addOnce(&l.pasted.ignored, ignored...)
+	d.Note(ignoredProperties, ignored...)
 	var plain []KV
 	for _, kv := range written {
 		row := kind.rows[kind.client.JavaName(kv.Name)]
-		at := l.at(path + "//" + kv.Name + "=")
+		at := d.At(path + "//" + kv.Name + "=")
 		value, problem := plainValue(kv, row)
 		if problem != nil {
-			l.report(path, l.failAt(at, kv.Name+": "+problem.Message, problem.Suggestion))
-		} else if at.kind == nodeNull && row != nil {
-			l.report(path, l.fail(l.at(path+"//"+kv.Name), kv.Name+" has no value", ""))
+			d.Report(path, d.FailAt(at, kv.Name+": "+problem.Message, problem.Suggestion))
+		} else if at.Kind == yamltree.Null && row != nil {
+			d.Report(path, d.Fail(d.At(path+"//"+kv.Name), kv.Name+" has no value", ""))
 		} else {
 			plain = append(plain, KV{Name: kv.Name, Value: value})
 		}
 	}
-	*out = l.translate(path, kind.client, plain)
+	*out = translate(d, path, kind.client, plain)
 	return nil
 }
 
 // translate gives librdkafka's properties their Java names, under which later errors find their places.
-func (l *loader) translate(path string, client clientconfig.Role, written []KV) []KV {
+func translate(d *yamltree.Decoder, path string, client clientconfig.Role, written []KV) []KV {
 	if client == 0 {
 		return written
 	}
 	java, changes, problems := client.Translate(written)
 	for _, err := range problems {
-		l.report(path, l.property(path, err))
+		d.Report(path, propertyError(d, path, err))
 	}
 	for _, c := range changes {
-		addOnce(&l.pasted.translated, c.From+" to "+c.To.Name+"="+c.To.Value)
-		l.places[path+"//"+c.To.Name], l.places[path+"//"+c.To.Name+"="] = l.at(path+"//"+c.From), l.at(path+"//"+c.From+"=")
+		d.Note(translatedProperties, c.From+" to "+c.To.Name+"="+c.To.Value)
+		d.SetPlace(path+"//"+c.To.Name, d.At(path+"//"+c.From))
+		d.SetPlace(path+"//"+c.To.Name+"=", d.At(path+"//"+c.From+"="))
 	}
 	return java
 }
@@ -137,7 +143,7 @@ func plainValue(kv KV, row *config.Property) (string, *quantity.Problem) {
 	case row.Numeric():
 		return plainNumber(kv.Name, text)
 	case row.Type == config.TypeBoolean:
-		if value, ok := parseBool(text); ok && !strings.EqualFold(text, strconv.FormatBool(value)) {
+		if value, ok := yamltree.ParseBool(text); ok && !strings.EqualFold(text, strconv.FormatBool(value)) {
 			return strconv.FormatBool(value), nil
 		}
 	case kv.Name == "auto.offset.reset" && !strings.Contains(text, ":"):
@@ -145,7 +151,7 @@ func plainValue(kv KV, row *config.Property) (string, *quantity.Problem) {
 	case len(row.Valid) > 0:
 		words := strings.Split(kv.Value, ",")
 		for i, word := range words {
-			if known := spelled(strings.TrimSpace(word), row.Valid); known != strings.TrimSpace(word) {
+			if known := yamltree.Spelled(strings.TrimSpace(word), row.Valid); known != strings.TrimSpace(word) {
 				words[i] = known
 			}
 		}
@@ -170,7 +176,7 @@ func plainNumber(name, text string) (string, *quantity.Problem) {
 	var problem *quantity.Problem
 	switch {
 	case hasUnit && strings.HasSuffix(name, ".rate"):
-		n, problem = parseBytes(text, field{perSecond: true})
+		n, problem = parseByteRate(text)
 	case hasUnit && (strings.Contains(name, ".bytes") || strings.HasSuffix(name, ".size") || name == "buffer.memory"):
 		n, problem = quantity.Size(text)
 	default:
@@ -179,61 +185,4 @@ func plainNumber(name, text string) (string, *quantity.Problem) {
 		}
 	}
 	return strconv.FormatInt(n, 10), problem
-}
-
-// decodeProperties reads a mapping of names to values, a list of name=value, or the text of a
-// .properties file. A list as a value becomes Kafka's comma-separated text.
-func (l *loader) decodeProperties(n *node, path, what string, out *[]KV) *Error {
-	if n.kind != nodeMapping {
-		pairs := n.empty(nodeMapping)
-		for _, item := range append(slices.Clip(n.values), n) {
-			if item.kind != nodeSequence && !addAssignments(pairs, item) {
-				return l.failAt(item, fmt.Sprintf("%s must be Kafka properties, such as { acks: all } or lines of acks=all", what))
-			}
-		}
-		n = pairs
-	}
-	for i, value := range n.values {
-		key := n.keys[i]
-		if name, text, found := strings.Cut(key.text, "="); found && value.kind == nodeNull { // { acks=all }
-			key, value = key.withText(strings.TrimSpace(name)), key.withText(strings.TrimSpace(text))
-		}
-		text, err := l.propertyText(key, value)
-		if l.report(path, err) {
-			l.places[path+"//"+key.text], l.places[path+"//"+key.text+"="] = key, value
-			*out = append(*out, KV{Name: key.text, Value: text})
-		}
-	}
-	return nil
-}
-
-// addAssignments adds the properties of a text or of a mapping, and reports whether the node is either.
-func addAssignments(pairs, n *node) bool {
-	if n.kind == nodeMapping {
-		pairs.keys, pairs.values = append(pairs.keys, n.keys...), append(pairs.values, n.values...)
-		return true
-	}
-	entries, err := properties.Parse([]byte(n.text))
-	entries, _ = properties.Latest(entries)
-	for _, e := range entries {
-		pairs.put(n.withText(e.Key), n.withText(e.Value))
-	}
-	return err == nil && strings.Contains(n.text, "=")
-}
-
-func (l *loader) propertyText(key, value *node) (string, *Error) {
-	if value.kind == nodeMapping {
-		return "", l.failAt(key, "write a Kafka property as one name with dots, not as nested keys")
-	}
-	words := []string{value.text}
-	if value.kind == nodeSequence {
-		words = words[:0]
-	}
-	for _, item := range value.values {
-		if item.kind != nodeScalar {
-			return "", l.failAt(item, "each entry of a Kafka list must be a single word, not "+nodeKindNames[item.kind])
-		}
-		words = append(words, item.text)
-	}
-	return strings.Join(words, ","), nil
 }

@@ -1,4 +1,4 @@
-package spec
+package yamltree
 
 import (
 	"fmt"
@@ -14,15 +14,15 @@ import (
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
 // readLines decodes a file as editors save it: UTF-8, UTF-16 with a byte order mark, or Latin-1.
-func (s *source) readLines(data []byte) *Error {
-	if len(data) > fileBytesMax {
-		return s.failAt(place(1, 1), fmt.Sprintf("the file has more than %d bytes", fileBytesMax))
+func (s *Source) readLines(data []byte) *Error {
+	if len(data) > FileBytesMax {
+		return s.FailAt(place(1, 1), fmt.Sprintf("the file has more than %d bytes", FileBytesMax))
 	}
 	text := lineEnds.Replace(properties.Decode(data))
 	s.lines = strings.Split(strings.TrimRight(text, "\x1a"), "\n")
 	for i, line := range s.lines {
 		if at := strings.IndexByte(line, 0); at >= 0 {
-			return s.failAt(place(i+1, columnOf(line, at)), "the file has a NUL byte; save it as plain text in UTF-8")
+			return s.FailAt(place(i+1, columnOf(line, at)), "the file has a NUL byte; save it as plain text in UTF-8")
 		}
 	}
 	return s.checkLines()
@@ -42,7 +42,7 @@ var (
 
 // yamlText returns the file with each pasted .properties block rewritten as a YAML mapping. Every
 // key stays on its line, so errors point into the user's file.
-func (s *source) yamlText() string {
+func (s *Source) yamlText() string {
 	lines := append([]string(nil), s.lines...)
 	for i := 0; i < len(lines); i++ {
 		if strings.HasPrefix(lines[i], "%YAML ") || strings.HasPrefix(lines[i], "```") || strings.TrimSpace(lines[i]) == "" && strings.Contains(lines[i], "\t") {
@@ -93,7 +93,7 @@ func rewriteProperties(lines []string, parent int, literal bool) (length int) {
 		if earlier, repeated := lineOf[key]; repeated {
 			lines[earlier] = "" // the last one wins, as in Java
 		}
-		lineOf[key], lines[first] = first, strings.Repeat(" ", indent)+quoted(key)+": "+quoted(strings.TrimSpace(value))
+		lineOf[key], lines[first] = first, strings.Repeat(" ", indent)+Quote(key)+": "+Quote(strings.TrimSpace(value))
 	}
 	return length
 }
@@ -108,7 +108,7 @@ var lookalikes = map[rune]struct{ name, cure string }{
 
 // lookalikeError returns an error about the first character on a line that looks like ASCII or is
 // invisible, or nil. Comments and descriptions may hold any text.
-func (s *source) lookalikeError(number int) *Error {
+func (s *Source) lookalikeError(number int) *Error {
 	if number < 1 || number > len(s.lines) {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (s *source) lookalikeError(number int) *Error {
 		default:
 			continue
 		}
-		return s.fail(place(number, columnOf(line, at)), fmt.Sprintf("this is %s (%U); replace it with %s", kind.name, r, kind.cure), "")
+		return s.Fail(place(number, columnOf(line, at)), fmt.Sprintf("this is %s (%U); replace it with %s", kind.name, r, kind.cure), "")
 	}
 	return nil
 }
@@ -136,24 +136,24 @@ func (s *source) lookalikeError(number int) *Error {
 var unquotedRange = regexp.MustCompile(`[\[{,].*[ \[,]([\w.-]*\{[0-9]+\.\.[0-9]+\}[\w.-]*)`)
 
 // explainSyntax returns the likely causes of a YAML syntax error, or the error itself.
-func (s *source) explainSyntax(err *Error) *Error {
+func (s *Source) explainSyntax(err *Error) *Error {
 	for number := range s.lines {
-		if found := s.lookalikeError(number + 1); found != nil && len(s.problems) < errorsMax {
-			s.record(found)
+		if found := s.lookalikeError(number + 1); found != nil && len(s.problems) < ErrorsMax {
+			s.Record(found)
 		}
 	}
 	if len(s.problems) > 0 && s.lookalikeBefore(err.Line+1) {
-		return s.allErrors()
+		return s.Errors()
 	}
 	if parts := unquotedRange.FindStringSubmatch(err.Source); parts != nil {
 		err.Message = fmt.Sprintf("between brackets or braces a range needs quotes: write %q", parts[1])
 	}
-	s.record(err)
-	return s.allErrors()
+	s.Record(err)
+	return s.Errors()
 }
 
 // lookalikeBefore reports whether an error has been recorded on or before a line.
-func (s *source) lookalikeBefore(line int) bool {
+func (s *Source) lookalikeBefore(line int) bool {
 	for _, e := range s.problems {
 		if e.Line <= line {
 			return true

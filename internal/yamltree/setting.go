@@ -1,10 +1,9 @@
-package spec
+package yamltree
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -58,29 +57,28 @@ func (e *SettingError) Error() string {
 	} else if e.choices != "" {
 		text += "; choose from: " + e.choices
 	}
-	return strings.Map(printable, text)
+	return strings.Map(Printable, text)
 }
 
-// Apply returns the text of a scenario file with the settings applied in order. Load accepts
+// Apply returns the text of a file with the settings applied in order. check accepts
 // the result, which has none of the file's comments. Without settings it is data itself.
 //
 // The error is a *SettingError if one setting is at fault, and otherwise an *Error that points
 // into data.
-func Apply(data []byte, name string, settings []Setting) ([]byte, error) {
+func (s *Schema) Apply(data []byte, name string, settings []Setting, check func(text []byte) error) ([]byte, error) {
 	if len(settings) == 0 {
-		_, err := Load(data, name)
-		return data, err
+		return data, check(data)
 	}
-	e, err := newEditor(data, name)
-	if err != nil {
+	e := &editor{Source: Source{File: name}, schema: s, check: check, origins: map[*Node]int{}}
+	if err := e.read(data); err != nil {
 		return nil, err
 	}
 	for _, ofDefaults := range []bool{true, false} { // defaults come first, because apply may write them out
-		for _, s := range settings {
-			if s.isOfDefaults() != ofDefaults {
+		for _, setting := range settings {
+			if setting.isOfDefaults() != ofDefaults {
 				continue
 			}
-			if problem := e.apply(s); problem != nil {
+			if problem := e.apply(setting); problem != nil {
 				return nil, problem
 			}
 		}
@@ -90,27 +88,25 @@ func Apply(data []byte, name string, settings []Setting) ([]byte, error) {
 
 // editor changes the YAML tree of one file.
 type editor struct {
-	source
-	root     *node
+	Source
+	schema   *Schema
+	check    func(text []byte) error
+	root     *Node
 	settings []Setting
 	// origins maps each node that a setting added to its index in settings.
-	origins map[*node]int
+	origins map[*Node]int
 }
 
-func newEditor(data []byte, name string) (*editor, error) {
-	e := &editor{source: source{file: name}, origins: map[*node]int{}}
-	root, problem := e.parse(data)
+func (e *editor) read(data []byte) *Error {
+	root, problem := e.Parse(data)
 	if problem != nil {
-		return nil, problem
+		return problem
 	}
-	if root.kind != nodeMapping {
-		return nil, e.failAt(root, "the scenario must be a mapping, not "+nodeKindNames[root.kind])
+	if root.Kind != Mapping {
+		return e.FailAt(root, "the scenario must be a mapping, not "+root.Kind.String())
 	}
-	e.root = e.canonical(root, reflect.TypeFor[Scenario]())
-	if problem := e.allErrors(); problem != nil {
-		return nil, problem
-	}
-	return e, nil
+	e.root = e.Canonical(root, e.schema, e.schema.Root)
+	return e.Errors()
 }
 
 // apply applies one setting. A path that is not in the file as written is tried again with the
@@ -121,7 +117,7 @@ func (e *editor) apply(s Setting) *SettingError {
 		return nil
 	}
 	expanded := e.fork()
-	if root, err := expanded.expand(e.root); err == nil && expanded.allErrors() == nil && !s.isOfDefaults() {
+	if root, err := e.schema.Expand(&expanded.Source, e.root); err == nil && expanded.Errors() == nil && !s.isOfDefaults() {
 		expanded.root = root
 		if problem = expanded.applyToTree(s); problem == nil {
 			*e = *expanded
@@ -138,7 +134,7 @@ func (e *editor) apply(s Setting) *SettingError {
 	return problem
 }
 
-func (s Setting) isOfDefaults() bool { return strings.HasPrefix(s.Path+".", "defaults.") }
+func (s Setting) isOfDefaults() bool { return strings.HasPrefix(s.Path+".", DefaultsKey+".") }
 
 // fork returns an editor for a trial. Edits copy the nodes on their path, so trees can be shared.
 func (e *editor) fork() *editor {
@@ -156,8 +152,8 @@ func (e *editor) applyToTree(s Setting) *SettingError {
 	if err != nil {
 		return &SettingError{Setting: s, Message: err.Error()}
 	}
-	edit := pathEdit{setting: s, segments: segments, value: value, added: func(n *node) { e.origins[n] = len(e.settings) }}
-	root, problem := edit.descend(e.root, shape{typ: reflect.TypeFor[Scenario]()}, 0)
+	edit := pathEdit{setting: s, segments: segments, value: value, added: func(n *Node) { e.origins[n] = len(e.settings) }}
+	root, problem := edit.descend(e.root, e.schema.rootShape(), 0)
 	if problem != nil {
 		return problem
 	}
@@ -166,47 +162,47 @@ func (e *editor) applyToTree(s Setting) *SettingError {
 	return nil
 }
 
-func markTree(n *node, mark func(*node)) {
+func markTree(n *Node, mark func(*Node)) {
 	if n == nil {
 		return
 	}
 	mark(n)
-	for _, key := range n.keys {
+	for _, key := range n.Keys {
 		mark(key)
 	}
-	for _, value := range n.values {
+	for _, value := range n.Values {
 		markTree(value, mark)
 	}
 }
 
 // parseSettingValue returns nil for null.
-func parseSettingValue(text string) (*node, error) {
+func parseSettingValue(text string) (*Node, error) {
 	switch {
 	case !utf8.ValidString(text):
 		return nil, errors.New("the value is not UTF-8 text")
 	case text == "null":
 		return nil, nil
 	case text == "" || !strings.ContainsAny(text[:1], `[{"'`):
-		return scalar(text), nil
+		return Text(text), nil
 	}
-	var s source
-	value, problem := s.parse([]byte(text))
-	if problem = cmp.Or(problem, s.allErrors()); problem != nil {
+	var s Source
+	value, problem := s.Parse([]byte(text))
+	if problem = cmp.Or(problem, s.Errors()); problem != nil {
 		return nil, errors.New(problem.Message)
 	}
 	return value, nil
 }
 
-// validText prints the tree and checks it with the loader.
+// validText prints the tree and checks it.
 func (e *editor) validText() ([]byte, error) {
-	text, lines := printTree(e.root)
-	_, err := Load(text, e.file)
+	text, lines := new(printer).print(e.root)
+	err := e.check(text)
 	if problem := new(Error); errors.As(err, &problem) {
 		return nil, e.attribute(problem, lines)
 	}
 	header := "# Keys overridden on the command line:\n"
 	for _, s := range e.settings {
-		header += "#   " + strings.Map(printable, clip(s.Path)+"="+clip(s.Value)) + "\n"
+		header += "#   " + strings.Map(Printable, clip(s.Path)+"="+clip(s.Value)) + "\n"
 	}
 	return append([]byte(header), text...), err
 }
@@ -223,7 +219,7 @@ func (e *editor) attribute(problem *Error, lines []printedLine) error {
 		if index, added := e.origins[n]; added {
 			return &SettingError{Setting: e.settings[index], Message: problem.Message, Suggestion: problem.Suggestion}
 		}
-		*next = e.fail(n, problem.Message, problem.Got, problem.Suggestion)
+		*next = e.Fail(n, problem.Message, problem.Got, problem.Suggestion)
 		next = &(*next).Next
 	}
 	return first
@@ -235,7 +231,7 @@ func (e *editor) findElsewhere(problem *SettingError) string {
 	if problem.rest == "" {
 		return ""
 	}
-	paths := candidatePaths(e.root, shape{typ: reflect.TypeFor[Scenario]()}, "", problem)
+	paths := candidatePaths(e.root, e.schema.rootShape(), "", problem)
 	// What the file already sets is tried first: it would override the same property at a higher level.
 	isAbsent := func(path string) bool { return e.fork().applyToTree(Setting{path, "null"}) != nil }
 	for _, path := range append(slices.DeleteFunc(slices.Clone(paths), isAbsent), paths...) {
@@ -250,20 +246,17 @@ func (e *editor) findElsewhere(problem *SettingError) string {
 	return ""
 }
 
-// Settings lists every key and property of the scenario that differs from its default, in the
-// form that Apply takes.
-func (s *Scenario) Settings() []Setting {
-	return appendSettings(nil, "", encodeStruct(reflect.ValueOf(s).Elem()))
-}
+// Settings lists the values of a tree in the form that Apply takes.
+func Settings(root *Node) []Setting { return appendSettings(nil, "", root) }
 
-func appendSettings(list []Setting, path string, n *node) []Setting {
+func appendSettings(list []Setting, path string, n *Node) []Setting {
 	switch {
-	case n.kind == nodeScalar:
-		return append(list, Setting{path, n.text})
-	case flat(n):
-		return append(list, Setting{path, inline(n)})
+	case n.Kind == Scalar:
+		return append(list, Setting{path, n.Text})
+	case n.isFlat():
+		return append(list, Setting{path, Inline(n)})
 	}
-	for i, value := range n.values {
+	for i, value := range n.Values {
 		list = appendSettings(list, joinDotted(path, childName(n, i)), value)
 	}
 	return list
