@@ -35,27 +35,37 @@ func (s *memorySpill) ReadAt(b []byte, off int64) (int, error) {
 	return bytes.NewReader(s.bytes).ReadAt(b, off)
 }
 
-// runPacker packs a run of one byte; its units are at most 1,000 bytes.
-type runPacker struct{}
+// rampPacker packs bytes that count up, in units of at most 1,000. Each offset of a unit has its own value, so a read
+// at a wrong one shows.
+type rampPacker struct{}
 
-func (runPacker) Pack(dst, b []byte) ([]byte, int) {
-	if b = b[:min(len(b), 1000)]; bytes.Count(b, b[:1]) == len(b) {
-		return append(dst, b[0]), len(b)
+func ascending(first byte, n int) []byte {
+	b := make([]byte, n)
+	for i := range b {
+		b[i] = first + byte(i+i/256)
 	}
-	return dst, len(b)
+	return b
 }
 
-func (runPacker) Unpack(unit, packed []byte) {
-	for i := range unit {
-		unit[i] = packed[0]
+func (rampPacker) Pack(dst, b []byte) ([]byte, int) {
+	b = b[:min(len(b), 1000)]
+	want, n := ascending(b[0], len(b)), 0
+	for n < len(b) && b[n] == want[n] {
+		n++
 	}
+	if n < min(len(b), 200) {
+		return dst, min(len(b), 200)
+	}
+	return append(dst, b[0]), n
 }
+
+func (rampPacker) Unpack(unit, packed []byte) { copy(unit, ascending(packed[0], len(unit))) }
 
 // mixed is bytes of which some stretches can be packed, and some not even compressed.
 func mixed(seed uint64, n int) []byte {
 	b, rng := make([]byte, 0, n+3000), rand.New(rand.NewPCG(seed, 0))
 	for len(b) < n {
-		b = append(b, bytes.Repeat([]byte{byte(rng.Uint32())}, rng.IntN(2500))...)
+		b = append(b, ascending(byte(rng.Uint32()), rng.IntN(2500))...)
 		for range rng.IntN(50) {
 			b = binary.LittleEndian.AppendUint64(b, rng.Uint64())
 		}
@@ -71,7 +81,7 @@ func packingDriver(seed uint64, a *Archive) *driver {
 
 func eagerArchive(spill Spill) *Archive {
 	a := NewArchive()
-	a.Configure(Storage{Packer: runPacker{}, Spill: spill, Eager: true})
+	a.Configure(Storage{Packer: rampPacker{}, Spill: spill, Eager: true})
 	return a
 }
 

@@ -117,3 +117,15 @@ func TestManyTopicsStayShort(t *testing.T) {
 		t.Errorf("the last topic is %+v", last)
 	}
 }
+
+// Goal: what a topic inherits from its brokers is kept, also where the brokers' own properties cannot be read.
+func TestInheritedPropertiesOfUnreadableBrokers(t *testing.T) {
+	c := &Cluster{before: snapshot(0, 10, "orders"), after: snapshot(30, 100, "orders"), topics: map[string]survey.Config{"orders": {
+		"min.insync.replicas": {Value: "2", Source: kmsg.ConfigSourceStaticBrokerConfig},
+		"retention.ms":        {Value: "604800000", Source: kmsg.ConfigSourceDefaultConfig},
+	}}}
+	s, text := load(t, c, Outage{})
+	if topic := s.Topic("orders"); topic.Settings.MinInsyncReplicas != 2 || len(topic.Config) != 1 {
+		t.Errorf("the topic has %v:\n%s", topic.Config, text)
+	}
+}

@@ -115,7 +115,7 @@ func (x *explainer) add(c reports.Cause, symptoms ...reports.Symptom) {
 		if old.Kind != c.Kind || pathOf(old) != pathOf(&c) || apart && (c.Fails() || longer) {
 			continue
 		}
-		if (c.Kind == reports.CauseUnknown || c.Kind == reports.CauseNotProvoked) && c.Text != old.Text && (c.Fails() || old.Fails()) {
+		if (c.Fails() || old.Fails()) && (standsAlone(&c) || standsAlone(old)) {
 			continue
 		}
 		if symptoms[0].Kind != reports.SymptomStall || !explains(old, reports.SymptomHalt) { // a halt is not counted again for its stalls
@@ -130,6 +130,11 @@ func (x *explainer) add(c reports.Cause, symptoms ...reports.Symptom) {
 		return
 	}
 	x.causes = append(x.causes, c)
+}
+
+// standsAlone reports whether a cause has no mechanism to share with others, but describes its own symptom.
+func standsAlone(c *reports.Cause) bool {
+	return c.Kind == reports.CauseNotProvoked || c.Kind == reports.CauseUnknown && len(c.Parts) > 0
 }
 
 func explains(c *reports.Cause, kind reports.SymptomKind) bool {

@@ -31,7 +31,7 @@ func TestExampleOfTheManual(t *testing.T) {
 	mask := func(text string) string {
 		return regexp.MustCompile(`\d+(\.\d)?s\b|orders-\d|broker-\d|leader|follower|in the ISR|the leader`).ReplaceAllString(strings.Join(strings.Fields(text), " "), "_")
 	}
-	if text := reports.Text(r, false); r.Verdict != reports.Fail || !strings.Contains(mask(text), mask(blocks[1][1])) {
+	if text := reports.Brief(r, false); r.Verdict != reports.Fail || !strings.Contains(mask(text), mask(blocks[1][1])) {
 		t.Fatalf("the page shows\n%s\nand the run prints\n%s", blocks[1][1], text)
 	}
 	if cured := simulate(t, scenariotest.Parse(t, apply(t, blocks[0][1], cure(&r.Causes[0])...))); cured.Verdict != reports.Pass {

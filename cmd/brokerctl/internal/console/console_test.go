@@ -317,3 +317,23 @@ func BenchmarkPages(b *testing.B) {
 		})
 	}
 }
+
+// Goal: a console on loopback serves only its own names. A public one also serves any address, but no foreign name.
+func TestHosts(t *testing.T) {
+	for _, c := range []struct {
+		options Options
+		host    string
+		served  bool
+	}{
+		{Options{}, "localhost:8080", true}, {Options{}, "127.0.0.1:8080", true}, {Options{}, "192.0.2.7:8080", false},
+		{Options{Public: true}, "192.0.2.7:8080", true}, {Options{Public: true}, "other.example", false},
+		{Options{Hosts: []string{"Console.example"}}, "console.example:8080", true},
+	} {
+		f := newFixture(t, c.options)
+		f.poll()
+		response := f.send("GET", "/", nil, func(r *http.Request) { r.Host = c.host })
+		if served := response.Code != http.StatusForbidden; served != c.served {
+			t.Errorf("%+v, Host %s: status %d", c.options, c.host, response.Code)
+		}
+	}
+}

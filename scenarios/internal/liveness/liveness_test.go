@@ -1,0 +1,106 @@
+package liveness
+
+import (
+	"testing"
+
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history/historytest"
+)
+
+const fault = "timeline=[{ at: 10s, for: 30s, fault: pause, target: one }]"
+
+// transact begins a transaction at a time and ends it at another.
+func transact(s *historytest.Script, from, to float64, commit, failed bool) {
+	s.At(from).TransactionBegun(history.Transaction{})
+	s.At(to).TransactionEnded(history.Transaction{Failed: failed}, commit)
+}
+
+// Goal: each rule applies from its limit on, and not before. The fault lasts from 10 s to 40 s.
+func TestRules(t *testing.T) {
+	for name, c := range map[string]struct {
+		script func(*historytest.Script)
+		want   string
+	}{
+		"fails for 20 s after the heal":         {func(s *historytest.Script) { s.At(60).Fail(0, 41) }, "stuck"},
+		"fails for less":                        {func(s *historytest.Script) { s.At(59).Fail(0, 41) }, "unproven"},
+		"records of the fault fail soon":        {func(s *historytest.Script) { s.At(99).Fail(0, 39) }, "untried"},
+		"records of the fault fail after 60 s":  {func(s *historytest.Script) { s.At(100).Fail(0, 39) }, "stuck"},
+		"fails, and then succeeds":              {func(s *historytest.Script) { s.At(100).Fail(0, 41); s.At(101).Write(0) }, ""},
+		"works, and then fails for 20 s":        {func(s *historytest.Script) { s.At(45).Write(0); s.At(51).Fail(0, 50); s.At(71).Fail(0, 70) }, "stuck"},
+		"works, and its last records fail":      {func(s *historytest.Script) { s.At(45).Write(0); s.At(51).Fail(0, 50); s.At(200).Fail(0, 69) }, ""},
+		"one partition fails, another works":    {func(s *historytest.Script) { s.At(51).Fail(0, 50); s.At(71).Fail(0, 70); s.At(90).Write(1) }, "stuck"},
+		"that partition got no more records":    {func(s *historytest.Script) { s.At(51).Fail(0, 50); s.At(71).Fail(0, 70); s.At(91).Write(1) }, ""},
+		"one partition never comes back":        {func(s *historytest.Script) { s.At(41).Write(1); s.At(100).Fail(0, 39) }, "stuck"},
+		"waits for 2 minutes":                   {func(s *historytest.Script) { s.At(160).Producer(0).Busy = true }, "stuck"},
+		"waits for less":                        {func(s *historytest.Script) { s.At(41).Write(0); s.At(160).Producer(0).Busy = true }, ""},
+		"transactions fail":                     {func(s *historytest.Script) { transact(s, 41, 60, false, true) }, "stuck"},
+		"transactions fail, and one commits":    {func(s *historytest.Script) { transact(s, 41, 60, false, true); transact(s, 61, 62, true, false) }, ""},
+		"the application aborts by choice":      {func(s *historytest.Script) { transact(s, 41, 100, false, false) }, ""},
+		"an abort by choice hides no failures":  {func(s *historytest.Script) { transact(s, 41, 60, false, true); transact(s, 61, 62, false, false) }, "stuck"},
+		"a group commits nothing for 2 minutes": {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.At(170) }, "stuck"},
+		"a group commits nothing for less":      {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.At(169) }, "unproven"},
+		"a group commits":                       {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.Commit(0, 1); s.At(500) }, ""},
+		"a group commits its old offset":        {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.Commit(0, 0); s.At(170) }, "stuck"},
+		"a group has just resumed": {func(s *historytest.Script) {
+			s.At(50).Write(0)
+			s.Read(0, 0)
+			s.At(300).Write(0)
+			s.Read(0, 1)
+		}, "unproven"},
+		"a group receives the same records again and again": {func(s *historytest.Script) {
+			s.At(50).Write(0)
+			for _, at := range []float64{50, 110, 170} {
+				s.At(at).Read(0, 0)
+			}
+		}, "stuck"},
+	} {
+		s := historytest.New(t, fault)
+		s.Fault(10, 40)
+		c.script(s)
+		checker := Checker{History: s.History, Cluster: Outside{s.History}, Settled: s.Now()}
+		if got := summary(checker.Check()); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func summary(r Report) string {
+	switch {
+	case len(r.Stuck) > 0:
+		return "stuck"
+	case len(r.Unproven) > 0:
+		return "unproven"
+	case len(r.Untried) > 0:
+		return "untried"
+	}
+	return ""
+}
+
+// Goal: without a fault, a producer whose only record fails is stuck at once.
+func TestNoFaultNoGrace(t *testing.T) {
+	s := historytest.New(t)
+	s.At(1).Fail(0, 0.5)
+	checker := Checker{History: s.History, Cluster: Outside{s.History}}
+	if r := checker.Check(); len(r.Stuck) != 1 || r.Stuck[0].Client != "shop-1" || r.Stuck[0].SinceSeconds != 0.5 {
+		t.Errorf("%+v", r)
+	}
+}
+
+// Goal: the driver waits for a group with a backlog until it has made progress, finished or run out of patience.
+func TestWaitingForAGroup(t *testing.T) {
+	s := historytest.New(t)
+	s.At(1).Write(0)
+	s.Write(1)
+	checker := Checker{History: s.History, Cluster: Outside{s.History}, Settled: historytest.Instant(100)}
+	if s.At(219); !checker.Undecided(historytest.Instant(100)) || len(checker.Check().Stuck) > 0 {
+		t.Error("the group still has a second")
+	}
+	if s.At(220); checker.Undecided(historytest.Instant(100)) || len(checker.Check().Stuck) != 1 {
+		t.Error("the group is stuck")
+	}
+	s.Read(0, 0)
+	s.Commit(0, 1)
+	if checker.Undecided(historytest.Instant(220)) || !checker.Undecided(historytest.Instant(221)) || len(checker.Check().Stuck) > 0 {
+		t.Error("the group has made progress at 220 s, and still has a backlog")
+	}
+}
