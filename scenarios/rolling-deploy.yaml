@@ -15,7 +15,12 @@ cluster:
   controllers: { per_zone: 1 }
   brokers:
     per_zone: 1
-    config: { min.insync.replicas: 2, offsets.topic.num.partitions: 1 }   # one coordinator for all groups
+    config:
+      min.insync.replicas: 2
+      offsets.topic.num.partitions: 1   # one coordinator for all groups
+      # If the coordinator moves back just as the hung members leave, its successor waits for them for
+      # max.poll.interval.ms. That adds 7 s in a few seeds, and says nothing about the protocols.
+      auto.leader.rebalance.enable: false
 
 topics:
   orders:

@@ -13,7 +13,13 @@ cluster:
     per_zone: 2
     # min.insync.replicas here is for __consumer_offsets. With the default of 1 a power loss could lose committed
     # offsets, and no_offset_rewind would not apply.
-    config: { unclean.leader.election.enable: false, broker.session.timeout.ms: 9000, min.insync.replicas: 2 }
+    # Leadership returns to zone b at the controller's next check, and that stalls writes for a second. With the default
+    # of 300 s it would fall outside the fault in some seeds, and after the run in others.
+    config:
+      unclean.leader.election.enable: false
+      broker.session.timeout.ms: 9000
+      min.insync.replicas: 2
+      leader.imbalance.check.interval.seconds: 15
   network:
     same_zone:  { latency: 300us, jitter: 100us }
     cross_zone: { latency: 1500us, jitter: 500us, bandwidth: 5Gbit }
@@ -49,6 +55,8 @@ timeline:
 
 expect:
   safety: [no_lost_acks, no_reorder, no_broker_duplicates, no_divergent_replicas, no_offset_rewind]
+  # The returning brokers start and catch up within 15 s, which delays acks=all, and lead again within another 15 s.
+  recovery: 40s
   during_fault:
     produce_unavailability: { per_partition: "max<=15s" }
     produce_errors: { count: "==0" }           # client retries must hide the failover
