@@ -47,11 +47,9 @@ type junitText struct {
 	Text    string `xml:",chardata"`
 }
 
-// JUnit is the XML that CI systems read: a test suite per scenario, and per seed
-// a test case for the run, each claim and each threshold. What failed is a
-// failure with the command that repeats it, what could not be decided an error,
-// and a claim that is not made is skipped, with the reason. Times are CPU
-// seconds, of processes those that have passed, and stand on the case of the run.
+// JUnit is the XML that CI systems read. Each scenario is a test suite, with cases for each seed: one for the run, and
+// one for each guarantee and threshold. A case that fails has the command that repeats it, an undecided one is an error,
+// and a guarantee that does not apply is skipped. The run's case has its CPU time, or the elapsed time of a real run.
 func JUnit(results ...*Result) ([]byte, error) {
 	all := junitSuites{Name: "windtunnel"}
 	seconds := 0.0

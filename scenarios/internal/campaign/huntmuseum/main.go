@@ -123,6 +123,9 @@ func hardware() (string, error) {
 	if m := modelName.FindSubmatch(text); m != nil {
 		model = string(m[1])
 	}
+	if runtime.NumCPU() == 1 {
+		return model + ", one core", err
+	}
 	return fmt.Sprintf("%s, %d cores", model, runtime.NumCPU()), err
 }
 
