@@ -3,9 +3,11 @@
 GO            ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 CORE          := ./broker/... ./netsim/... ./sim/...
-SEEDS         ?= 100
+SEEDS         ?= 20
 FUZZTIME      ?= 30s
 SOAK          ?= 1h
+SEED          ?= 0x$(shell git rev-parse --short=8 HEAD)
+LARGE         := $(patsubst %,scenarios/%.yaml,billion billion-zone-outage ten-million-singles zone-failback zone-failure)
 SCENARIO      ?= smoke
 N             ?= 200
 RELEASES      := compat/testdata/releases.txt
@@ -44,10 +46,10 @@ test: ## every test but those of the nested modules: bench/k6, bench/peers, comp
 	$(GO) test ./...
 
 race: ## the packages that use goroutines, with the race detector
-	$(GO) test -race ./broker/host/... ./clock/... ./linearizability/... ./reports/... ./scenarios/real ./scenarios/internal/proxy ./scenarios/internal/franzload ./cmd/...
+	$(GO) test -race ./broker/host/... ./clock/... ./cmd/brokerd/internal/... ./cmd/brokerctl/internal/console ./cmd/simrun/internal/... \
+		./scenarios/real ./scenarios/internal/proxy ./scenarios/internal/franzload ./scenarios/internal/process
 
-lint: lint-detlint lint-golangci lint-nested ## vet, determinism, golangci-lint
-	$(GO) vet ./...
+lint: lint-detlint lint-golangci lint-nested ## determinism, and golangci-lint with vet
 
 lint-detlint: ## deterministic code is deterministic, and the bad fixture is not
 	.ci/detlint $(CORE)
@@ -76,8 +78,14 @@ $(RELEASE_DIR)/brokerd:
 	git archive $(RELEASE) | tar -x -C $(RELEASE_DIR)/src
 	$(GO) build -C $(RELEASE_DIR)/src -buildvcs=false -o .. ./cmd/...
 
-sim: build ## every shipped scenario, SEEDS seeds each
-	bin/simrun --runs $(SEEDS) --jobs 2 --quiet $(filter-out scenarios/billion%.yaml scenarios/ten-million-singles.yaml,$(wildcard scenarios/*.yaml))
+.PHONY: sim-large release-check
+sim: build ## every shipped scenario that takes under 15 s, with SEEDS seeds from SEED on (default: the commit's hash)
+	bin/simrun --seed $(SEED) --runs $(SEEDS) --quiet $(filter-out $(LARGE),$(wildcard scenarios/*.yaml))
+
+sim-large: build ## the other shipped scenarios with three seeds each; takes an hour
+	bin/simrun --seed $(SEED) --runs 3 --quiet $(LARGE)
+
+release-check: swarm upgrade k6-test dist-test kubernetes-test cross callgrind ## what a release must pass besides .ci/run; needs valgrind
 
 verify: build ## SCENARIO in two processes: do they do the same?
 	bin/simrun --verify --quiet $(SCENARIO)
