@@ -22,7 +22,6 @@ type machine struct {
 	name, zone string
 	role       role
 	startTime  time.Duration // the longest time from the launch of a node's process until it runs
-	requests   []string      // that a client sends all the time
 }
 
 func (m *machine) isClient() bool { return m.role >= roleProducer }
@@ -31,15 +30,13 @@ func (m *machine) isClient() bool { return m.role >= roleProducer }
 type cluster struct {
 	zones                         []string // those with nodes
 	brokers, controllers, clients []*machine
-	// peerRequests are those that brokers send to each other under this load.
-	peerRequests []string
 	// timeouts are the times after which a node or a client gives up on another. A fault that outlasts one takes
 	// a different path than one that does not.
 	timeouts []time.Duration
 }
 
 func newCluster(s *scenarios.Scenario) *cluster {
-	c := &cluster{peerRequests: []string{"Fetch"}}
+	c := &cluster{}
 	for _, n := range s.Cluster.Nodes() {
 		if n.AddedBy > 0 {
 			continue
@@ -58,27 +55,16 @@ func newCluster(s *scenarios.Scenario) *cluster {
 	c.addTimeout(int64(settings.ReplicaLagTimeMaxMillis))
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		requests := []string{"Produce"}
-		if p.Transaction.Every > 0 {
-			requests, c.peerRequests = append(requests, "EndTxn"), appendNew(c.peerRequests, "WriteTxnMarkers", "AddPartitionsToTxn")
-		}
 		c.addTimeout(int64(p.Settings.RequestTimeoutMillis))
 		for n := range int(p.Count) {
-			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", p.Name, n+1), zone: s.Cluster.ClientZone(p.Zone, n), role: roleProducer, requests: requests})
+			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", p.Name, n+1), zone: s.Cluster.ClientZone(p.Zone, n), role: roleProducer})
 		}
 	}
 	for i := range s.Workload.Consumers {
 		r := &s.Workload.Consumers[i]
-		requests := []string{"Fetch", "OffsetCommit"}
-		switch {
-		case r.Share:
-			requests, c.peerRequests = []string{"ShareFetch", "ShareGroupHeartbeat"}, appendNew(c.peerRequests, "WriteShareGroupState")
-		case r.CopyTo != "":
-			requests, c.peerRequests = []string{"Produce", "TxnOffsetCommit", "EndTxn"}, appendNew(c.peerRequests, "WriteTxnMarkers", "AddPartitionsToTxn")
-		}
 		c.addTimeout(int64(r.Settings.SessionTimeoutMillis))
 		for n := range int(r.Count) {
-			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", r.Name, n+1), zone: s.Cluster.ClientZone(r.Zone, n), role: roleConsumer, requests: requests})
+			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", r.Name, n+1), zone: s.Cluster.ClientZone(r.Zone, n), role: roleConsumer})
 		}
 	}
 	return c

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 const (
@@ -55,7 +56,7 @@ type focus struct {
 // fresh draws a schedule. It uses a random subset of the verbs: with all of them in every run, some faults would always
 // mask others, and no run would repeat one often ("Swarm Testing", Groce et al., 2012).
 func (g *generator) fresh() schedule {
-	subset := slices.DeleteFunc(slices.Clone(g.hunt.verbs), func(verb) bool { return g.chance(50) })
+	subset := slices.DeleteFunc(slices.Clone(g.hunt.verbs), func(*spec.Verb) bool { return g.chance(50) })
 	if len(subset) == 0 {
 		subset = g.hunt.verbs
 	}
@@ -125,7 +126,7 @@ func (g *generator) near(faults []fault) (where focus) {
 
 // add appends one fault, if it can draw one that fits. Half of the time it draws several and takes the one whose kind the
 // search has tried least, so that a short hunt also meets the unlikely kinds.
-func (g *generator) add(faults []fault, from []verb, where focus) []fault {
+func (g *generator) add(faults []fault, from []*spec.Verb, where focus) []fault {
 	if len(faults) >= faultsMax {
 		return faults
 	}
@@ -174,27 +175,23 @@ func (g *generator) repeat(f fault, faults []fault) []fault {
 	return faults
 }
 
-func (g *generator) verb(from []verb) *verb {
-	return &from[g.weighted(len(from), func(i int) int { return from[i].weight })]
+func (g *generator) verb(from []*spec.Verb) *spec.Verb {
+	return from[g.weighted(len(from), func(i int) int { return from[i].Odds.Weight })]
 }
 
-func (g *generator) draw(v *verb, where focus) (f fault, ok bool) {
-	e := g.hunt.blank
-	e.Fault, e.At = v.name, where.at
-	if e.At < g.from || e.At > g.to-shortest {
-		e.At = g.time(g.from, g.to-shortest)
+// draw chooses the time, the length and the victims of a fault, and leaves its other keys to its verb.
+func (g *generator) draw(v *spec.Verb, where focus) (f fault, ok bool) {
+	at := where.at
+	if at < g.from || at > g.to-shortest {
+		at = g.time(g.from, g.to-shortest)
 	}
-	e.For = min(g.length(), g.longest(e.At))
-	if v.aims != 0 {
-		if e.Target, f.victims = g.target(v.aims, where); len(f.victims) == 0 {
-			return f, false
-		}
+	events := spec.Generator{Scenario: g.hunt.base, Dice: g, Scope: spec.Budgeted}
+	events.Aim = func(v *spec.Verb) (target scenarios.Target) {
+		target, f.victims = g.target(v.Odds.Aims, where)
+		return target
 	}
-	if v.fill != nil {
-		v.fill(g, &e, f.victims)
-	}
-	f.event = e
-	return f, !slices.ContainsFunc(e.Between, func(side []string) bool { return len(side) == 0 })
+	f.event, ok = events.Draw(v, at, min(g.length(), g.longest(at)))
+	return f, ok
 }
 
 // length is short, or outlasts one of the time-outs, or is anything.
@@ -215,19 +212,19 @@ func (g *generator) longest(at time.Duration) time.Duration {
 }
 
 // target draws what a fault hits; no victims if the verb cannot hit what was drawn.
-func (g *generator) target(can aims, where focus) (scenarios.Target, []*machine) {
+func (g *generator) target(can spec.Aims, where focus) (scenarios.Target, []*machine) {
 	c := g.hunt.cluster
 	one := pick(g, pick(g, c.brokers, c.brokers, c.brokers, c.brokers, c.controllers, c.clients)...)
 	if len(where.machines) > 0 && g.chance(50) {
 		one = pick(g, where.machines...)
 	}
 	switch {
-	case can == atZones || can&atZones != 0 && g.chance(10):
+	case can == spec.AtZones || can&spec.AtZones != 0 && g.chance(10):
 		if !slices.Contains(c.zones, one.zone) {
 			return scenarios.Target{}, nil
 		}
 		return scenarios.Target{Kind: scenarios.TargetZone, Zone: one.zone}, c.inZone(one.zone)
-	case one.isClient() && can&atClients == 0:
+	case one.isClient() && can&spec.AtClients == 0:
 		return scenarios.Target{}, nil
 	case one.isClient():
 		return scenarios.Target{Kind: scenarios.TargetClients, Clients: []string{one.name}}, []*machine{one}
@@ -241,8 +238,21 @@ func (g *generator) target(can aims, where focus) (scenarios.Target, []*machine)
 	case n < 5 && len(where.machines) > 2 && slices.Contains(where.machines, one): // all of them but one
 		victims = slices.DeleteFunc(except(where.machines, victims), func(m *machine) bool { return m.role != one.role })
 	}
+	if len(victims) == 0 {
+		return scenarios.Target{}, nil
+	}
 	return nodeTarget(victims...), victims
 }
+
+func nodeTarget(nodes ...*machine) scenarios.Target {
+	return scenarios.Target{Kind: scenarios.TargetNodes, Nodes: names(nodes)}
+}
+
+// Below implements spec.Dice.
+func (g *generator) Below(_ string, n int64) int64 { return g.random.Int64N(n) }
+
+// Chance implements spec.Dice.
+func (g *generator) Chance(_ string, percent int) bool { return g.chance(percent) }
 
 // time draws a whole number of milliseconds.
 func (g *generator) time(from, to time.Duration) time.Duration {

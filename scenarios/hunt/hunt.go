@@ -9,6 +9,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // SearchRuns is the number of runs in a whole search, without those that reduce a finding.
@@ -37,9 +38,8 @@ type Hunt struct {
 	options  Options
 	simulate Simulator
 	base     *scenarios.Scenario // the user's, without its faults
-	blank    scenarios.Event     // with the loader's defaults
 	cluster  *cluster
-	verbs    []verb
+	verbs    []*spec.Verb
 }
 
 // New prepares a hunt. The faults of the scenario's timeline are dropped; its operator's actions stay.
@@ -63,9 +63,6 @@ func New(s *scenarios.Scenario, o Options, simulate Simulator) (*Hunt, error) {
 	}
 	loaded.Expect = base.Expect // each schedule keeps those that apply to it
 	h.base, h.cluster = loaded, newCluster(loaded)
-	if h.blank, err = blankEvent(); err != nil {
-		return nil, err
-	}
 	if o.Budget == (Budget{}) {
 		if h.options.Budget = (Budget{Zones: 1}); len(h.cluster.zones) == 1 {
 			h.options.Budget = Budget{Nodes: 1}
@@ -86,7 +83,7 @@ func (h *Hunt) Budget() Budget { return h.options.Budget }
 // Verbs names the events that the hunt draws.
 func (h *Hunt) Verbs() (list []string) {
 	for _, v := range h.verbs {
-		list = append(list, v.name)
+		list = append(list, v.Name)
 	}
 	return list
 }
@@ -107,22 +104,4 @@ func (h *Hunt) firstValid(draw func() schedule) (candidate, bool) {
 		}
 	}
 	return candidate{}, false
-}
-
-// blankEvent returns an event that has nothing but the loader's defaults.
-func blankEvent() (scenarios.Event, error) {
-	s, err := scenarios.Load([]byte(`
-name: blank
-duration: 2s
-cluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 1 } }
-topics: { t: { partitions: 1, replication.factor: 1 } }
-workload: { producers: [{ name: p, topic: t, executor: constant-arrival-rate, rate: 1/s }] }
-timeline: [{ at: 1s, fault: reset_connections, target: all }]
-`), "blank.yaml")
-	if err != nil {
-		return scenarios.Event{}, fmt.Errorf("load the defaults of an event: %w", err)
-	}
-	e := s.Timeline[0]
-	e.At, e.Fault, e.Target = 0, "", scenarios.Target{}
-	return e, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -67,20 +68,20 @@ func testGenerator(h *Hunt) *generator {
 	return newGenerator(h, rand.New(rand.NewPCG(1, 2)), h.base.Duration)
 }
 
-// Goal: every verb yields valid scenarios that keep the user's actions and thresholds, and drop the user's faults.
+// Goal: every verb of a hunt yields valid scenarios that keep the user's actions and thresholds, and drop the user's faults.
 func TestEveryVerbIsDrawn(t *testing.T) {
-	for _, v := range verbs {
-		h := newHunt(t, Options{Verbs: []string{v.name}}, nil)
+	for _, v := range spec.VerbsIn(spec.Budgeted) {
+		h := newHunt(t, Options{Verbs: []string{v.Name}}, nil)
 		c, _ := h.firstValid(testGenerator(h).fresh)
 		s, text := c.scenario, c.text
 		var others []string
 		for _, e := range s.Timeline {
-			if e.Verb() != v.name {
+			if e.Verb() != v.Name {
 				others = append(others, e.Verb())
 			}
 		}
 		if len(s.Timeline) < 2 || !slices.Equal(others, []string{"add_partitions"}) || len(s.Expect.DuringFault) != 1 {
-			t.Errorf("%s:\n%s", v.name, text)
+			t.Errorf("%s:\n%s", v.Name, text)
 		}
 	}
 }
@@ -163,8 +164,8 @@ func TestRecoveryCountsAgainstTheBudget(t *testing.T) {
 // Goal: a schedule that exceeds what a guarantee is promised for still runs, so that its loss is found.
 func TestScheduleBeyondAGuarantee(t *testing.T) {
 	h := newHunt(t, Options{Budget: Budget{Unlimited: true}}, nil)
-	e := h.blank
-	e.Fault, e.At, e.For, e.Target = "power_loss", 10*time.Second, time.Second, nodeTarget(h.cluster.brokers...)
+	g := spec.Generator{Scope: spec.Budgeted, Aim: func(*spec.Verb) scenarios.Target { return nodeTarget(h.cluster.brokers...) }}
+	e, _ := g.Draw(spec.FindVerb("power_loss"), 10*time.Second, time.Second)
 	c, err := h.load(schedule{seed: 1, faults: []fault{{event: e}}})
 	if s := c.scenario; err != nil || len(s.Expect.Safety) != 0 || s.Expect.Loss != "none" {
 		t.Fatalf("%v, %+v", err, s)

@@ -7,6 +7,7 @@ import (
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // fault is an event of a schedule, with the machines that count against the budget for it. Those of a fault between
@@ -20,9 +21,9 @@ type fault struct {
 func (f *fault) end() time.Duration { return f.event.End() + f.event.DownFor }
 
 // stops reports whether the fault stops or pauses its victims' processes.
-func (f *fault) stops() bool { return f.restarts() || f.event.Fault == "pause" }
+func (f *fault) stops() bool { return f.has(spec.TakesDown | spec.Restarts | spec.Freezes) }
 
-func (f *fault) restarts() bool { return f.event.TakesDown() || f.event.Operator == "restart" }
+func (f *fault) has(t spec.Trait) bool { return spec.TraitsOf(&f.event).Has(t) }
 
 // setLength makes the fault last for a time, unless it happens in an instant.
 func (f *fault) setLength(d time.Duration) {
@@ -82,7 +83,7 @@ func (h *Hunt) withinBudget(faults []fault) bool {
 // recovered is when a fault's victims stop counting against the budget.
 func (h *Hunt) recovered(f *fault) time.Duration {
 	start := time.Duration(0)
-	if f.restarts() || f.event.Full { // a broker halts on a full disk
+	if f.has(spec.TakesDown | spec.Restarts | spec.HaltsBroker) {
 		for _, m := range f.victims {
 			start = max(start, m.startTime)
 		}

@@ -11,9 +11,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // A Target is what a fault hits, written as in a scenario's timeline. It is resolved when the fault begins.
@@ -32,7 +34,7 @@ const (
 func Broker(id int32) Target { return Target(fmt.Sprintf("{node: broker-%d}", id)) }
 
 // Zone is the brokers and the controller of zone "a", "b" or "c".
-func Zone(name string) Target { return Target(fmt.Sprintf("{zone: %s}", quote(name))) }
+func Zone(name string) Target { return Target(fmt.Sprintf("{zone: %s}", yamltree.Quote(name))) }
 
 // LeaderOf is the leader of a partition.
 func LeaderOf(topic string, partition int32) Target {
@@ -46,15 +48,7 @@ func FollowerOf(topic string, partition int32) Target {
 
 // CoordinatorOf is the coordinator of a group. There is none before the first group has been used.
 func CoordinatorOf(group string) Target {
-	return Target(fmt.Sprintf("{coordinator_of: %s}", quote(group)))
-}
-
-// quote makes a name a YAML scalar.
-func quote(name string) string {
-	if name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz") == "" && name != "null" {
-		return name
-	}
-	return strconv.Quote(name)
+	return Target(fmt.Sprintf("{coordinator_of: %s}", yamltree.Quote(group)))
 }
 
 // A Fault lasts until it is healed.
@@ -170,27 +164,19 @@ func (c *Cluster) ResetConnections(t Target) {
 // and [Cluster.WaitHealthy] waits for its end.
 func (c *Cluster) Restart(t Target) {
 	c.t.Helper()
-	c.Inject(restart(t))
+	c.Inject(fmt.Sprintf("{operator: restart, target: %s}", t))
 }
 
 // RollingRestart restarts the brokers one by one, each once all replicas are in sync again.
 func (c *Cluster) RollingRestart() {
 	c.t.Helper()
-	c.Inject(rollingRestart)
+	c.Inject("{operator: rolling_restart}")
 }
 
 // MoveLeader makes another replica the leader of a partition, without a failure.
 func (c *Cluster) MoveLeader(topic string, partition int32, to Target) {
 	c.t.Helper()
-	c.Inject(moveLeader(topic, partition, to))
-}
-
-const rollingRestart = "{operator: rolling_restart}"
-
-func restart(t Target) string { return fmt.Sprintf("{operator: restart, target: %s}", t) }
-
-func moveLeader(topic string, partition int32, to Target) string {
-	return fmt.Sprintf("{operator: move_leader, partition: %s/%d, to: %s}", topic, partition, to)
+	c.Inject(fmt.Sprintf("{operator: move_leader, partition: %s/%d, to: %s}", topic, partition, to))
 }
 
 func event(fault string, t Target, options ...string) string {
@@ -234,14 +220,6 @@ func (c *Cluster) hostNames(t Target) string {
 	return "[" + strings.Join(names, ", ") + "]"
 }
 
-// unavailable says what to do instead of the verbs that need a scenario's workload, or must be known at the start.
-var unavailable = map[string]string{
-	"add_brokers":    "start with all brokers, and move replicas with reassign",
-	"poison_pill":    "produce the bad record with a client",
-	"reset_offsets":  "commit the offsets with an admin client",
-	"restore_backup": "LoseDisk gives a node an empty disk",
-}
-
 // eventOutline is what must be known of an event before the loader sees it.
 type eventOutline struct {
 	Fault, Operator, For string
@@ -270,13 +248,13 @@ func (c *Cluster) parseEvent(text string) (*scenarios.Event, error) {
 	}
 	var o eventOutline
 	_ = yaml.Unmarshal([]byte(text), &o) // the loader reports what is malformed
-	switch verb := cmp.Or(o.Fault, o.Operator); {
-	case unavailable[verb] != "":
-		return nil, fmt.Errorf("%s is not available here: %s", verb, unavailable[verb])
+	switch v := spec.FindVerb(cmp.Or(o.Fault, o.Operator)); {
+	case v.NotLive != "":
+		return nil, fmt.Errorf("%s is not available here: %s", v.Name, v.NotLive)
 	case o.Lose:
 		return nil, errors.New("to replace a disk, call LoseDisk")
-	case verb == "admin_storm" && o.For == "":
-		return nil, errors.New(`admin_storm cannot be healed: give it the key "for"`)
+	case v.Operator && v.NeedsEnd() && o.For == "":
+		return nil, fmt.Errorf(`%s cannot be healed: give it the key "for"`, v.Name)
 	}
 	c.sim.Scenario.Topics = c.currentTopics()
 	s := *c.declared

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // healthEvery is how often a wait checks the cluster.
@@ -97,8 +98,7 @@ func (c *Cluster) serves(h netsim.HostID, image *meta.Image) bool {
 // heldDown reports whether an active fault keeps a node out of the cluster.
 func (c *Cluster) heldDown(h netsim.HostID) bool {
 	return slices.ContainsFunc(c.faults.Begun, func(f *simfault.Fault) bool {
-		e := f.Event
-		out := e.TakesDown() || e.Fault == "pause" || e.Fault == "zone_outage" || e.Shape == "isolate"
+		out := spec.TraitsOf(f.Event).Has(spec.TakesDown | spec.Freezes | spec.Isolates)
 		return out && c.faults.Active(f) && slices.Contains(f.Hosts, h)
 	})
 }

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/dice"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"pgregory.net/rapid"
 )
 
@@ -72,47 +76,50 @@ func (c *Cluster) Schedules(groups ...string) *rapid.Generator[Schedule] {
 	return rapid.Map(steps, func(s []Step) Schedule { return s })
 }
 
-// Steps generates steps for this cluster: the kill, pause, isolation, restart or power loss of one node, a zone outage,
-// a moved leader, a rolling restart, and reset connections, dropped responses or the isolation of the [Clients]. It aims
-// at brokers, the active controller, the leaders of the topics given to [Start], and the coordinators of the groups
-// given here. A topic with three replicas survives each of these steps.
+// Steps generates steps for this cluster: the kill, pause, isolation, restart, power loss or reset connections of one
+// node, a zone outage, a moved leader, a rolling restart, and the isolation or reset connections of the [Clients]. An
+// isolation may be one-way, which drops responses. It aims at brokers, the active controller, the leaders of the topics
+// given to [Start], and the coordinators of the groups given here. A topic with three replicas survives each step.
 func (c *Cluster) Steps(groups ...string) *rapid.Generator[Step] {
-	var targets []Target
-	var moves []string
-	for i := range c.addrs {
-		targets = append(targets, Broker(int32(i+1)))
-	}
-	for _, t := range c.declared.Topics[1:] {
-		for p := range int32(t.Partitions) {
-			if targets = append(targets, LeaderOf(t.Name, p)); t.ReplicationFactor > 1 {
-				moves = append(moves, moveLeader(t.Name, p, FollowerOf(t.Name, p)))
+	s := *c.declared
+	s.Topics = s.Topics[1:] // the first is the placeholder's
+	nodes := rapid.SampledFrom(c.singleNodes(s.Topics, groups))
+	verbs := spec.VerbsIn(spec.Survivable)
+	steps := rapid.Custom(func(t *rapid.T) Step {
+		g := spec.Generator{Scenario: &s, Dice: dice.Rapid{T: t}, Scope: spec.Survivable}
+		g.Aim = func(v *spec.Verb) scenarios.Target {
+			switch {
+			case v.Odds.Aims == spec.AtZones:
+				return scenarios.Target{Kind: scenarios.TargetZone, Zone: rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "zone")}
+			case v.Traits().Has(spec.HitsClients) && g.Dice.Chance("clients", 60):
+				return scenarios.Target{Kind: scenarios.TargetZone, Zone: simcluster.ExternalZone}
 			}
+			return nodes.Draw(t, "target")
+		}
+		v := verbs[dice.Rapid{T: t}.Evenly("verb", len(verbs))]
+		length := time.Duration(rapid.IntRange(1, faultSecondsMax).Draw(t, "for")) * time.Second
+		e, fits := g.Draw(v, 0, length)
+		if !fits {
+			return Step{}
+		}
+		after := time.Duration(rapid.IntRange(0, afterMillisMax).Draw(t, "after")) * time.Millisecond
+		return Step{After: after, Event: spec.LiveText(&e), For: e.For}
+	})
+	return steps.Filter(func(s Step) bool { return s.Event != "" })
+}
+
+// singleNodes lists targets that are one node each.
+func (c *Cluster) singleNodes(topics []scenarios.Topic, groups []string) (targets []scenarios.Target) {
+	for i := range c.addrs {
+		targets = append(targets, scenarios.Target{Kind: scenarios.TargetNodes, Nodes: []string{fmt.Sprintf("broker-%d", i+1)}})
+	}
+	for _, t := range topics {
+		for p := range int32(t.Partitions) {
+			targets = append(targets, scenarios.Target{Kind: scenarios.TargetLeaderOf, Topic: t.Name, Partition: p})
 		}
 	}
 	for _, group := range groups {
-		targets = append(targets, CoordinatorOf(group))
+		targets = append(targets, scenarios.Target{Kind: scenarios.TargetCoordinatorOf, Group: group})
 	}
-	target := rapid.SampledFrom(append(targets, ActiveController))
-	aimed := func(fault string, options ...string) *rapid.Generator[string] {
-		return rapid.Map(target, func(t Target) string { return event(fault, t, options...) })
-	}
-	instant := []*rapid.Generator[string]{rapid.Just(event("reset_connections", Clients)), rapid.Map(target, restart), rapid.Just(rollingRestart)}
-	if len(moves) > 0 {
-		instant = append(instant, rapid.SampledFrom(moves))
-	}
-	lasting := []*rapid.Generator[string]{
-		aimed("kill"), aimed("pause"), aimed("partition", "shape: isolate"), aimed("power_loss"),
-		rapid.Just(event("partition", Clients, "shape: isolate", "direction: to")), rapid.Just(event("partition", Clients, "shape: isolate")),
-		rapid.Map(rapid.SampledFrom([]string{"a", "b", "c"}), func(zone string) string { return event("zone_outage", Zone(zone)) }),
-	}
-	events := append(lasting, instant...)
-	return rapid.Custom(func(t *rapid.T) Step {
-		kind := rapid.IntRange(0, len(events)-1).Draw(t, "kind")
-		s := Step{Event: events[kind].Draw(t, "event")}
-		s.After = time.Duration(rapid.IntRange(0, afterMillisMax).Draw(t, "after")) * time.Millisecond
-		if kind < len(lasting) {
-			s.For = time.Duration(rapid.IntRange(1, faultSecondsMax).Draw(t, "for")) * time.Second
-		}
-		return s
-	})
+	return append(targets, scenarios.Target{Kind: scenarios.TargetActiveController})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"pgregory.net/rapid"
 )
 
@@ -47,7 +48,6 @@ topics:
 workload:
   producers: [{ name: p, topic: t, executor: constant-arrival-rate, rate: 50/s }]
   consumers: [{ name: c, group: g, topic: t, config: { session.timeout.ms: 10000 } }]
-timeline: [{ at: 1s, fault: reset_connections, target: all }]
 `
 
 // drawer is one scenario in the making.
@@ -55,18 +55,10 @@ type drawer struct {
 	t     *rapid.T
 	s     *scenarios.Scenario
 	blank *scenarios.Scenario
-	// calm holds while the timeline leaves every node up and undamaged at the end,
-	// so that the cluster owes its users a full recovery.
-	calm bool
-	down []span
+	// accepted is the text of s with its last valid timeline.
+	accepted []byte
 	// queues are topics that no producer or consumer uses: share groups leave their letters there.
 	queues []scenarios.Topic
-}
-
-// span is when a node is down on the scenario's own order.
-type span struct {
-	node     string
-	from, to time.Duration
 }
 
 // Draw returns a scenario that the loader accepts, exactly as it would be read
@@ -77,22 +69,25 @@ func Draw(t *rapid.T) *scenarios.Scenario {
 	if err != nil {
 		panic(err) // the constant above
 	}
-	template.Timeline[0].Fault, template.Timeline[0].Target = "", scenarios.Target{} // of which only the defaults are wanted
 	s := *template
-	s.Topics, s.Timeline = nil, nil
+	s.Topics = nil
 	s.Workload = scenarios.Workload{}
-	d := &drawer{t: t, s: &s, blank: template, calm: true}
+	d := &drawer{t: t, s: &s, blank: template}
 	s.Description = "A random cluster under random load and random faults."
 	s.Seed = scenarios.Seed(rapid.Uint32().Draw(t, "seed"))
 	s.Cluster.Behavior = [...]string{"apache-kafka", "windtunnel", "apache-kafka"}[s.Seed%3]
 	s.Duration = d.seconds("duration", durationMin, durationMax)
 	s.Settle = settle
+	s.Expect.Loss = "predicted"
+	s.Expect.Minimums = scenarios.Minimums{}
 	d.cluster()
 	d.topics()
 	d.workload()
+	d.s = Reload(t, d.s) // the rest needs the parsed properties
+	d.outlastJoins()
 	d.timeline()
 	d.expect()
-	return d.addDoomed(d.recreate(Reload(t, &s)))
+	return d.addDoomed(Reload(t, d.s))
 }
 
 // TB is what Reload needs of a test.
@@ -341,8 +336,6 @@ func (d *drawer) compaction(kv *[]scenarios.KV) {
 // everything that it needs.
 func (d *drawer) expect() {
 	x := &d.s.Expect
-	*x = d.blank.Expect
-	x.Loss = "predicted"
 	x.Minimums = scenarios.Minimums{}
 	d.s.Checks.Porcupine = pick[scenarios.PPM](d, "porcupine", 100_000, 1_000_000)
 	for i := range d.s.Timeline {
@@ -350,7 +343,7 @@ func (d *drawer) expect() {
 			x.Minimums.Faults++
 		}
 	}
-	if !d.calm || len(d.s.Timeline) == 0 {
+	if !d.recovers() || len(d.s.Timeline) == 0 {
 		return
 	}
 	for _, name := range []string{"online_partitions", "in_sync_replicas"} {
@@ -358,15 +351,10 @@ func (d *drawer) expect() {
 	}
 	if d.allStay() && !d.mayOverlook() {
 		x.AfterHeal = append(x.AfterHeal, scenarios.Recovery{Name: "stable_groups", Reach: 1_000_000, ReachText: "100%", Within: recoverWithin})
-		if !d.mayHang() && !d.skips() {
+		if !d.mayHang() && !d.anyEvent(spec.SkipsRecords) {
 			x.Safety = append(x.Safety, "all_read")
 		}
 	}
-}
-
-// skips tells whether a group may pass over records: an operator takes it past them, or it cannot read them.
-func (d *drawer) skips() bool {
-	return slices.ContainsFunc(d.s.Timeline, func(e scenarios.Event) bool { return e.ToLatest || e.ByDuration > 0 || e.Fault == "poison_pill" })
 }
 
 // mayHang tells whether a power loss may leave a transaction open for ever: here one broker
@@ -404,5 +392,5 @@ func (d *drawer) allStay() bool {
 			return false
 		}
 	}
-	return d.s.ReadsWhatIsWritten() && !slices.ContainsFunc(d.s.Timeline, func(e scenarios.Event) bool { return e.Operator == "delete_records" })
+	return d.s.ReadsWhatIsWritten()
 }

@@ -1,10 +1,10 @@
 package swarm
 
 import (
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // kubernetes draws what surrounds a cluster in pods. The values leave it a way to recover before the run ends.
@@ -22,17 +22,13 @@ func (d *drawer) kubernetes() {
 	}
 }
 
-func (d *drawer) advertisesAddresses() bool {
-	return slices.ContainsFunc(d.s.Cluster.Brokers.Config, func(kv scenarios.KV) bool { return kv.Name == "advertised.listeners" })
-}
-
-// restartOptions draws how nodes return from a restart, which is no later than an event of this length would end.
-func (d *drawer) restartOptions(e *scenarios.Event, length time.Duration) {
-	if d.flip("stays down") {
-		e.DownFor = min(length, 5*time.Second)
-	}
-	e.ChangeIP = !d.often("new address", 4)
-	if e.Operator == "rolling_restart" {
-		e.WaitFor = pick(d, "wait for", scenarios.WaitForInSync, scenarios.WaitForReady)
+// outlastJoins makes a NAT keep a connection for as long as a JoinGroup can wait for the other members. Otherwise it drops
+// the connection of each member in turn, and the group never forms, on Apache Kafka as here.
+func (d *drawer) outlastJoins() {
+	nat := &d.s.Cluster.Network.IdleTimeout
+	for _, c := range d.s.Workload.Consumers {
+		if *nat > 0 && c.Settings.GroupProtocol == clientconfig.ProtocolClassic {
+			*nat = max(*nat, time.Duration(c.Settings.MaxPollIntervalMillis)*time.Millisecond+time.Second)
+		}
 	}
 }

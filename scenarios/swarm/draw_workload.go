@@ -23,38 +23,6 @@ func (d *drawer) workload() {
 	d.s.Topics = append(d.s.Topics, d.queues...)
 }
 
-// quota limits some clients until an operator lifts that: what has waited must get through
-// in the time that is left.
-func (d *drawer) quota() {
-	if d.often("no quota", 3) {
-		return
-	}
-	names := []string{scenarios.QuotaDefault, scenarios.AdminClientID}
-	for i := range d.s.Workload.Producers {
-		names = append(names, d.s.Workload.Producers[i].Name)
-	}
-	for i := range d.s.Workload.Consumers {
-		names = append(names, d.s.Workload.Consumers[i].Name)
-	}
-	q := scenarios.Quota{Client: pick(d, "quota of", names...)}
-	rate := pick[scenarios.Size](d, "quota", 500_000, 100_000, 20_000)
-	writes := slices.ContainsFunc(d.s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == q.Client })
-	switch {
-	case q.Client == scenarios.AdminClientID:
-		q.ControllerMutationRate = int64(pick(d, "mutations", 100, 20))
-	case q.Client == scenarios.QuotaDefault:
-		q.ProducerByteRate, q.ConsumerByteRate = rate, rate
-	case writes:
-		q.ProducerByteRate = rate
-	default:
-		q.ConsumerByteRate = rate
-	}
-	lift := d.blank.Timeline[0]
-	lift.Operator, lift.Quota = "alter_quota", scenarios.Quota{Client: q.Client}
-	lift.At = earliest + d.millis("lift quota", 0, int((d.s.Duration-tail-earliest)/time.Millisecond))
-	d.s.Quotas, d.s.Timeline = []scenarios.Quota{q}, append(d.s.Timeline, lift)
-}
-
 func (d *drawer) topic(what string) *scenarios.Topic {
 	return &d.s.Topics[d.number(what, 0, len(d.s.Topics)-1)]
 }
@@ -73,27 +41,7 @@ func (d *drawer) producer(i int) {
 	p.Count = int64(d.number("producer count", 1, clientsMax))
 	p.Zone, p.Topic = d.zone("producer zone"), d.topic("producer topic").Name
 	p.Rate = scenarios.Rate{}
-	p.Executor = pick(d, "executor", "constant-arrival-rate", "ramping-arrival-rate", "constant-vus", "shared-iterations")
-	switch p.Executor {
-	case "constant-arrival-rate":
-		p.Rate = d.rate("rate", 50)
-	case "ramping-arrival-rate":
-		p.Rate = d.rate("first rate", 0)
-		left := d.s.Duration
-		for range d.number("stages", 1, 3) {
-			stage := scenarios.Stage{Duration: d.seconds("stage", 1, int(left/time.Second)/4), Target: d.rate("stage rate", 0)}
-			left -= stage.Duration
-			p.Stages = append(p.Stages, stage)
-		}
-		loud := func(stage scenarios.Stage) bool { return stage.Target.Count > 0 }
-		if p.Rate.Count == 0 && !slices.ContainsFunc(p.Stages, loud) {
-			p.Stages[0].Target.Count = 1 // the loader takes no ramp of nothing
-		}
-	case "constant-vus":
-		p.VUs, p.ThinkTime = int64(d.number("vus", 1, 2)), d.millis("think time", 20, 200)
-	case "shared-iterations":
-		p.Records = int64(d.number("records", 1, 3000))
-	}
+	d.generator().DrawLoad(&p)
 	p.MessageSize = pick[scenarios.Size](d, "message size", 32, 100, 1000)
 	keys := []string{"none", "uniform", "zipf", "sequential", "hot"}
 	if compacted(d.s.Topic(p.Topic)) {
@@ -105,7 +53,7 @@ func (d *drawer) producer(i int) {
 		p.Tombstones = pick[scenarios.PPM](d, "tombstones", 0, 50_000, 400_000)
 	}
 	p.BatchRecords = int64(pick(d, "batch records", 0, 1, 7))
-	if p.Executor != "shared-iterations" && d.flip("producer window") {
+	if p.Records == 0 && d.flip("producer window") {
 		p.StartAt = d.seconds("producer start", 0, int((d.s.Duration-tail)/time.Second))
 		if len(p.Stages) > 0 {
 			p.StartAt = 0
@@ -151,10 +99,6 @@ func (d *drawer) transaction(p *scenarios.Producer) {
 // compacted tells what the loader will find.
 func compacted(t *scenarios.Topic) bool {
 	return slices.ContainsFunc(t.Config, func(kv scenarios.KV) bool { return kv.Name == "cleanup.policy" })
-}
-
-func (d *drawer) rate(what string, low int) scenarios.Rate {
-	return scenarios.Rate{Count: int64(d.number(what, low, 200)), Per: time.Second}
 }
 
 func (d *drawer) producerConfig(kv *[]scenarios.KV) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 	"pgregory.net/rapid"
 )
@@ -198,22 +199,26 @@ func (c *tally) count(j *Judgement) {
 	}
 }
 
-// Every scenario that was drawn loads and survives being written, and so many have every verb: the test
-// runs none of them.
-func TestDraw(t *testing.T) {
-	verbs, draw := map[string]int{}, rapid.Custom(Draw)
-	for seed := range 150 {
-		s := draw.Example(seed)
+// Goal: every verb and every executor that needs no file is drawn, and so are faults of clients. Draw fails unless each
+// scenario loads and survives being written. The test runs none of them.
+func TestEveryVerbIsDrawn(t *testing.T) {
+	const ofClients, seedsMax = "a fault of clients", 1000
+	missing := slices.Concat(scenarios.Verbs(), spec.Executors(), []string{ofClients})
+	found := func(name string) { missing = slices.DeleteFunc(missing, func(m string) bool { return m == name }) }
+	found(scenarios.ExecutorReplay)
+	for seed := 0; len(missing) > 0 && seed < seedsMax; seed++ {
+		s := rapid.Custom(Draw).Example(seed)
+		for i := range s.Workload.Producers {
+			found(s.Workload.Producers[i].Executor)
+		}
 		for i := range s.Timeline {
-			verbs[s.Timeline[i].Verb()]++
+			found(s.Timeline[i].Verb())
 			if s.Timeline[i].Target.Kind == scenarios.TargetClients {
-				verbs[ofClients]++
+				found(ofClients)
 			}
 		}
 	}
-	for _, verb := range append(faultVerbs, "recreate_topic") {
-		if verbs[verb] == 0 {
-			t.Errorf("%s was never drawn", verb)
-		}
+	if len(missing) > 0 {
+		t.Errorf("never drawn: %q; give a verb Odds, or the method follow or arrange", missing)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
@@ -393,4 +394,13 @@ func legalName(s string) bool {
 func legalTopic(s string) bool {
 	return s != "." && s != ".." && len(s) <= 249 && s != "" &&
 		strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") == ""
+}
+
+// knownSwitches are the museum's switches that a scenario may turn on.
+func knownSwitches() []string {
+	var names []string
+	for _, e := range bugs.Exhibits() {
+		names = append(names, e.Name)
+	}
+	return names
 }

@@ -2,7 +2,6 @@ package spec
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -208,19 +207,7 @@ func (l *loader) checkRecovery(s *Scenario, r *Recovery, path string) *Error {
 func (s *Scenario) OffersMost() (records float64) {
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		rate := func(r Rate) float64 { return float64(r.Count) / max(r.Per.Seconds(), 1e-9) }
-		fastest := rate(p.Rate)
-		for _, stage := range p.Stages {
-			fastest = max(fastest, rate(stage.Target))
-		}
-		switch p.Executor {
-		case "constant-vus", ExecutorReplay:
-			return math.Inf(1)
-		case "shared-iterations":
-			records += float64(p.Records)
-		default:
-			records += math.Ceil(fastest * (s.LoadEnd(p) - p.StartAt).Seconds())
-		}
+		records += ExecutorOf(p).OffersMost(s.LoadEnd(p) - p.StartAt)
 	}
 	return records
 }

@@ -2,26 +2,13 @@ package spec
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-// optionKeys are the keys of an event that belong to particular verbs.
-var optionKeys = sync.OnceValue(func() (keys []string) {
-	for _, v := range verbs {
-		for _, key := range v.options {
-			if !slices.Contains(keys, key) {
-				keys = append(keys, key)
-			}
-		}
-	}
-	return keys
-})
 
 func (l *loader) checkTimeline(s *Scenario) *Error {
 	if len(s.Timeline) > eventsMax {
@@ -35,11 +22,13 @@ func (l *loader) checkTimeline(s *Scenario) *Error {
 	if l.Failed("cluster", "topics", "workload", "timeline") {
 		return nil
 	}
-	if err := l.checkUpgrades(s); err != nil {
-		return err
-	}
-	if err := l.checkRecreations(s); err != nil {
-		return err
+	for _, v := range VerbTable() {
+		if v.checkAll == nil {
+			continue
+		}
+		if err := v.checkAll(l, s); err != nil {
+			return err
+		}
 	}
 	if err := l.checkOverlap(s); err != nil {
 		return err
@@ -53,10 +42,9 @@ func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
 	if (e.Fault == "") == (e.Operator == "") {
 		return l.FailAt(n, `an event needs either the key "fault" or the key "operator"`)
 	}
-	v, _ := findVerb(e.Verb())
-	parts := []func(*Scenario, *Event, *verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
-	adds := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator == "add_brokers" })
-	if !l.Failed(nodePaths...) && !(adds && l.Failed("timeline")) {
+	v := FindVerb(e.Verb())
+	parts := []func(*Scenario, *Event, *Verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
+	if !l.Failed(nodePaths...) && !(l.Failed("timeline") && s.anyEvent(AddsBrokers)) {
 		parts = append(parts, l.checkTargets)
 		if !l.Failed("cluster", "topics", "workload") {
 			parts = append(parts, l.checkVerb)
@@ -70,51 +58,34 @@ func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
 	return nil
 }
 
-// addBrokers lists the brokers that the timeline adds, whose names other events may
-// use.
-func (l *loader) addBrokers(s *Scenario) *Error {
-	for i := range s.Timeline {
-		e, path := &s.Timeline[i], fmt.Sprintf("timeline[%d]/zones", i)
-		if e.Operator != "add_brokers" {
-			continue
-		}
-		if l.Has(path) && len(e.Zones) == 0 {
-			return l.Refuse(path, "zones must list the zone of each new broker")
-		}
-		for j, zone := range e.Zones {
-			if err := l.knownZone(s, zone, fmt.Sprintf("%s[%d]", path, j)); err != nil {
-				return err
-			}
-			s.Cluster.Brokers.Added = append(s.Cluster.Brokers.Added, AddedBroker{Zone: zone, Event: i})
-		}
-		if s.Cluster.brokerCount()+int64(len(s.Cluster.Brokers.Added)) > brokersMax {
-			return l.Refuse(path, fmt.Sprintf("more than %d brokers in the cluster", brokersMax))
-		}
-	}
-	return nil
+// checkVerb applies a verb's own rules.
+func (l *loader) checkVerb(s *Scenario, e *Event, _ *Verb, path string) (err *Error) {
+	updateAction(e, func(keys checker) { err = keys.check(l, s, e, path) })
+	return err
 }
 
 // checkKeys holds an event to the keys of its verb.
-func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
-	for _, key := range optionKeys() {
-		if l.Has(path+"/"+key) && !slices.Contains(v.options, key) {
+func (l *loader) checkKeys(_ *Scenario, _ *Event, v *Verb, path string) *Error {
+	options, oneOf := v.keys("", ""), v.keys("need", "one")
+	for _, f := range schema.Fields(reflect.TypeFor[Event]()) {
+		if key := f.Key; l.Has(path+"/"+key) && !slices.Contains(options, key) && actions.hasKey(key) {
 			takes := "it takes none"
-			if len(v.options) > 0 {
-				takes = "it takes: " + strings.Join(v.options, ", ")
+			if len(options) > 0 {
+				takes = "it takes: " + strings.Join(options, ", ")
 			}
-			return l.Refuse(path+"/"+key, fmt.Sprintf("%s does not take the key %q; %s", v.name, key, takes))
+			return l.Refuse(path+"/"+key, fmt.Sprintf("%s does not take the key %q; %s", v.Name, key, takes))
 		}
 	}
 	missing := func(key string) *Error {
-		return l.Refuse(path, fmt.Sprintf("%s needs the key %q", v.name, key))
+		return l.Refuse(path, fmt.Sprintf("%s needs the key %q", v.Name, key))
 	}
-	for _, key := range v.needs {
+	for _, key := range v.keys("need", "yes") {
 		if !l.Has(path + "/" + key) {
 			return missing(key)
 		}
 	}
-	if len(v.oneOf) > 0 && !slices.ContainsFunc(v.oneOf, func(key string) bool { return l.Has(path + "/" + key) }) {
-		return l.Refuse(path, fmt.Sprintf("%s does nothing: it needs one of: %s", v.name, strings.Join(v.oneOf, ", ")))
+	if len(oneOf) > 0 && !slices.ContainsFunc(oneOf, func(key string) bool { return l.Has(path + "/" + key) }) {
+		return l.Refuse(path, fmt.Sprintf("%s does nothing: it needs one of: %s", v.Name, strings.Join(oneOf, ", ")))
 	}
 	for _, key := range []struct {
 		name string
@@ -124,11 +95,11 @@ func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
 		if key.need == required && !given {
 			return missing(key.name)
 		}
-		if key.name == "for" && given && slices.Contains(v.options, "down_for") {
-			return l.Refuse(path+"/for", v.name+" lasts until its nodes serve again; down_for says how long each stays down")
+		if key.name == "for" && given && v.takes("down_for") {
+			return l.Refuse(path+"/for", v.Name+" lasts until its nodes serve again; down_for says how long each stays down")
 		}
 		if key.need == never && given {
-			return l.Refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.name, key.name))
+			return l.Refuse(path+"/"+key.name, fmt.Sprintf("%s does not take the key %q", v.Name, key.name))
 		}
 	}
 	return nil
@@ -136,7 +107,7 @@ func (l *loader) checkKeys(_ *Scenario, _ *Event, v *verb, path string) *Error {
 
 // checkSpan keeps an event inside the scenario and its two spellings of "until
 // when" equal.
-func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
+func (l *loader) checkSpan(s *Scenario, e *Event, v *Verb, path string) *Error {
 	if e.At >= s.Duration {
 		return l.Refuse(path+"/at", fmt.Sprintf("begins after the end of the scenario at %s", s.Duration))
 	}
@@ -154,16 +125,16 @@ func (l *loader) checkSpan(s *Scenario, e *Event, v *verb, path string) *Error {
 		if e.RestartAfter > 0 {
 			key = "/restart_after"
 		}
-		return l.Refuse(path+key, fmt.Sprintf("%s ends at %s, after the end of the scenario at %s", v.name, e.End(), s.Duration))
+		return l.Refuse(path+key, fmt.Sprintf("%s ends at %s, after the end of the scenario at %s", v.Name, e.End(), s.Duration))
 	}
-	if slices.Contains(v.options, "restart_after") {
+	if v.takes("restart_after") {
 		e.For = max(e.For, e.RestartAfter)
 		e.RestartAfter = e.For
 	}
 	return nil
 }
 
-func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Error {
+func (l *loader) checkTargets(s *Scenario, e *Event, v *Verb, path string) *Error {
 	for _, t := range []struct {
 		key    string
 		target *Target
@@ -177,26 +148,16 @@ func (l *loader) checkTargets(s *Scenario, e *Event, v *verb, path string) *Erro
 			}
 		}
 	}
-	if e.Target.Kind != TargetNone && !slices.Contains(v.kinds, "nodes") && e.Target.Kind != TargetZone {
-		return l.Fail(l.At(path+"/target"), v.name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
+	if e.Target.Kind != TargetNone && v.targets&AtNodes == 0 && e.Target.Kind != TargetZone {
+		return l.Fail(l.At(path+"/target"), v.Name+" needs a zone as its target, such as { zone: b }", e.Target.Text)
 	}
-	if e.Target.Kind == TargetClients && !slices.Contains(v.kinds, "clients") && !s.IsProgram(&e.Target) {
-		return l.Refuse(path+"/target", v.name+" affects nodes, not clients")
+	if e.Target.Kind == TargetClients && v.targets&AtClients == 0 && !s.IsProgram(&e.Target) {
+		return l.Refuse(path+"/target", v.Name+" affects nodes, not clients")
 	}
 	if e.To.Kind == TargetClients {
-		return l.Refuse(path+"/to", v.name+" affects nodes, not clients")
+		return l.Refuse(path+"/to", v.Name+" affects nodes, not clients")
 	}
 	return nil
-}
-
-// addedAt is when a node joins the cluster: zero if it is there from the start.
-func addedAt(s *Scenario, name string) time.Duration {
-	for _, node := range s.Cluster.Nodes() {
-		if node.Name == name && node.AddedBy > 0 {
-			return s.Timeline[node.AddedBy-1].At
-		}
-	}
-	return 0
 }
 
 // checkTarget refuses a target that is nothing.
@@ -293,14 +254,6 @@ func (l *loader) knownNode(s *Scenario, name, path string) *Error {
 	return l.Fail(l.At(path), "unknown node; choose from: "+known, name, nearest(name, names))
 }
 
-// checkVerb holds each verb to its own rules.
-func (l *loader) checkVerb(s *Scenario, e *Event, v *verb, path string) *Error {
-	if v.check == nil {
-		return nil
-	}
-	return v.check(l, s, e, path)
-}
-
 func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
 	target := Target{Kind: TargetLeaderOf, Text: name}
 	var ok bool
@@ -310,72 +263,10 @@ func (l *loader) knownPartition(s *Scenario, name, path string) *Error {
 	return l.checkTarget(s, &target, path)
 }
 
-func (l *loader) checkClock(_ *Scenario, e *Event, path string) *Error {
-	given := l.given(path, "bump", "strobe", "drift")
-	switch {
-	case len(given) > 1:
-		return l.Refuse(path+"/"+given[1], given[0]+" and "+given[1]+" cannot be used together; write two events")
-	case e.Bump == 0 && e.Strobe == 0 && e.Drift.Truncate(time.Microsecond) == 0:
-		return l.Refuse(path, "clock has no effect: the jump is zero and the drift is below 1us a second")
-	case (e.Bump == 0) != (e.For > 0):
-		return l.Refuse(path, "strobe and drift need 'for'; bump happens once and takes none")
-	case l.Has(path+"/period") && e.Strobe == 0:
-		return l.Refuse(path+"/period", "period applies only to strobe")
-	}
-	return nil
-}
-
-// checkNames tells what lasts from what happens once.
-func (l *loader) checkNames(_ *Scenario, e *Event, path string) *Error {
-	switch {
-	case e.Fail && e.ChangeIP:
-		return l.Refuse(path+"/change_ip", "fail has a duration and change_ip happens once: write two events")
-	case !e.Fail && !e.ChangeIP:
-		return l.Refuse(path, "dns does nothing: fail and change_ip are false")
-	case e.Fail != (e.For > 0):
-		return l.Refuse(path, "fail needs 'for'; change_ip happens once and takes none")
-	case e.ChangeIP && e.Target.Kind == TargetClients:
-		return l.Refuse(path+"/target", "change_ip affects nodes; no process looks up a client's name")
-	}
-	return nil
-}
-
-func (l *loader) checkPartition(s *Scenario, e *Event, path string) *Error {
-	if err := l.exclusive(path, "between", "shape"); err != nil {
-		return err
-	}
-	isolate := e.Shape == "isolate"
-	if l.Has(path+"/direction") && e.Shape != "" && !isolate {
-		return l.Refuse(path+"/direction", fmt.Sprintf("the shape %s cuts both ways; direction belongs to between and isolate", e.Shape))
-	}
-	if given := l.Has(path + "/target"); given != isolate {
-		if isolate {
-			return l.Refuse(path+"/shape", "isolate needs a target")
-		}
-		return l.Fail(l.At(path+"/target"), "only the shape isolate takes a target", e.Target.Text)
-	}
-	if least := map[string]int{"halves": 2, "bridge": 3, "majorities-ring": 3, "majority": 3}[e.Shape]; least > 0 {
-		if parts := s.shapedParts(e); parts < least {
-			return l.Refuse(path+"/shape", fmt.Sprintf("%s needs at least %d zones (or %d brokers in one zone), there are %d", e.Shape, least, least, parts))
-		}
-	}
-	return l.checkSets(s, e, path)
-}
-
-// shapedParts is how many zones a shape divides, or brokers where there is one zone
-// only.
-func (s *Scenario) shapedParts(e *Event) int {
-	zones := slices.DeleteFunc(slices.Clone(s.Cluster.Zones), func(zone string) bool { return !s.Inhabited(zone) })
-	if len(zones) > 1 {
-		return len(zones)
-	}
-	return int(s.brokersAt(e))
-}
-
 // checkSets refuses sets of zones and nodes that are unknown or overlap.
-func (l *loader) checkSets(s *Scenario, e *Event, path string) *Error {
+func (l *loader) checkSets(s *Scenario, sets [][]string, path string) *Error {
 	setOf := map[string]int{} // of each node; only looked up
-	for i, set := range e.Between {
+	for i, set := range sets {
 		if len(set) == 0 {
 			return l.Refuse(path+"/between", "each set must name at least one zone or node")
 		}
@@ -414,61 +305,6 @@ func members(s *Scenario, name string) []string {
 	return out
 }
 
-func (l *loader) checkLink(s *Scenario, e *Event, path string) *Error {
-	if l.Has(path+"/zones") == l.Has(path+"/between") {
-		return l.Refuse(path, "link needs either 'zones' or 'between'")
-	}
-	if l.Has(path+"/zones") && (len(e.Zones) != 2 || e.Zones[0] == e.Zones[1]) {
-		return l.Refuse(path+"/zones", "zones must name two zones")
-	}
-	for i, zone := range e.Zones {
-		place := fmt.Sprintf("%s/zones[%d]", path, i)
-		if err := l.knownZone(s, zone, place); err != nil {
-			return err
-		}
-		if !s.Inhabited(zone) {
-			return l.Refuse(place, emptyZone)
-		}
-	}
-	if e.Latency+e.Jitter == 0 && e.LostPackets()+e.Duplicate+e.Reorder == 0 && e.Bandwidth == 0 {
-		return l.Refuse(path, "link does nothing: every option is zero")
-	}
-	return l.checkSets(s, e, path)
-}
-
-func (l *loader) checkAPI(_ *Scenario, e *Event, path string) *Error {
-	var names []string
-	for key := range int16(kmsg.MaxKey + 1) {
-		if name := kmsg.NameForKey(key); name != "" && name != "Unknown" {
-			names = append(names, name)
-		}
-	}
-	if !slices.Contains(names, e.API) {
-		return l.Refuse(path+"/api", "not a Kafka request", nearest(e.API, names))
-	}
-	return nil
-}
-
-func (l *loader) checkDisk(s *Scenario, e *Event, path string) *Error {
-	lasting := e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Full || e.Error > 0
-	once := e.BitFlip > 0 || e.Truncate > 0 || e.Lose
-	switch {
-	case lasting && once:
-		return l.Refuse(path, "latency, full and error have a duration; bitflip, truncate and lose happen once: write two events")
-	case !lasting && !once:
-		return l.Refuse(path, "disk does nothing: every option is zero or false")
-	case lasting && e.For == 0:
-		return l.Refuse(path, "a slow, full or faulty disk needs the key \"for\"")
-	case once && e.For > 0:
-		return l.Refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
-	case e.Bandwidth > 0 && e.Bandwidth.BytesPerSecond() < 1000:
-		return l.Refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
-	case e.Lose:
-		return l.checkDown(s, e, path, "lose")
-	}
-	return nil
-}
-
 // checkDown holds the replacement of a disk to nodes that are down at that time: a
 // process does not survive the loss of its files, so that it would be a kill in
 // disguise.
@@ -490,7 +326,7 @@ func (l *loader) checkDown(s *Scenario, e *Event, path, key string) *Error {
 // down lists the nodes that an event is known to take down, or to stop, before
 // the run.
 func down(s *Scenario, e *Event) []string {
-	if !e.has(takesDown | freezes) {
+	if !e.has(TakesDown | Freezes) {
 		return nil
 	}
 	return s.nodesOf(&e.Target)
@@ -527,7 +363,7 @@ func (l *loader) checkOverlap(s *Scenario) *Error {
 				continue
 			}
 			hit := down(s, b)
-			if b.Operator == "restart" {
+			if b.has(Restarts) && !b.has(OneAtATime) {
 				hit = s.nodesOf(&b.Target)
 			}
 			for _, name := range hit {

@@ -22,14 +22,6 @@ type choice struct {
 	must, may []string
 }
 
-var executors = []choice{
-	{"constant-arrival-rate", []string{"rate"}, []string{"for"}},
-	{"ramping-arrival-rate", []string{"rate", "stages"}, []string{"for"}},
-	{"constant-vus", []string{"vus"}, []string{"think_time", "for"}},
-	{"shared-iterations", []string{"records"}, []string{"vus"}},
-	{ExecutorReplay, []string{"trace"}, []string{"speed", "loop", "for"}},
-}
-
 var distributions = []choice{
 	{"none", nil, nil},
 	{"uniform", nil, []string{"cardinality"}},
@@ -118,7 +110,7 @@ func (l *loader) checkRecords(s *Scenario, p *Producer, topic *Topic, path strin
 	if err := l.checkTransaction(s, p, path); err != nil {
 		return err
 	}
-	if p.Executor == ExecutorReplay {
+	if p.replays() {
 		return cmp.Or(l.checkTracedRecords(s, p, topic, path), l.checkProducerLimits(p, path))
 	}
 	if err := l.checkRecordKeys(p, topic, path); err != nil {
@@ -236,11 +228,6 @@ func (s *Scenario) Transactional(topic string) bool {
 	return s.copied(topic)
 }
 
-// impliedExecutors give the executor of a producer that names none: that of the first key it has.
-var impliedExecutors = [][2]string{
-	{"trace", ExecutorReplay}, {"stages", "ramping-arrival-rate"}, {"rate", "constant-arrival-rate"}, {"records", "shared-iterations"}, {"vus", "constant-vus"},
-}
-
 // convertByteRate turns a rate that was written in bytes into records of the producer's size.
 func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
 	text := l.At(path).Text
@@ -257,30 +244,17 @@ func (l *loader) convertByteRate(p *Producer, rate *Rate, path string) *Error {
 }
 
 func (l *loader) checkLoad(s *Scenario, p *Producer, path string) *Error {
-	for _, implied := range impliedExecutors {
-		if p.Executor == "" && l.Has(path+"/"+implied[0]) {
-			p.Executor = implied[1]
-		}
-	}
-	if p.Executor == "" {
-		return l.Refuse(path, "a producer needs a load: give it a rate, such as rate: 1000/s, or an executor")
-	}
-	if err := l.checkChoice(executors, "executor", p.Executor, path); err != nil {
+	if err := l.checkExecutor(p, path); err != nil {
 		return err
-	}
-	if given := l.given(path, "message_size", "keys", "tombstones", "batch_records"); p.Executor == ExecutorReplay && len(given) > 0 {
-		return l.Refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
 	}
 	l.Report(path, l.convertByteRate(p, &p.Rate, path+"/rate"))
 	for i := range p.Stages {
 		l.Report(path, l.convertByteRate(p, &p.Stages[i].Target, fmt.Sprintf("%s/stages[%d]/target", path, i)))
 	}
-	if l.Has(path+"/rate") && p.Rate.Count == 0 && p.Executor == "constant-arrival-rate" {
-		return l.Refuse(path+"/rate", "the rate must be above zero")
-	}
-	loud := func(stage Stage) bool { return stage.Target.Count > 0 }
-	if p.Executor == "ramping-arrival-rate" && p.Rate.Count == 0 && !slices.ContainsFunc(p.Stages, loud) {
-		return l.Refuse(path+"/stages", "the rate or the target of a stage must be above zero")
+	if keys, ok := ExecutorOf(p).(loadChecker); ok {
+		if err := keys.check(l, path); err != nil {
+			return err
+		}
 	}
 	ramp := time.Duration(0)
 	for i, stage := range p.Stages {

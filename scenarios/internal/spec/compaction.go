@@ -25,9 +25,9 @@ func passOf(s *Scenario) time.Duration {
 		e := &s.Timeline[i]
 		switch {
 		case e.Target.Kind == TargetClients:
-		case e.has(slowsCleaners):
+		case e.has(SlowsCleaners):
 			pass += e.For
-		case e.Fault == "disk":
+		case e.has(DelaysDisk):
 			pass += slowOperations * e.Latency
 		}
 	}
@@ -46,7 +46,7 @@ func awayOf(s *Scenario) (longest time.Duration) {
 	var from, to time.Duration
 	for i := range events {
 		e := &events[i]
-		if e.Target.Kind == TargetClients || e.has(keepsReplicas) {
+		if e.Target.Kind == TargetClients || e.has(KeepsReplicas) {
 			continue
 		}
 		end := e.End()

@@ -1,11 +1,13 @@
 package spec
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -117,24 +119,15 @@ func (s *Scenario) OffsetsRetention() time.Duration {
 	return max(time.Duration(s.Cluster.Brokers.Settings.OffsetsRetentionMinutes)*time.Minute-s.clocksOff(), 0)
 }
 
-// clocksOff bounds by how much the clocks differ that faults set: what is so old by one
-// of them may be new by another.
-func (s *Scenario) clocksOff() (d time.Duration) {
-	for i := range s.Timeline {
-		e := &s.Timeline[i]
-		d += e.Bump.Abs() + e.Strobe + time.Duration(float64(e.Drift.Abs())*e.For.Seconds())
-	}
-	return d
-}
-
 // faultTraits finds the largest number of replicas of one partition that the
 // timeline lets lose acknowledged bytes at the same time. A partition has one
 // replica in each zone as far as there are enough zones; where nodes are hit
 // one by one, each may hold one.
 func faultTraits(s *Scenario, replicationFactor int) (f lin.FaultTraits) {
-	hit := make([]hits, len(s.Timeline))
+	hit, traits := make([]hits, len(s.Timeline)), make([]Trait, len(s.Timeline))
 	for i := range s.Timeline {
 		hit[i] = hitsOf(s, &s.Timeline[i])
+		traits[i] = TraitsOf(&s.Timeline[i])
 	}
 	for i := range s.Timeline {
 		e := &s.Timeline[i]
@@ -146,21 +139,20 @@ func faultTraits(s *Scenario, replicationFactor int) (f lin.FaultTraits) {
 			if o.At < e.At || o.At > e.End()+rejoinTime {
 				continue
 			}
-			n := hit[j]
-			switch {
-			case o.LosesPower():
+			switch n, t := hit[j], traits[j]; {
+			case t.Has(LosesPower):
 				losing.add(n)
 				unclean.add(n)
-			case o.has(restarts) && s.Cluster.Brokers.LivenessProbe.KillUnlessServingAfter > 0:
+			case t.Has(Restarts) && s.Cluster.Brokers.LivenessProbe.KillUnlessServingAfter > 0:
 				unclean.others += replicationFactor // the probe may kill each broker as it starts
-			case o.TakesDown():
+			case t.Has(TakesDown):
 				unclean.add(n)
-			case o.Fault == "disk" && (o.Full || o.Error > 0):
-				unclean.add(n) // a broker whose log directory fails halts
-				if o.Error > 0 {
-					losing.add(n) // a failed sync may lose what it was to save
+			case t.Has(HaltsBroker):
+				unclean.add(n)
+				if t.Has(FailsSyncs) {
+					losing.add(n)
 				}
-			case o.ReplacesDisk(), o.Damages():
+			case t.Has(ReplacesDisk | DamagesData):
 				losing.add(n)
 				wiped.add(n)
 				unclean.add(n)
@@ -253,7 +245,7 @@ func replicasInZone(s *Scenario, zone string, replicationFactor int) (most int) 
 			brokers[node.Zone]++
 		}
 	}
-	if slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Operator == "reassign" || e.Operator == "decommission" }) {
+	if s.anyEvent(MovesReplicas) {
 		return min(replicationFactor, brokers[zone])
 	}
 	for left := replicationFactor; left > 0 && most < brokers[zone]; {
@@ -265,4 +257,36 @@ func replicasInZone(s *Scenario, zone string, replicationFactor int) (most int) 
 		}
 	}
 	return max(most, min(replicationFactor, s.placedInZone(zone)))
+}
+
+// minISRWarnings names the topics whose min.insync.replicas protects less than it seems to.
+func (s *Scenario) minISRWarnings() []string {
+	var names []string
+	for i := range s.Topics {
+		t := &s.Topics[i]
+		above := func(e Event) bool { return e.Topic == t.Name && e.Settings.MinInsyncReplicas > t.ReplicationFactor }
+		if t.Settings.MinInsyncReplicas > t.ReplicationFactor || slices.ContainsFunc(s.Timeline, above) {
+			names = append(names, t.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("min.insync.replicas is above the replication.factor of %s. Kafka 4 uses the smaller of the two, "+
+		"so writes succeed with fewer copies, and stop when any replica fails. Raise replication.factor.", yamltree.ListNames(names))}
+}
+
+// MinInsyncReplicas is the least min.insync.replicas that a topic has in the run. As in Kafka 4, it is at most the
+// replication factor.
+func (s *Scenario) MinInsyncReplicas(t *Topic) int {
+	least := min(t.Settings.MinInsyncReplicas, t.ReplicationFactor)
+	for _, x := range s.SettingsOf(t) {
+		least = min(least, x.MinInsyncReplicas)
+	}
+	return int(least)
+}
+
+// UncleanElection tells whether a topic has unclean.leader.election.enable at any time of the run.
+func (s *Scenario) UncleanElection(t *Topic) bool {
+	return slices.ContainsFunc(s.SettingsOf(t), func(x *config.Topic) bool { return x.UncleanLeaderElection })
 }

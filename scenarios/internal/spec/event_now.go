@@ -33,7 +33,7 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 		n.Add("at", yamltree.Text("0s"))
 		lasts := given("for") < 0 && given("restart_after") < 0
 		for i := range n.Keys {
-			if v, known := findVerb(n.Values[i].Text); known && v.lasts != never && lasts && !slices.ContainsFunc(v.once, func(key string) bool { return given(key) >= 0 }) {
+			if v := FindVerb(n.Values[i].Text); v.lasts != never && lasts && !slices.ContainsFunc(v.keys("once", "yes"), func(key string) bool { return given(key) >= 0 }) {
 				n.Add("for", yamltree.Text(forEver.String()))
 				break
 			}

@@ -1,7 +1,6 @@
 package spec
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -15,12 +14,6 @@ type LivenessProbe struct {
 
 // DefaultDNSCache is the default of cluster.network.dns_cache, which is a JVM's.
 const DefaultDNSCache = 30 * time.Second
-
-// The values of wait_for.
-const (
-	WaitForInSync = "in_sync"
-	WaitForReady  = "ready"
-)
 
 const advertisedListeners = "advertised.listeners"
 
@@ -43,12 +36,4 @@ func (l *loader) readAdvertisedListeners(b *Brokers) (others []KV, problem *Erro
 		b.AdvertiseAddresses = b.AdvertiseAddresses || err == nil || strings.Contains(strings.ToUpper(host), "POD_IP")
 	}
 	return slices.Delete(slices.Clone(b.Config), at, at+1), nil
-}
-
-// checkDownFor keeps the first node's return inside the scenario.
-func (l *loader) checkDownFor(s *Scenario, e *Event, path string) *Error {
-	if back := e.At + e.DownFor; back > s.Duration {
-		return l.Refuse(path+"/down_for", fmt.Sprintf("the node would return at %s, after the end of the scenario at %s", back, s.Duration))
-	}
-	return nil
 }

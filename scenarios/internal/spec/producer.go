@@ -40,7 +40,7 @@ func (l *loader) checkProducerTopics(s *Scenario, p *Producer, path string) *Err
 
 // checkEachTopic checks that each of the producer's topics takes what it sends.
 func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *Error {
-	if p.Executor == ExecutorReplay {
+	if p.replays() {
 		if err := l.checkReplay(s, p, path); err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *Error {
 		if err != nil {
 			return err
 		}
-		if len(p.Topics) > 1 && slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Operator == "recreate_topic" && e.Topic == name }) {
+		if len(p.Topics) > 1 && s.recreates(name) {
 			return l.Refuse(path+"/topic", fmt.Sprintf("recreate_topic deletes %s, so that topic needs an entry of its own", name))
 		}
 		if err := l.checkRecords(s, p, topic, path); err != nil {

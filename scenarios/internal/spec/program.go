@@ -129,12 +129,9 @@ func (l *loader) checkWork(s *Scenario, w *Work, path string) *Error {
 }
 
 // checkProgramEvent checks the keys of an event that are about the user's program.
-func (l *loader) checkProgramEvent(s *Scenario, e *Event, v *verb, path string) *Error {
+func (l *loader) checkProgramEvent(s *Scenario, e *Event, v *Verb, path string) *Error {
 	if e.Within > 0 && e.At+e.Within >= s.Duration {
 		return l.Refuse(path+"/within", fmt.Sprintf("the event could begin at %s, and the scenario ends at %s", e.At+e.Within, s.Duration))
-	}
-	if e.Operator == "restore_backup" && (e.When != "" || e.Within > 0) {
-		return l.Refuse(path, "restore_backup needs a fixed time for its copy: leave out when and within")
 	}
 	if !s.IsProgram(&e.Target) {
 		return nil
@@ -142,7 +139,7 @@ func (l *loader) checkProgramEvent(s *Scenario, e *Event, v *verb, path string) 
 	if slices.ContainsFunc(e.Target.Clients, func(name string) bool { return !slices.Contains(s.programNames(), name) }) {
 		return l.Refuse(path+"/target", "the target mixes the program with clients of the workload: write two events")
 	}
-	if !slices.Contains(v.kinds, "clients") && !e.has(restarts) || e.ChangeIP {
+	if v.targets&AtClients == 0 && !e.has(Restarts) || e.ChangeIP {
 		return l.Refuse(path+"/target", "the program can be the target of kill, pause, restart, rolling_restart, partition, reset_connections and a failing dns")
 	}
 	return nil

@@ -161,7 +161,7 @@ func writeField(b *bytes.Buffer, f *yamltree.Field) {
 			}
 		}
 	}
-	if len(f.Words) > 0 && !strings.Contains(f.Tag.Get("enum"), "@") {
+	if len(f.Words) > 0 && (f.Key == "executor" || !strings.Contains(f.Tag.Get("enum"), "@")) {
 		name = "`" + strings.Join(f.Words, "`, `") + "`"
 	}
 	byDefault := ""
@@ -185,15 +185,12 @@ func writeVerbs(b *bytes.Buffer) {
 			title, key = "Operator actions", "operator"
 		}
 		fmt.Fprintf(b, "\n## %s\n\n| `%s:` | `for` | `target` | other keys | meaning |\n| --- | --- | --- | --- | --- |\n", title, key)
-		for _, v := range verbs {
-			if v.operator != operator {
-				continue
-			}
-			options := make([]string, len(v.options))
-			for i, option := range v.options {
+		for _, v := range verbsOf(operator) {
+			options := v.keys("", "")
+			for i, option := range options {
 				options[i] = "`" + option + "`"
 			}
-			fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", v.name, needNames[v.lasts], needNames[v.target], strings.Join(options, ", "), v.doc)
+			fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", v.Name, needNames[v.lasts], needNames[v.target], strings.Join(options, ", "), v.doc)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (s *Scenario) Model() *Scenario {
 	n.scaleCluster(&m.Cluster, batchBytes)
 	m.Topics = scaledEach(s.Topics, n.scaleTopic)
 	m.Quotas = scaledEach(s.Quotas, n.scaleQuota)
-	m.Timeline = scaledEach(s.Timeline, n.scaleEvent)
+	m.Timeline = scaledEach(s.Timeline, func(e *Event) { updateAction(e, func(keys scaler) { keys.scale(n) }) })
 	m.Workload.Consumers = scaledEach(s.Workload.Consumers, func(c *Consumer) { n.scaleConsumer(c, batchBytes) })
 	m.scaleExpectations()
 	return &m
@@ -202,24 +202,8 @@ func (n Scale) scaleQuota(q *Quota) {
 	divide(&q.ConsumerByteRate, n, 1)
 }
 
-func (n Scale) scaleEvent(e *Event) {
-	divide(&e.Bandwidth, n, 1)
-	divide(&e.IOPS, n, 1)
-	divide(&e.Throttle, n, 1)
-	divide(&e.Truncate, n, 1)
-	divide(&e.Offset, n, 1)
-	distance := max(e.ShiftBy, -e.ShiftBy)
-	divide(&distance, n, 1)
-	e.ShiftBy = distance * int64(cmp.Compare(e.ShiftBy, 0))
-	n.scaleQuota(&e.Quota)
-	e.Config = n.scaleProperties(e.Config, topicCapacities(&e.Settings), false)
-}
-
 func (n Scale) scaleProducer(p *Producer) {
-	p.Rate = n.rate(p.Rate)
-	p.Stages = scaledEach(p.Stages, func(stage *Stage) { stage.Target = n.rate(stage.Target) })
-	divide(&p.Records, n, 1)
-	divide(&p.VUs, n, 1)
+	updateLoad(p, func(keys Executor) { keys.scale(n) })
 	n.scaleBatches(p)
 	c := &p.Settings
 	divide(&c.BufferMemoryBytes, n, max(c.BatchSizeBytes, estimatedBatchBytes(p)))
@@ -249,7 +233,7 @@ func (n Scale) scaleBatches(p *Producer) {
 	divide(&c.BatchSizeBytes, n, 1)
 	divide(&p.BatchRecords, n, 1)
 	model := p.recordsPerBatch()
-	if p.Executor == ExecutorReplay || p.Executor == "constant-vus" { // the sizes are unknown, or the latency sets the rate
+	if p.executor().keepsTiming {
 		return
 	}
 	// Two requests in flight keep the guarantees of more: only one rules out reordering.
@@ -337,8 +321,11 @@ func (n Scale) assertion(a Assertion) (Assertion, bool) {
 func (l *loader) checkScale(s *Scenario) *Error {
 	n := int64(s.Scale)
 	for i := range s.Workload.Producers {
-		if p := &s.Workload.Producers[i]; n > 1 && p.Executor == "constant-vus" && p.VUs%n != 0 {
-			return l.Refuse("scale", fmt.Sprintf("the %d vus of %s cannot be divided by %d; choose a scale that divides them, or give a rate", p.VUs, p.Name, n))
+		p := &s.Workload.Producers[i]
+		if keys, ok := ExecutorOf(p).(scaleChecker); ok && n > 1 {
+			if err := keys.checkScale(l, p, s.Scale); err != nil {
+				return err
+			}
 		}
 	}
 	for i := range s.Workload.Consumers {

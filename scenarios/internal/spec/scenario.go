@@ -172,23 +172,6 @@ func (s *Scenario) Compacts() bool {
 	return slices.ContainsFunc(s.Topics, func(t Topic) bool { return t.Compacted() })
 }
 
-// PartitionsAtEnd is how many partitions a topic has once the timeline's
-// add_partitions have been carried out.
-func (s *Scenario) PartitionsAtEnd(t *Topic) int64 {
-	count := t.Partitions
-	for i := range s.Timeline {
-		if e := &s.Timeline[i]; e.Operator == "add_partitions" && e.Topic == t.Name {
-			count = max(count, e.Partitions)
-		}
-	}
-	return count
-}
-
-// Grows tells whether the timeline adds partitions to a topic.
-func (s *Scenario) Grows() bool {
-	return slices.ContainsFunc(s.Topics, func(t Topic) bool { return s.PartitionsAtEnd(&t) > t.Partitions })
-}
-
 // Workload is everything that the clients do.
 type Workload struct {
 	Producers []Producer `key:"producers" doc:"Producers. Each entry is a number of identical clients."`
@@ -197,21 +180,27 @@ type Workload struct {
 
 // Producer is a group of identical producers.
 type Producer struct {
-	Name            string        `key:"name" need:"yes" doc:"The entry's name, which is also the client.id unless config sets one. The clients are named NAME-1, NAME-2 and so on."`
-	Count           int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
-	Spread          string        `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
-	Zone            string        `key:"zone" doc:"Puts all of them in one zone instead."`
-	Topic           string        `key:"topic" doc:"The topic that they write, or a list of topics, which each producer writes in turn with one buffer.memory. It is required unless a trace names the topics."`
-	Topics          []string      // all of them, if there are several; Topic is then the first
-	Executor        string        `key:"executor" enum:"constant-arrival-rate|ramping-arrival-rate|constant-vus|shared-iterations|replay" doc:"How load is generated. Without this key it follows from trace, stages, rate, records or vus. Arrival rates and replay are open models: a stall does not lower the offered load."`
-	Rate            Rate          `key:"rate" doc:"Records or bytes a second, for all of the entry's producers together (constant-arrival-rate; the first rate of ramping-arrival-rate)."`
-	Stages          []Stage       `key:"stages" doc:"Rates to ramp to, linearly (ramping-arrival-rate)."`
-	VUs             int64         `key:"vus" min:"1" max:"10000" doc:"Records in flight at a time in each producer (constant-vus)."`
-	ThinkTime       time.Duration `key:"think_time" default:"0s" min:"0s" max:"1h" doc:"Pause after an acknowledgement before the next record (constant-vus)."`
-	Records         int64         `key:"records" min:"1" max:"1000000000000" doc:"Records in total, sent as fast as the cluster accepts them (shared-iterations)."`
-	Trace           string        `key:"trace" doc:"The file to replay, relative to the scenario file: from simrun import --record, or CSV or JSON Lines (replay)."`
-	Speed           Hundredths    `key:"speed" max:"1000" doc:"How many times as fast as it was recorded the trace is replayed, from 0.01 to 1000; 1 without this key (replay)."`
-	Loop            bool          `key:"loop" default:"false" doc:"Starts the trace again when it ends (replay)."`
+	Name     string   `key:"name" need:"yes" doc:"The entry's name, which is also the client.id unless config sets one. The clients are named NAME-1, NAME-2 and so on."`
+	Count    int64    `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
+	Spread   string   `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
+	Zone     string   `key:"zone" doc:"Puts all of them in one zone instead."`
+	Topic    string   `key:"topic" doc:"The topic that they write, or a list of topics, which each producer writes in turn with one buffer.memory. It is required unless a trace names the topics."`
+	Topics   []string // all of them, if there are several; Topic is then the first
+	Executor string   `key:"executor" enum:"@executor" doc:"How load is generated. Without this key it follows from trace, stages, rate, records or vus. Arrival rates and replay are open models: a stall does not lower the offered load."`
+
+	// The keys of the executors, which docs/scenarios.md describes.
+
+	Rate      Rate
+	Stages    []Stage
+	VUs       int64
+	ThinkTime time.Duration
+	Records   int64
+	Trace     string
+	Speed     Hundredths
+	Loop      bool
+	// Options holds the keys that have no field above, by the name of their field in the executor's struct.
+	Options map[string]any
+
 	Compressibility *PPM          `key:"compressibility" doc:"The share of each value that compression can remove: 75% shrinks it to a quarter, and 0% is random data. Without this key all values share their bytes and compress to almost nothing."`
 	MessageSize     Size          `key:"message_size" bare:"yes" default:"1KiB" min:"32B" max:"16MiB" doc:"Bytes of a record's value; the first 32 identify the record."`
 	Keys            Keys          `key:"keys" short:"distribution" doc:"How keys are chosen. A word is short for distribution."`
@@ -230,12 +219,6 @@ func (s *Scenario) LoadEnd(p *Producer) time.Duration {
 		return min(s.Duration, p.StartAt+p.For)
 	}
 	return s.Duration
-}
-
-// Stage is one leg of a ramp.
-type Stage struct {
-	Duration time.Duration `key:"duration" need:"yes" min:"1ms" max:"720h" doc:"How long the stage takes."`
-	Target   Rate          `key:"target" need:"yes" doc:"The rate at its end."`
 }
 
 // Transaction says how an application uses transactions; without Every it does not.

@@ -25,9 +25,10 @@ func init() {
 		Defaults: reflect.TypeFor[entryDefaults](),
 		Expand:   expand,
 		Tables: map[string]func() []string{
-			"fault":    func() []string { return vocabulary("@fault") },
-			"operator": func() []string { return vocabulary("@operator") },
-			"safety":   func() []string { return vocabulary("@safety") },
+			"fault":    func() []string { return namesOf(verbsOf(false)) },
+			"operator": func() []string { return namesOf(verbsOf(true)) },
+			"safety":   safetyNames,
+			"executor": Executors,
 		},
 		MayBeEmpty: []string{"config", "consumers", "groups", "overrides", "quotas", "timeline", "description"},
 		Structs: map[reflect.Type]yamltree.Struct{
@@ -71,8 +72,10 @@ func countedZones(n *yamltree.Node) *yamltree.Node {
 	return out
 }
 
-// eventFields writes restart_after only where it differs from for. Load makes them equal, and refuses a file with both.
+// eventFields adds the keys of the verbs. restart_after is written only where it differs from for: Load makes them equal,
+// and refuses a file with both.
 func eventFields(fields []*yamltree.Field) []*yamltree.Field {
+	fields = actions.withKeys(fields)
 	f := fieldOf(fields, "restart_after")
 	get := f.Get
 	f.Get = func(owner reflect.Value) reflect.Value {
@@ -87,8 +90,9 @@ func eventFields(fields []*yamltree.Field) []*yamltree.Field {
 // topicList is the value of a producer's key topic: one name or several.
 type topicList []string
 
-// producerFields keeps Topic as the first topic, and Topics for lists of several.
+// producerFields adds the keys of the executors. It keeps Topic as the first topic, and Topics for lists of several.
 func producerFields(fields []*yamltree.Field) []*yamltree.Field {
+	fields = executors.withKeys(fields)
 	f := fieldOf(fields, "topic")
 	f.Type = reflect.TypeFor[topicList]()
 	f.Get = func(owner reflect.Value) reflect.Value {
@@ -145,4 +149,11 @@ func expand(s *yamltree.Source, root *yamltree.Node) (*yamltree.Node, *Error) {
 		workload = workload.With(key, entries)
 	}
 	return root.With("workload", workload), nil
+}
+
+func safetyNames() (names []string) {
+	for _, claim := range safetyClaims {
+		names = append(names, claim.name)
+	}
+	return names
 }

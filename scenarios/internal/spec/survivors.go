@@ -56,7 +56,7 @@ func (s *Scenario) activeUntil(e *Event) time.Duration {
 	switch {
 	case e.End() > e.At:
 		return e.End()
-	case e.has(permanent), e.has(restarts) && e.DownFor == 0, e.has(retiresBroker):
+	case e.has(Permanent), e.has(Restarts) && e.DownFor == 0, e.has(RetiresBroker):
 		return s.Duration
 	}
 	return e.At + e.DownFor
@@ -72,13 +72,13 @@ func (s *Scenario) remainsAt(e *Event) remains {
 	r := remains{gone: make([]bool, s.Cluster.brokerCount())}
 	for i := range s.Timeline {
 		o := &s.Timeline[i]
-		if o != e && (o.At > e.At || s.activeUntil(o) <= e.At || o.has(restarts)) {
+		if o != e && (o.At > e.At || s.activeUntil(o) <= e.At || o.has(Restarts)) {
 			continue
 		}
 		for _, b := range s.brokersLost(o) {
 			r.gone[b] = true
 		}
-		if cutsOff(o) {
+		if o.has(Isolates) {
 			r.cutZone = o.Target.Zone
 		}
 		if slows(o) {
@@ -88,20 +88,18 @@ func (s *Scenario) remainsAt(e *Event) remains {
 	return r
 }
 
-func cutsOff(e *Event) bool { return e.Shape == "isolate" || e.Mode == "network" }
-
 // brokersLost lists the brokers that an event takes out of service, by their index.
 func (s *Scenario) brokersLost(e *Event) []int {
-	grows := slices.ContainsFunc(s.Timeline, func(o Event) bool { return o.Operator != "" && len(o.Zones) > 0 })
+	grows := s.anyEvent(AddsBrokers)
 	switch {
-	case e.has(takesDown | freezes), cutsOff(e), e.has(retiresBroker) && !grows:
+	case e.has(TakesDown | Freezes | Isolates), e.has(RetiresBroker) && !grows:
 		return s.brokersOf(&e.Target)
-	case e.has(oneAtATime) && e.Target.Kind == TargetNone:
+	case e.has(OneAtATime) && e.Target.Kind == TargetNone:
 		return []int{0}
-	case e.has(oneAtATime):
+	case e.has(OneAtATime):
 		all := s.brokersOf(&e.Target)
 		return all[:min(len(all), 1)]
-	case e.has(restarts):
+	case e.has(Restarts):
 		return s.brokersOf(&e.Target)
 	}
 	return nil

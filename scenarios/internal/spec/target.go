@@ -181,6 +181,12 @@ func decodeTargetValue(d *yamltree.Decoder, n *yamltree.Node, kind, text string,
 	return nil
 }
 
+// topicOf is the topic of topic/partition.
+func topicOf(partition string) string {
+	topic, _, _ := ParsePartition(partition)
+	return topic
+}
+
 // ParsePartition reads topic/partition, such as orders/3.
 func ParsePartition(text string) (topic string, partition int32, ok bool) {
 	topic, number, found := strings.Cut(text, "/")

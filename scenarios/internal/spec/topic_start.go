@@ -165,10 +165,8 @@ func (l *loader) checkHistory(s *Scenario, t *Topic, path string) *Error {
 			return l.Refuse(path, fmt.Sprintf("%s reads this topic as a share group or with copy_to, which the checkers cannot follow through history", r.Name))
 		}
 	}
-	for i := range s.Timeline {
-		if e := &s.Timeline[i]; e.Operator == "recreate_topic" && e.Topic == t.Name {
-			return l.Refuse(path, "a topic that recreate_topic deletes cannot have history")
-		}
+	if s.recreates(t.Name) {
+		return l.Refuse(path, "a topic that recreate_topic deletes cannot have history")
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func (s *Scenario) bytesAt(p *Producer, at time.Duration) float64 {
 	if at < p.StartAt || at >= s.LoadEnd(p) || p.Settings.Compression != clientconfig.CompressionNone {
 		return 0
 	}
-	if p.Executor == ExecutorReplay {
+	if p.replays() {
 		if mean, pass := s.ReplayedThroughput(p); p.Loop || at-p.StartAt < pass {
 			return mean.Bytes
 		}

@@ -78,14 +78,14 @@ func TestHuntWithATrace(t *testing.T) {
 func TestHuntRefuses(t *testing.T) {
 	file := scenarioFile(t, "good", "pass")
 	for want, args := range map[string][]string{
-		"put a --budget of several words in quotes": {"--budget", "one-zone", "at", "a", "time"},
-		`"two disks" is not a number of zones`:      {"--budget", "two disks"},
-		"the budget has 40 brokers":                 {"--budget", "40 brokers"},
-		`cannot inject "fire"; choose from kill`:    {"--faults", "kill,fire"},
-		"none of the selected faults fits":          {"--faults", "zone_outage", "--budget", "one client"},
-		"--for must be longer than 0s":              {"--for", "0s"},
-		"--runs must be from 2":                     {"--runs", "1"},
-		"give another path with --out":              {"--out", file},
+		"put a --budget of several words in quotes":  {"--budget", "one-zone", "at", "a", "time"},
+		`"two disks" is not a number of zones`:       {"--budget", "two disks"},
+		"the budget has 40 brokers":                  {"--budget", "40 brokers"},
+		`cannot inject "fire"; choose from hold_rpc`: {"--faults", "kill,fire"},
+		"none of the selected faults fits":           {"--faults", "zone_outage", "--budget", "one client"},
+		"--for must be longer than 0s":               {"--for", "0s"},
+		"--runs must be from 2":                      {"--runs", "1"},
+		"give another path with --out":               {"--out", file},
 	} {
 		simrun(t, append([]string{"hunt", file}, args...)...).want(t, exitInput, want)
 	}

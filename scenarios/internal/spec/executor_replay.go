@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,33 @@ import (
 
 // ExecutorReplay is the executor that sends the records of a trace.
 const ExecutorReplay = "replay"
+
+// Replay is the executor replay.
+type Replay struct {
+	Trace string     `key:"trace" need:"yes" doc:"the file to replay, relative to the scenario file: from simrun import --record, or CSV or JSON Lines."`
+	Speed Hundredths `key:"speed" max:"1000" doc:"how many times as fast as it was recorded the trace is replayed, from 0.01 to 1000; 1 without this key."`
+	Loop  bool       `key:"loop" default:"false" doc:"starts the trace again when it ends."`
+}
+
+func init() {
+	// The sizes of the records are unknown, so a model cannot make up for its smaller batches.
+	defineExecutor(&Replay{}, executorInfo{name: ExecutorReplay, impliedBy: "trace", precedence: 5, keepsTiming: true})
+}
+
+func (p *Producer) replays() bool { return p.Executor == ExecutorReplay }
+
+// OffersMost implements Executor.
+func (*Replay) OffersMost(time.Duration) float64 { return math.Inf(1) }
+
+// scale has nothing to do: a model skips records as it reads the trace.
+func (*Replay) scale(Scale) {}
+
+func (*Replay) check(l *loader, path string) *Error {
+	if given := l.given(path, "message_size", "keys", "tombstones", "batch_records"); len(given) > 0 {
+		return l.Refuse(path+"/"+given[0], given[0]+" has no meaning for the executor replay: the trace has the keys and sizes")
+	}
+	return nil
+}
 
 // TraceCopy returns where the copy of a producer's trace lies beside a scenario file. A report
 // directory has such copies, and the loader prefers them to the path in the file.
@@ -186,7 +214,7 @@ func (s *Scenario) ReplayedThroughput(p *Producer) (mean Throughput, pass time.D
 func (s *Scenario) replayWarnings() (texts []string) {
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		if p.Executor != ExecutorReplay {
+		if !p.replays() {
 			continue
 		}
 		_, pass := s.ReplayedThroughput(p)
@@ -204,7 +232,7 @@ func (s *Scenario) replayWarnings() (texts []string) {
 
 // shareOf is the part of a producer's bytes that go to one of its topics.
 func (s *Scenario) shareOf(p *Producer, topic string) float64 {
-	if p.Executor != ExecutorReplay {
+	if !p.replays() {
 		return 1 / float64(len(p.TopicNames()))
 	}
 	t, err := s.OpenTrace(p)

@@ -1,0 +1,92 @@
+package spec
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+)
+
+// AlterConfig is the operator action alter_config.
+type AlterConfig struct {
+	Topic    string       `key:"topic" need:"yes" doc:"the topic."`
+	Config   []KV         `key:"config" need:"yes" doc:"the topic's new properties. These can change: compression.type, max.message.bytes, min.insync.replicas, retention.bytes, retention.ms, segment.bytes, segment.ms and unclean.leader.election.enable."`
+	Settings config.Topic // Config on top of the topic's own
+}
+
+func init() {
+	defineVerb(&AlterConfig{}, Verb{
+		Name: "alter_config", Operator: true,
+		Odds: Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		doc: "A topic's properties change, as with kafka-configs --alter. Guarantees follow the weakest settings that the " +
+			"topic has during the run. It lasts until the controllers have committed the change.",
+	})
+}
+
+func (*AlterConfig) traits(*Event) Trait { return 0 }
+
+// check reads a topic's new properties.
+func (a *AlterConfig) check(l *loader, s *Scenario, _ *Event, path string) *Error {
+	topic, err := l.topic(s, a.Topic, path+"/topic")
+	if err != nil {
+		return err
+	}
+	if len(a.Config) == 0 {
+		return l.Refuse(path+"/config", "alter_config changes nothing")
+	}
+	settings, wrong := config.ParseTopic(a.Config, topic.Settings)
+	if wrong != nil {
+		return propertyError(l.Decoder, path+"/config", wrong)
+	}
+	for _, kv := range a.Config {
+		if !slices.Contains(alterable, kv.Name) {
+			return l.Refuse(path+"/config//"+kv.Name, "only these properties can change during a run: "+strings.Join(alterable, ", "))
+		}
+	}
+	a.Settings = settings
+	return nil
+}
+
+// alterable are the properties of a topic whose weakest value in a run the checkers can work with.
+var alterable = []string{"compression.type", "max.message.bytes", "min.insync.replicas", "retention.bytes", "retention.ms",
+	"segment.bytes", "segment.ms", "unclean.leader.election.enable"}
+
+func (a *AlterConfig) change() string {
+	text := a.Topic
+	for _, kv := range a.Config {
+		text += " " + kv.Name + "=" + kv.Value
+	}
+	return text
+}
+
+func (a *AlterConfig) scale(n Scale) {
+	a.Config = n.scaleProperties(a.Config, topicCapacities(&a.Settings), false)
+}
+
+// SettingsOf returns what a topic begins with, and with each change of its properties in the run.
+func (s *Scenario) SettingsOf(t *Topic) []*config.Topic {
+	list := []*config.Topic{&t.Settings}
+	for _, a := range eventsOf[*AlterConfig](s) {
+		if a.Topic == t.Name {
+			list = append(list, &a.Settings)
+		}
+	}
+	return list
+}
+
+func (a *AlterConfig) draw(g *Generator, _ *Event) bool {
+	topic := g.topic("altered topic")
+	a.Topic = topic.Name
+	if g.chance("another property", 66) {
+		a.Config = []KV{pick(g, "property",
+			KV{Name: "unclean.leader.election.enable", Value: "true"}, KV{Name: "segment.ms", Value: "3000"}, KV{Name: "compression.type", Value: "zstd"})}
+		return true
+	}
+	least := min(topic.Settings.MinInsyncReplicas, topic.ReplicationFactor)
+	if g.chance("lower the minimum", 25) {
+		least = 1
+	}
+	a.Config = []KV{{Name: "min.insync.replicas", Value: strconv.FormatInt(g.number("minimum", least, topic.ReplicationFactor), 10)}}
+	return true
+}

@@ -1,0 +1,159 @@
+package spec
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// HoldRPC is the fault hold_rpc.
+type HoldRPC struct {
+	API  string `key:"api" need:"yes" doc:"the Kafka request that is held back, for example Fetch."`
+	From Target `key:"from" need:"yes" doc:"the node that sends it."`
+	To   Target `key:"to" need:"yes" doc:"the node that receives it."`
+}
+
+func init() {
+	defineVerb(&HoldRPC{}, Verb{
+		Name: "hold_rpc", lasts: required,
+		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 8, Aims: AtNodes | AtClients},
+		doc:  "Requests of one kind from one node to another are held back and delivered at the end.",
+	})
+}
+
+func (*HoldRPC) traits(*Event) Trait { return HitsClients | NeedsProcess }
+
+// APIKey is the key of the request that hold_rpc names.
+func (e *Event) APIKey() int16 {
+	for key := range int16(kmsg.MaxKey + 1) {
+		if kmsg.NameForKey(key) == e.API {
+			return key
+		}
+	}
+	panic("scenarios: the loader let the unknown request " + e.API + " pass")
+}
+
+func (h *HoldRPC) check(l *loader, _ *Scenario, _ *Event, path string) *Error {
+	var names []string
+	for key := range int16(kmsg.MaxKey + 1) {
+		if name := kmsg.NameForKey(key); name != "" && name != "Unknown" {
+			names = append(names, name)
+		}
+	}
+	if !slices.Contains(names, h.API) {
+		return l.Refuse(path+"/api", "not a Kafka request", nearest(h.API, names))
+	}
+	return nil
+}
+
+// misses says why nobody ever sends what is to be held back.
+func (h *HoldRPC) misses(s *Scenario, e *Event) (key, why string) {
+	from, to := s.parties(&h.From), s.parties(&h.To)
+	if single(&h.From) && sameTarget(&h.From, &h.To) || from == brokers && to == brokers && s.brokersAt(e) == 1 {
+		return "/to", "a node sends no requests to itself"
+	}
+	if sends(from, to, h.API) {
+		return "", ""
+	}
+	var ways, others []string
+	for _, r := range requests {
+		if slices.Contains(r.names, h.API) {
+			ways = append(ways, fmt.Sprintf("%s to %s", r.from.named(), r.to))
+		}
+		if r.from&from != 0 && r.to&to != 0 {
+			others = append(others, r.names...)
+		}
+	}
+	why = fmt.Sprintf("%s never send this to %s", from.named(), to.named())
+	if len(others) > 0 {
+		slices.Sort(others)
+		why += ", only " + strings.Join(slices.Compact(others), ", ")
+	}
+	if len(ways) > 0 {
+		why += "; it goes from " + strings.Join(ways, ", and from ")
+	}
+	return "/api", why
+}
+
+// single tells whether a target is one node, whoever that is.
+func single(t *Target) bool {
+	switch t.Kind {
+	case TargetNodes:
+		return len(t.Nodes) == 1
+	case TargetLeaderOf, TargetFollowerOf, TargetCoordinatorOf, TargetActiveController:
+		return true
+	}
+	return false
+}
+
+// sameTarget tells whether two targets are the same, however they are written.
+func sameTarget(a, b *Target) bool {
+	x, y := *a, *b
+	x.Text, y.Text = "", ""
+	return reflect.DeepEqual(x, y)
+}
+
+// draw holds one kind of request that the target sends or receives.
+func (h *HoldRPC) draw(g *Generator, e *Event) bool {
+	peers := Target{Kind: TargetBrokers}
+	if g.chance("one peer", 40) {
+		peers = g.oneBroker()
+	}
+	h.From, h.To = e.Target, peers
+	e.Target = Target{}
+	switch {
+	case h.From.Kind == TargetClients:
+		h.API = pick(g, "request", g.Scenario.usualRequests(h.From.Clients)...)
+	case g.Scenario.parties(&h.From) == controllers:
+		h.API = pick(g, "request", "AlterPartition", "BrokerHeartbeat")
+		h.From, h.To = h.To, h.From
+	case g.freely("rare request", 20):
+		if h.API = pick(g, "request", "OffsetForLeaderEpoch", "BrokerRegistration"); !sends(brokers, brokers, h.API) {
+			h.To = Target{Kind: TargetControllers}
+		}
+	case g.chance("to the controllers", 35):
+		h.API = pick(g, "request", "AlterPartition", "AlterPartition", "BrokerHeartbeat")
+		h.To = Target{Kind: TargetControllers}
+	default:
+		h.API = pick(g, "request", g.Scenario.peerRequests()...)
+		if g.chance("inbound", 40) {
+			h.From, h.To = h.To, h.From
+		}
+	}
+	return true
+}
+
+// usualRequests are those that some clients of one entry send all the time.
+func (s *Scenario) usualRequests(clients []string) []string {
+	for i := range s.Workload.Consumers {
+		switch c := &s.Workload.Consumers[i]; {
+		case !areOf(clients, c.Name, c.Count):
+		case c.Share:
+			return []string{"ShareFetch", "ShareGroupHeartbeat"}
+		case c.CopyTo != "":
+			return []string{"Produce", "TxnOffsetCommit", "EndTxn"}
+		default:
+			return []string{"Fetch", "OffsetCommit"}
+		}
+	}
+	transactional := func(p Producer) bool { return p.Transaction.Every > 0 && areOf(clients, p.Name, p.Count) }
+	if slices.ContainsFunc(s.Workload.Producers, transactional) {
+		return []string{"Produce", "EndTxn"}
+	}
+	return []string{"Produce"}
+}
+
+// peerRequests are those that brokers send to each other under the scenario's load.
+func (s *Scenario) peerRequests() []string {
+	requests := []string{"Fetch"}
+	if slices.ContainsFunc(s.Topics, func(t Topic) bool { return s.Transactional(t.Name) }) {
+		requests = append(requests, "WriteTxnMarkers", "AddPartitionsToTxn")
+	}
+	if slices.ContainsFunc(s.Workload.Consumers, func(c Consumer) bool { return c.Share }) {
+		requests = append(requests, "WriteShareGroupState")
+	}
+	return requests
+}

@@ -1,0 +1,42 @@
+package spec
+
+// MoveLeader is the operator action move_leader.
+type MoveLeader struct {
+	Partition string `key:"partition" need:"yes" doc:"topic/partition."`
+	To        Target `key:"to" need:"yes" doc:"the new leader."`
+}
+
+func init() {
+	defineVerb(&MoveLeader{}, Verb{
+		Name: "move_leader", Operator: true,
+		Odds: Odds{Scopes: everyScope, Weight: 1, OnRequest: true},
+		doc: "A partition's leadership is moved to one of its replicas, by a reassignment to another order and a preferred " +
+			"election.",
+	})
+}
+
+func (*MoveLeader) traits(*Event) Trait { return KeepsReplicas }
+
+func (m *MoveLeader) check(l *loader, s *Scenario, _ *Event, path string) *Error {
+	return l.knownPartition(s, m.Partition, path+"/partition")
+}
+
+func (m *MoveLeader) misses(s *Scenario, e *Event) (key, why string) {
+	return s.missesRetired(e, m.To.Nodes)
+}
+
+func (m *MoveLeader) draw(g *Generator, _ *Event) bool {
+	if len(g.Scenario.Topics) == 0 {
+		return false
+	}
+	topic := g.topic("moved topic")
+	if g.Scope == Survivable { // the only broker that is sure to be a replica
+		m.Partition = g.partition(topic)
+		m.To.Kind = TargetFollowerOf
+		m.To.Topic, m.To.Partition, _ = ParsePartition(m.Partition)
+		return topic.ReplicationFactor > 1
+	}
+	m.To = namedNodes(g.shuffledBrokers()[0])
+	m.Partition = g.partition(topic)
+	return true
+}

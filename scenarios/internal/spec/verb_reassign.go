@@ -1,0 +1,80 @@
+package spec
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Reassign is the operator action reassign.
+type Reassign struct {
+	Partition string `key:"partition" need:"yes" doc:"topic/partition."`
+	To        Target `key:"to" doc:"the partition's new replicas, the preferred leader first."`
+	Throttle  Size   `key:"throttle" per:"second" bare:"yes" default:"0B" max:"1TiB" doc:"the replication throttle of each broker, as in kafka-reassign-partitions --throttle; 0B is no limit. Traffic to the partition's in-sync replicas counts too. If less is left than producers write, the move never ends."`
+}
+
+func init() {
+	defineVerb(&Reassign{}, Verb{
+		Name: "reassign", Operator: true,
+		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 3, OnRequest: true},
+		doc: "A partition moves to the replicas in 'to'. Without 'to', a reassignment in progress is cancelled. It lasts until " +
+			"the added replicas are in sync or, if it removes more than it adds, all target replicas.",
+	})
+}
+
+func (*Reassign) traits(*Event) Trait { return MovesReplicas }
+
+func (r *Reassign) check(l *loader, s *Scenario, _ *Event, path string) *Error {
+	switch {
+	case r.To.Kind == TargetNone && r.Throttle > 0:
+		return l.Refuse(path+"/throttle", "there is nothing to throttle: without 'to' a reassignment is cancelled")
+	case r.To.Kind != TargetNone && r.To.Kind != TargetNodes:
+		return l.Refuse(path+"/to", "reassign needs brokers by name, like { nodes: [broker-1, broker-4] }")
+	}
+	for _, name := range r.To.Nodes {
+		if slices.ContainsFunc(s.Cluster.Nodes(), func(n Node) bool { return n.Name == name && n.Controller }) {
+			return l.Refuse(path+"/to", fmt.Sprintf("%s is a controller and holds no partitions", name))
+		}
+	}
+	return l.knownPartition(s, r.Partition, path+"/partition")
+}
+
+func (r *Reassign) misses(s *Scenario, e *Event) (key, why string) {
+	return s.missesRetired(e, r.To.Nodes)
+}
+
+func (r *Reassign) scale(n Scale) { divide(&r.Throttle, n, 1) }
+
+func (r *Reassign) draw(g *Generator, _ *Event) bool {
+	topic := g.topic("moved topic")
+	r.drawReplicas(g, topic)
+	r.Partition = g.partition(topic)
+	return true
+}
+
+// drawReplicas keeps the replication factor or, freely, at least as many replicas as the producers need.
+func (r *Reassign) drawReplicas(g *Generator, topic *Topic) {
+	names := g.shuffledBrokers()
+	count := min(topic.ReplicationFactor, int64(len(names)))
+	if g.freely("other factor", 75) {
+		count = g.number("replicas", min(count, topic.Settings.MinInsyncReplicas), max(count, min(5, int64(len(names)))))
+	}
+	r.To = namedNodes(names[:count]...)
+	if g.freely("throttled", 50) {
+		r.Throttle = 1_000_000
+	}
+}
+
+// follow cancels a move, or starts another of the same partition, while it may still be in progress.
+func (r *Reassign) follow(g *Generator, e, earlier *Event) bool {
+	first, isMove := ActionOf(earlier).(*Reassign)
+	if !isMove || first.To.Kind == TargetNone || !g.chance("move again", 25) {
+		return false
+	}
+	e.At = earlier.At + g.millis("moved again after", time.Millisecond, 500*time.Millisecond)
+	r.Partition = first.Partition
+	if !g.chance("cancel", 50) {
+		r.drawReplicas(g, g.Scenario.Topic(topicOf(r.Partition)))
+	}
+	return true
+}

@@ -1,0 +1,14 @@
+package spec
+
+// ResetConnections is the fault reset_connections.
+type ResetConnections struct{}
+
+func init() {
+	defineVerb(&ResetConnections{}, Verb{
+		Name: "reset_connections", target: required, targets: AtZones | AtNodes | AtClients,
+		Odds: Odds{Scopes: everyScope, Weight: 4, Aims: AtZones | AtNodes | AtClients},
+		doc:  "Every connection of the target is reset once.",
+	})
+}
+
+func (*ResetConnections) traits(*Event) Trait { return HitsClients | NeedsProcess | ReachesPeers }

@@ -1,0 +1,61 @@
+package spec
+
+import (
+	"fmt"
+	"time"
+)
+
+// Restart is the operator action restart.
+type Restart struct {
+	DownFor  time.Duration `key:"down_for" default:"0s" min:"0s" max:"720h" doc:"how long the nodes stay down between their clean exit and their launch."`
+	ChangeIP bool          `key:"change_ip" default:"false" doc:"each node returns with a new IP address."`
+}
+
+func init() {
+	defineVerb(&Restart{}, Verb{
+		Name: "restart", Operator: true, target: required, targets: AtZones | AtNodes,
+		Odds: Odds{Scopes: everyScope, Weight: 2, Aims: AtNodes},
+		doc: "Nodes are shut down cleanly (SIGTERM), all together and whatever the state of the cluster, and started again at " +
+			"once or after down_for. It lasts until all of them serve again.",
+	})
+}
+
+func (*Restart) traits(*Event) Trait { return Restarts }
+
+func (r *Restart) check(l *loader, s *Scenario, e *Event, path string) *Error {
+	return l.checkReturn(s, e.At+r.DownFor, path)
+}
+
+// checkReturn keeps the first node's return inside the scenario.
+func (l *loader) checkReturn(s *Scenario, back time.Duration, path string) *Error {
+	if back > s.Duration {
+		return l.Refuse(path+"/down_for", fmt.Sprintf("the node would return at %s, after the end of the scenario at %s", back, s.Duration))
+	}
+	return nil
+}
+
+func (r *Restart) draw(g *Generator, e *Event) bool {
+	r.DownFor, r.ChangeIP = g.comeback(e)
+	return true
+}
+
+// comeback draws how nodes return from a restart, which is no later than the event's length.
+func (g *Generator) comeback(e *Event) (downFor time.Duration, changeIP bool) {
+	switch {
+	case g.Scope == Budgeted:
+		downFor = e.For
+	case g.freely("stays down", 50):
+		downFor = min(e.For, 5*time.Second)
+	}
+	return downFor, g.freely("new address", 25)
+}
+
+// follow stops nodes again that are only just starting.
+func (*Restart) follow(g *Generator, e, earlier *Event) bool {
+	if earlier.RestartAfter == 0 || earlier.Target.Kind == TargetClients || !g.chance("restart as it starts", 33) {
+		return false
+	}
+	e.Target = earlier.Target
+	e.At = earlier.End() + g.millis("after the start", time.Millisecond, time.Second)
+	return true
+}
