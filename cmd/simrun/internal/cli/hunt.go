@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/internal/build"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/hunter"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/spf13/cobra"
@@ -74,8 +75,9 @@ func (a *App) huntCommand() *cobra.Command {
 	set.SortFlags = false
 	set.Var(&f.budget, "budget", "what may fail at the same time: zones, brokers, controllers, nodes, clients, or anything (default: one zone at a time)")
 	set.StringSliceVar(&f.faults, "faults", nil, fmt.Sprintf("the `verbs` to inject (default: %s); all adds %s", strings.Join(usual, ", "), strings.Join(optional, ", ")))
-	set.DurationVar(&f.gap, "gap", hunt.DefaultGap, "how long a machine still counts against the budget after it has come back")
-	set.DurationVar(&f.limit, "for", 0, "stop after this much real time (default: 5m, unless --runs is given)")
+	f.gap = hunt.DefaultGap
+	set.Var((*quantity.DurationFlag)(&f.gap), "gap", "how long a machine still counts against the budget after it has come back")
+	set.Var((*quantity.DurationFlag)(&f.limit), "for", "stop after this much real time (default: 5m, unless --runs is given)")
 	set.IntVar(&f.runs, "runs", 0, "stop after `N` schedules")
 	set.Var(&f.seed, "seed", "the seed of the search, decimal or 0x (default: the scenario's)")
 	set.Var(&f.jobs, "jobs", "how many runs at a time")
