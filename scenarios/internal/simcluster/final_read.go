@@ -20,6 +20,8 @@ const (
 	listEndsEvery = time.Second
 	// auditorMetadataMillis is how often it looks for new partitions.
 	auditorMetadataMillis = 5000
+	// movingEndAfter is how long the final read waits for a partition's end to stand still.
+	movingEndAfter = 30 * time.Second
 )
 
 // FinalRead reads every partition from its first record to an end that it requests after everything has settled.
@@ -158,7 +160,7 @@ func (f *FinalRead) moved(reader int32, p lin.Partition, offset int64) {
 func (f *FinalRead) Done(since clock.Instant) bool {
 	for t := range f.Partitions {
 		for p := range f.Partitions[t] {
-			if f.history.Topics[t].Deleted == 0 && !f.done(history.At(t, p), since) {
+			if f.history.Topics[t].Deleted == 0 && f.endRead(history.At(t, p), since) < 0 {
 				return false
 			}
 		}
@@ -166,11 +168,26 @@ func (f *FinalRead) Done(since clock.Instant) bool {
 	return true
 }
 
-// done also demands that no reader has seen a higher end since the request: a batch that its producer has given up may
-// still be appended.
-func (f *FinalRead) done(p lin.Partition, since clock.Instant) bool {
+// endRead returns the end to which a partition has been read, or -1. No reader may have seen a higher end since the
+// request: a batch that its producer has given up may still be appended.
+//
+// A copier that aborts every transaction never stops writing markers, so that every end is outdated when it arrives.
+// Such a partition is read once the auditor has everything that its leader has.
+func (f *FinalRead) endRead(p lin.Partition, since clock.Instant) int64 {
 	read := &f.Partitions[p.Topic][p.Index]
-	return read.requested > since && read.requested >= f.history.Partition(p).ReportedAt && read.Position >= read.End && !f.aboveHighWatermark(p)
+	if read.requested <= since || read.Position < read.End {
+		return -1
+	}
+	if read.requested >= f.history.Partition(p).ReportedAt && !f.aboveHighWatermark(p) {
+		return read.End
+	}
+	if f.cluster.World.Now().Sub(since) < movingEndAfter {
+		return -1
+	}
+	if leader := f.cluster.Leader(p); leader == nil || leader.Log().AppendEnd() != read.Position {
+		return -1
+	}
+	return read.Position
 }
 
 // aboveHighWatermark reports whether acknowledged records lie where no consumer may read them. A leader below
@@ -188,11 +205,12 @@ func (f *FinalRead) Finish(since clock.Instant) (unread []reports.Reason) {
 	h := f.history
 	for t := range f.Partitions {
 		for i, read := range f.Partitions[t] {
-			switch p := history.At(t, i); {
+			p := history.At(t, i)
+			switch end := f.endRead(p, since); {
 			case h.Topics[t].Deleted > 0:
 				h.CloseDeleted(f.readerOf(p.Topic), p, read.Position)
-			case f.done(p, since):
-				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, read.End, h.Event())
+			case end >= 0:
+				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, end, h.Event())
 			default:
 				kind, why := f.whyUnread(p)
 				unread = append(unread, reports.Reason{Kind: kind, Text: fmt.Sprintf("%s was not read to its end: %s", history.PartitionName(h.Topics[t].Name, p.Index), why)})
