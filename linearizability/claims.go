@@ -307,7 +307,7 @@ func claimNoReorder(c *Configuration) Claim {
 	if c.Faults.PartitionsAdded {
 		return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight"+late+"; order per key is not guaranteed, because partitions are added.")
 	}
-	return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight, so each partition holds its batches in the order sent"+late+".")
+	return newClaim(ClaimNoReorder, true, "Every producer is idempotent or keeps one request in flight, so each partition holds the batches of one process in the order sent"+late+".")
 }
 
 func claimNoDivergence(c *Configuration) Claim {

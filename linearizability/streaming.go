@@ -57,6 +57,7 @@ type Checker struct {
 	seen           Seen                   // of the present read of a compacted partition
 	transactions   *TransactionChecker    // nil unless FollowTransactions was called
 	finished       bool
+	sessions       sessions
 }
 
 // pendingBatch lives from invocation until it is both placed and returned.
@@ -169,6 +170,7 @@ func (c *Checker) Sample(name Partition, config WindowConfig) *Recorder {
 	config.Compacted = p.keys != nil
 	p.sample = NewRecorder(name, config)
 	p.sample.operations.store = c.config.Store
+	p.sample.sessions = &c.sessions
 	return p.sample
 }
 

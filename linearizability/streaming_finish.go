@@ -47,7 +47,7 @@ func (c *Checker) Finish() *Report {
 	for _, p := range c.partitions {
 		for i := range p.hot.count {
 			r := p.hot.at(i)
-			c.checkOrder(r, p, c.order(2*p.index+1, r.id.Producer()), 0)
+			c.checkOrder(r, p, c.order(2*p.index+1, c.sessions.of(r.id)), 0)
 		}
 		if !p.invoked {
 			continue

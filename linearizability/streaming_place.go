@@ -86,7 +86,7 @@ func (c *Checker) placeCold(p *partitionState, r *run) bool {
 // chill moves the lowest run into the digests. Runs arrive in offset order, so
 // this is where the order of each producer is checked, once per batch.
 func (c *Checker) chill(p *partitionState, r *run) {
-	c.checkOrder(r, p, c.order(2*p.index+1, r.id.Producer()), 0)
+	c.checkOrder(r, p, c.order(2*p.index+1, c.sessions.of(r.id)), 0)
 	if r.base > p.coldEnd {
 		p.holes.add(p.coldEnd, r.base)
 		if p.holes.overflow {

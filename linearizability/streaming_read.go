@@ -216,7 +216,7 @@ func (c *Checker) compareCold(p *partitionState, r *readerState, seen *run) {
 			}
 		}
 	}
-	order := c.order(2*p.readers[r.reader], seen.id.Producer())
+	order := c.order(2*p.readers[r.reader], c.sessions.of(seen.id))
 	if p.keys != nil {
 		c.checkThinned(p, seen, order, r.generation)
 		return

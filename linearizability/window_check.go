@@ -138,9 +138,10 @@ func (r *Recorder) checkProducers(operations []*operation, result *WindowResult)
 		if o.kind != appendOperation || o.copied {
 			continue
 		}
-		before := last[o.id.Producer()]
+		process := r.sessions.of(o.id)
+		before := last[process]
 		if before == nil || before.id <= o.id {
-			last[o.id.Producer()] = o
+			last[process] = o
 			continue
 		}
 		if o.late {

@@ -44,6 +44,7 @@ type Recorder struct {
 	drainEnd   int64
 	faults     []Finding // contradictions with no place in a linear order
 	notes      []string
+	sessions   *sessions // those of its Checker, if it has one
 }
 
 type batchPlace struct {
@@ -101,7 +102,7 @@ func NewRecorder(name Partition, config WindowConfig) *Recorder {
 		config.WindowOperations = windowOperationsDefault
 	}
 	return &Recorder{
-		name: name, config: config, limit: forever, logStart: config.Start,
+		name: name, config: config, sessions: new(sessions), limit: forever, logStart: config.Start,
 		batches: map[BatchID]int32{}, copies: map[batchPlace]bool{}, readers: map[int32]*windowReader{},
 	}
 }

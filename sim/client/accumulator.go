@@ -257,6 +257,9 @@ func (p *Producer) name(b *batch) {
 // batchID is that of the next batch that is closed.
 func (p *Producer) batchID() uint64 { return uint64(p.cfg.Index)<<40 | p.nextID }
 
+// NextBatchIDs returns the id of the producer's next batch: in the topic as it was first, and in one that was created again.
+func (p *Producer) NextBatchIDs() [2]uint64 { return [2]uint64{p.batchID(), p.batchID() | anew} }
+
 // idsOf is how many ids a batch needs: its own, and those of its parts, which are at
 // least two each time and end with one record each.
 func idsOf(b *batch) uint64 { return 2*uint64(b.view.Count) - 1 }

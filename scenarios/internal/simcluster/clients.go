@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -76,6 +77,11 @@ func (c *Cluster) longRunning(info sim.BootInfo, startAt time.Duration) bool {
 func (c *Cluster) replaceProducer(number int32, p *client.Producer, info sim.BootInfo) {
 	if info.Number > 1 {
 		p.Resume(c.producers[number], c.World.Now())
+		if transactionalID, _ := p.Identity(); transactionalID == "" {
+			for _, first := range p.NextBatchIDs() {
+				c.History.Checkers.Log.Restarted(lin.BatchID(first))
+			}
+		}
 	}
 	c.producers[number] = p
 }

@@ -155,7 +155,7 @@ func (a Assertion) Missed(measured int64) bool {
 // safetyClaims are the claims that 'safety' may name.
 var safetyClaims = []struct{ name, doc string }{
 	{"no_lost_acks", "No acknowledged record is lost."},
-	{"no_reorder", "Each partition has each producer's records in the order in which they were sent."},
+	{"no_reorder", "Each partition has each producer's records in the order in which they were sent. After a restart without a transactional.id, records that were never acknowledged to the old process can land behind those of the new one."},
 	{"no_broker_duplicates", "No record is in the log twice."},
 	{"no_divergent_replicas", "Replicas are equal below the high watermark."},
 	{"no_offset_rewind", "High watermark, log start and committed offsets never go back."},
