@@ -40,7 +40,9 @@ workload:
       count: 3
       topic: orders
       processing_time: 200us
-      config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000 }
+      # A consumer that rejoins after the heal can get stale metadata from a broker of zone a. Java's consumer then leaves the
+      # partition unread until its next periodic refresh, which by default is five minutes away.
+      config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000, metadata.max.age.ms: 30000 }
 
 timeline:
   - { at: 30s, for: 90s, fault: partition, between: [[a], [b, c]] }

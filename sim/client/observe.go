@@ -23,6 +23,9 @@ type Batch struct {
 	Transactional bool
 	Attempts      int32 // sent so often, the present one included
 	Leader        int32 // the broker that the last attempt went to
+	// Renumbered is set if an earlier attempt may be in the log, and the producer has moved the batch to a new epoch all
+	// the same, because a batch before it had expired.
+	Renumbered bool
 	// HeldUpBy is what it had to wait for longest before this attempt: Kafka's name of the error that
 	// an earlier one met, or request.timeout.ms, its own or that of requests before it. Mostly empty.
 	HeldUpBy  string

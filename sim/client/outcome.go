@@ -102,6 +102,9 @@ func (p *Producer) fail(q *partitionQueue, b *batch, code int16, reason string, 
 				q.close(b)
 			}
 		case bump || code == codeOutOfOrderSequence:
+			if retriable(code) { // only its delivery time has ended the retries
+				q.markRenumbered()
+			}
 			p.requestBump(b.place)
 		}
 	}

@@ -91,6 +91,13 @@ func (s *sequences) fromZero(id int64, epoch int16) {
 	}
 }
 
+// markRenumbered notes which batches may be stored twice, now that an expired batch before them ends their epoch.
+func (s *sequences) markRenumbered() {
+	for _, b := range s.inflight {
+		b.view.Renumbered = b.view.Renumbered || b.maybe || b.flying
+	}
+}
+
 // assign gives a batch that is about to be sent first its sequence.
 func (p *Producer) assign(q *partitionQueue, b *batch) {
 	if b.hasSequence() {
@@ -185,6 +192,7 @@ func (p *Producer) bumpEpoch() {
 			q.fromZero(i.id, i.epoch)
 		}
 		if q.unresolved != noSequence {
+			q.markRenumbered()
 			q.unresolved = noSequence
 			i.unresolved--
 		}

@@ -264,6 +264,16 @@ func (c *Consumer) PartitionWait(now clock.Instant, of TopicPartition) Wait {
 	return c.net.peerWait(now, from, from)
 }
 
+// AwaitsRefresh reports whether a partition has no known leader and the consumer will not ask for one before
+// metadata.max.age.ms: it has ignored a response that was older than the epoch of its position.
+func (c *Consumer) AwaitsRefresh(of TopicPartition) bool {
+	p := c.find(of)
+	if p == nil || !p.assigned || p.state != positionValidating {
+		return false
+	}
+	return c.meta.partition(int(p.topic), p.number).leader < 0 && !c.meta.wanted && !c.meta.inFlight
+}
+
 // MetadataWait is what the consumer's request for metadata waits for.
 func (c *Consumer) MetadataWait(now clock.Instant) Wait { return c.net.metadataWait(now) }
 

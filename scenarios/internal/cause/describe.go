@@ -216,6 +216,7 @@ var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) descript
 	recorder.Unreachable:           (*explainer).describeUnreachable,
 	recorder.RetryBackoff:          (*explainer).describeBackoff,
 	recorder.ReconnectBackoff:      (*explainer).describeBackoff,
+	recorder.MetadataRefresh:       (*explainer).describeMetadataRefresh,
 	recorder.Linger:                (*explainer).describeLinger,
 	recorder.FetchWait:             (*explainer).describeFetchWait,
 	recorder.Throttled:             (*explainer).describeThrottled,

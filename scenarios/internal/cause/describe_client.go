@@ -90,6 +90,15 @@ func (x *explainer) describeBackoff(p *recorder.Part) description {
 	return say(reports.CauseClientBackoff, "back-off of "+x.name(p.Client), s, "After %s %s backed off %s", after, x.name(p.Client), what)
 }
 
+func (x *explainer) describeMetadataRefresh(p *recorder.Part) description {
+	s := x.commonSetting(p.Client, "metadata.max.age.ms", func(c *clientconfig.Common) (int64, int64) {
+		return c.MetadataMaxAgeMillis, shorter(c.MetadataMaxAgeMillis, min(p.Length()/4, 30*time.Second), 1000)
+	})
+	return say(reports.CauseClientBackoff, x.name(p.Client)+" waiting for its next metadata refresh", s,
+		"%s got metadata that was older than the leader epoch of its committed offset. Like Apache Kafka's Java consumer, it "+
+			"did not request metadata again before its periodic refresh", x.name(p.Client))
+}
+
 func (x *explainer) describeLinger(p *recorder.Part) description {
 	var s *reports.Setting
 	if producer := x.producer(p.Client); producer != nil && producer.BatchRecords > 0 {

@@ -7,6 +7,7 @@ import (
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
@@ -78,6 +79,9 @@ func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Caus
 		if !is(a) {
 			continue
 		}
+		if a.KafkaRule == fidelity.ExpiredPredecessor {
+			return []reports.Cause{x.renumberedCause(a)}
+		}
 		if a.KafkaRule != "" {
 			return []reports.Cause{{
 				Kind: reports.CauseRetry, Partition: a.Partition, FromSeconds: 0, ToSeconds: history.Seconds(x.History.Now()),
@@ -99,6 +103,21 @@ func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Caus
 		return []reports.Cause{x.bugCause()}
 	}
 	return nil
+}
+
+// renumberedCause explains a batch that its producer sent in two epochs. With one request in flight, a batch gets its
+// sequence only once the one before it has an outcome.
+func (x *explainer) renumberedCause(a *reports.Anomaly) reports.Cause {
+	c := reports.Cause{Kind: reports.CauseRetry, Partition: a.Partition, ToSeconds: history.Seconds(x.History.Now())}
+	if number := x.History.Hazards.RenumberedBy(a); int(number) < len(x.Producers) { // otherwise a consumer copies
+		id := x.Producers[number]
+		c.Client = x.name(id)
+		c.Setting = x.clientSetting(id, "max.in.flight.requests.per.connection", x.producer(id).Settings.MaxInFlight, 1)
+	}
+	c.Text = fmt.Sprintf("A batch for %s exceeded delivery.timeout.ms while the next one was in flight%s. The producer sent that one again "+
+		"in a new epoch, where the leader cannot recognize it, and its delayed first attempt was stored too. "+
+		"Apache Kafka's Java producer does the same (%s in docs/fidelity.md).", a.Partition, cite(c.Setting), a.KafkaRule)
+	return c
 }
 
 func (x *explainer) knownBugs() *reports.Setting {

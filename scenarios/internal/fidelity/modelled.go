@@ -5,6 +5,8 @@ const (
 	ProducerSnapshot = "producer-snapshot"
 	FirstSequence    = "first-sequence"
 	OldBatch         = "old-batch"
+	// ExpiredPredecessor is a rule of the Java producer, in both behaviors.
+	ExpiredPredecessor = "expired-predecessor"
 )
 
 // brokerRules are the differences of brokers, controllers and their machines that the
@@ -103,6 +105,16 @@ var clientRules = []Difference{
 	{
 		ID: "not-enough-replicas", Evidence: Measured,
 		Kafka: "Below `min.insync.replicas` the application sees NotEnoughReplicasException as well as timeouts.",
+	},
+	{
+		ID: ExpiredPredecessor, Evidence: Read,
+		Kafka: "When a batch exceeds `delivery.timeout.ms`, an idempotent producer can send the batches behind it again " +
+			"in a new epoch. An earlier attempt that was delayed in the network can then be stored as well.",
+	},
+	{
+		ID: "stale-metadata-stall", Evidence: Measured,
+		Kafka: "If a committed offset has a newer leader epoch than its metadata, a consumer requests metadata once. If that response is stale too, " +
+			"it does not read the partition until its next refresh, at the latest after `metadata.max.age.ms`.",
 	},
 	{
 		ID: "metadata-connection", Evidence: Read,

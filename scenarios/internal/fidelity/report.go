@@ -1,6 +1,7 @@
 package fidelity
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,11 +21,13 @@ func Describe(s *scenarios.Scenario) *reports.Fidelity {
 	return f
 }
 
-// Hazards collects the decisions in which the brokers of a run followed a rule of Kafka's that
+// Hazards collects the decisions in which the brokers and producers of a run followed a rule of Kafka's that
 // can break a guarantee. The zero value is ready to use.
 type Hazards struct {
-	processes []process
-	producers map[int64]uint32 // the checkers' number for each producer id; only looked up
+	processes    []process
+	producers    map[int64]uint32     // the checkers' number for each producer id; only looked up
+	renumbered   map[lin.BatchID]bool // only looked up
+	renumberedBy map[string]uint32    // the producer of a finding that they explain, by partition; only looked up
 }
 
 type process struct {
@@ -45,12 +48,31 @@ func (h *Hazards) Sent(producerID int64, batch lin.BatchID) {
 	h.producers[producerID] = batch.Producer()
 }
 
+// renumberedMax bounds the batches that Renumbered remembers.
+const renumberedMax = 1 << 16
+
+// Renumbered notes that a producer sent a batch of unknown outcome again in a new epoch, after one before it had expired.
+func (h *Hazards) Renumbered(batch lin.BatchID) {
+	if h.renumbered == nil {
+		h.renumbered = map[lin.BatchID]bool{}
+		h.renumberedBy = map[string]uint32{}
+	}
+	if len(h.renumbered) < renumberedMax {
+		h.renumbered[batch] = true
+	}
+}
+
+// RenumberedBy returns the number of a producer whose batches caused a finding with the rule ExpiredPredecessor.
+func (h *Hazards) RenumberedBy(a *reports.Anomaly) uint32 { return h.renumberedBy[a.Partition] }
+
 // Explain marks a duplicate or a reordering as Apache Kafka's own behavior if a broker applied
-// one of those rules to the same producer in the same partition. It leaves any other finding as it is.
+// one of those rules to the same producer in the same partition, or if the producer renumbered that very batch.
+// It leaves any other finding as it is.
 func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.Anomaly) {
 	if f.Kind != lin.DuplicateBatch && f.Kind != lin.Reorder {
 		return
 	}
+	batch := cmp.Or(f.Second.Batch, f.First.Batch) // porcupine names a duplicate once
 	var broker string
 	var cause *log.Hazard
 	for _, p := range h.processes {
@@ -58,14 +80,20 @@ func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.An
 		for i := range all {
 			x := &all[i]
 			producer, known := h.producers[x.ProducerID]
-			if !known || x.Partition != partition || producer != f.Second.Batch.Producer() {
+			if !known || x.Partition != partition || producer != batch.Producer() {
 				continue
 			}
-			// An overtaken batch is reordered, and a rejected retry is duplicated.
-			if direct := (x.Kind == log.HazardFirstSequence) == (f.Kind == lin.Reorder); cause == nil || direct {
+			if cause == nil || isDirect(x, f) {
 				broker, cause = p.broker, x
 			}
 		}
+	}
+	if h.renumbered[batch] && (cause == nil || !isDirect(cause, f)) {
+		h.renumberedBy[a.Partition] = batch.Producer()
+		a.KafkaRule = ExpiredPredecessor
+		a.Text += " This is how Apache Kafka behaves (" + ExpiredPredecessor + "): a batch before this one exceeded delivery.timeout.ms, " +
+			"so the producer sent this one again in a new epoch, although its earlier attempt could still be appended."
+		return
 	}
 	if cause == nil {
 		return
@@ -81,6 +109,11 @@ func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.An
 	}
 	a.Text += fmt.Sprintf(" This is how Apache Kafka behaves (%s): %s %s. The producer then sent again in a new epoch.",
 		a.KafkaRule, broker, fmt.Sprintf(what, cause.Sequence))
+}
+
+// isDirect reports whether a hazard leads straight to a finding: an overtaken batch is reordered, and a rejected retry is duplicated.
+func isDirect(x *log.Hazard, f *lin.Finding) bool {
+	return (x.Kind == log.HazardFirstSequence) == (f.Kind == lin.Reorder)
 }
 
 // Summary returns the reason for a failure that Kafka's own rules explain, or "" if no finding is such.

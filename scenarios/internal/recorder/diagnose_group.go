@@ -223,6 +223,9 @@ func (d *diagnosis) ofFetch(g *history.Group, at lin.Partition) sample {
 	if l.Partition != nil && !g.Share {
 		failure = d.ofUnreadable(g, l, max(seen.Position(), c.ReadPosition(partition))) // it may have passed markers
 	}
+	if !blocks(failure) && c.AwaitsRefresh(partition) {
+		failure = waitOn(MetadataRefresh, NoHost)
+	}
 	if w := first(failure, d.ofConsumer(g, id, c, own, l)); !s.found() || blocks(w) {
 		s.Wait = w
 	}

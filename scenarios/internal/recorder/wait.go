@@ -125,6 +125,7 @@ const (
 	Unreachable // it has no address at which a broker answers
 	RetryBackoff
 	ReconnectBackoff
+	MetadataRefresh // it has no leader for a partition, and does not ask for one
 	Linger
 	FetchWait
 	Throttled

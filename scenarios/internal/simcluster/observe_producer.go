@@ -84,8 +84,11 @@ func (o *Observer) batchOf(b *client.Batch) history.Batch {
 	}
 }
 
-// datedBatchOf adds when the records were due.
+// datedBatchOf is a batch that has its outcome. It adds when the records were due.
 func (o *Observer) datedBatchOf(b *client.Batch) history.Batch {
+	if b.Renumbered {
+		o.history.Hazards.Renumbered(lin.BatchID(b.ID))
+	}
 	out := o.batchOf(b)
 	out.Due = o.dueOf(b.Intended)
 	return out
