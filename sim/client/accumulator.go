@@ -107,7 +107,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 	if n := p.cfg.Load.BatchRecords; n > 0 {
 		reserve = int64(record.HeaderBytes) + int64(n)*int64(p.recordBytes)
 	}
-	if p.buffered > 0 && p.buffered+reserve > p.settings.BufferMemoryBytes {
+	if p.rules.bufferFull(p, reserve) {
 		p.blocked, p.blockedBy = true, partition
 		return nil
 	}
@@ -147,9 +147,9 @@ func (p *Producer) choose(t *producerTopic) int32 {
 	case p.keyed():
 		var key [keyBytes]byte
 		putKey(&key, p.pendingKey)
-		return t.places[partitionOfKey(key[:], int32(len(t.places)))]
-	case p.movesOn(&t.sticky):
-		t.sticky.partition, t.sticky.produced = p.drawPartition(t), 0
+		return t.places[p.rules.partitionOfKey(key[:], int32(len(t.places)))]
+	case p.rules.leavesPartition(p, &t.sticky):
+		t.sticky.partition, t.sticky.produced = p.rules.drawPartition(p, t), 0
 	}
 	return t.sticky.partition
 }
@@ -346,7 +346,7 @@ func (p *Producer) loadWake() clock.Instant {
 		return next
 	}
 	var open *batch
-	if sticky := &p.topics[0].sticky; !p.movesOn(sticky) {
+	if sticky := &p.topics[0].sticky; !p.rules.leavesPartition(p, sticky) {
 		open = p.open(sticky.partition)
 	}
 	switch {
@@ -368,15 +368,8 @@ func (p *Producer) loadWake() clock.Instant {
 	return next
 }
 
-// insert puts a batch back: in the order of sequences with idempotence, else in
-// front, which is how records overtake each other.
+// insert puts a batch back into its queue.
 func (p *Producer) insert(q *partitionQueue, b *batch) {
-	at := 0
-	if b.hasSequence() {
-		for at < len(q.queue) && q.queue[at].hasSequence() && q.queue[at].view.Sequence < b.view.Sequence {
-			at++
-		}
-	}
-	q.queue = slices.Insert(q.queue, at, b)
+	q.queue = slices.Insert(q.queue, p.rules.requeueAt(q, b), b)
 	p.queued.add(b.place)
 }

@@ -125,7 +125,7 @@ func (a *Admin) create() {
 		}
 	}
 	a.creating = true
-	a.net.send(p, req, callCreate, 0, a.net.requestTimeout())
+	a.net.send(p, req, callCreate, 0)
 }
 
 func newTopicRequest(t *NewTopic) kmsg.CreateTopicsRequestTopic {
@@ -239,6 +239,6 @@ func (a *Admin) lost(_ *peer, c *call, _ bool) {
 	}
 }
 
-func (a *Admin) closed(*peer) { a.meta.request() }
+func (a *Admin) closed(_ *peer, timedOut bool) { a.meta.connectionEnded(timedOut) }
 
 func (a *Admin) due(timer.ID) {} // each step looks for what there is to do

@@ -42,7 +42,7 @@ func (a *Admin) probeNow() {
 	}
 	if to := a.anyBroker(); to != nil {
 		p.asking = true
-		a.net.send(to, a.probeRequest(to), callProbe, 0, a.net.requestTimeout())
+		a.net.send(to, a.probeRequest(to), callProbe, 0)
 	}
 }
 

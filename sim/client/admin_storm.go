@@ -125,7 +125,7 @@ func (a *Admin) gust(storm uint32, s *adminStorm) {
 		} else {
 			t.state = stormDeleting
 		}
-		a.net.send(p, a.stormRequest(p, s, i), callStorm, storm<<16|uint32(i), a.net.requestTimeout())
+		a.net.send(p, a.stormRequest(p, s, i), callStorm, storm<<16|uint32(i))
 		return
 	}
 }

@@ -1,6 +1,6 @@
 // Package client owns simulated Kafka clients: a producer, a consumer and an
-// administrator with the behaviour, the defaults and the retry rules of the
-// Java clients 4.4. Each is an edge.Machine: frames, connections and wake-ups
+// administrator. What a library decides for itself is one value, Rules, and by
+// default that of the Java clients 4.4. Each client is an edge.Machine: frames, connections and wake-ups
 // come in, frames, dials and wake-ups go out.
 //
 // A client never performs I/O, never looks at a broker but through its
@@ -57,6 +57,8 @@ type Identity struct {
 	// LongRunning says that the client stands for one that started long before the run. Its periodic timers (metadata
 	// refresh, heartbeat, automatic commit) then begin at a seeded point of their period.
 	LongRunning bool
+	// Rules are those of the client's library; nil is JavaRules.
+	Rules *Rules
 }
 
 // ProducerConfig describes a producer.

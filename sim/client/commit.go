@@ -98,8 +98,9 @@ func (c *Consumer) gatherCommit() bool {
 	for i := range c.partitions {
 		p := &c.partitions[i]
 		if p.assigned && p.state == positionValid {
-			s.offsets = append(s.offsets, Commit{Reader: c.cfg.Index, Topic: p.topic, Partition: p.number, Offset: p.position,
-				LeaderEpoch: p.epoch, Now: c.net.now, index: c.public(p).Topic})
+			offset, epoch := c.rules.offsetToCommit(c, p)
+			s.offsets = append(s.offsets, Commit{Reader: c.cfg.Index, Topic: p.topic, Partition: p.number, Offset: offset,
+				LeaderEpoch: epoch, Now: c.net.now, index: c.public(p).Topic})
 		}
 	}
 	return len(s.offsets) > 0
@@ -164,7 +165,7 @@ func (c *Consumer) sendCommit() {
 	}
 	req.Topics = topics
 	s.inFlight = true
-	c.net.send(to, req, callCommit, 0, c.net.requestTimeout())
+	c.net.send(to, req, callCommit, 0)
 }
 
 func (c *Consumer) committed(r *call, body []byte) bool {
@@ -380,7 +381,7 @@ func (c *Consumer) askCommitted() {
 	for _, x := range about {
 		c.observer.FetchInvoked(c.cfg.Index, c.public(c.partition(int(x.topic), x.number)))
 	}
-	c.net.send(to, req, callOffsetFetch, 0, c.net.requestTimeout())
+	c.net.send(to, req, callOffsetFetch, 0)
 }
 
 func (c *Consumer) offsetsFetched(r *call, body []byte) bool {

@@ -104,6 +104,7 @@ func newReadPartition(topic, number int32, assigned bool) readPartition {
 type Consumer struct {
 	cfg      ConsumerConfig
 	settings *clientconfig.Consumer
+	rules    *consumerRules
 	observer ConsumerObserver
 	net      network
 	meta     metadata
@@ -158,6 +159,7 @@ func NewConsumer(cfg ConsumerConfig) *Consumer {
 	c := &Consumer{cfg: cfg, observer: cfg.Observer, metaSeen: -1, leadersSeen: -1}
 	c.settings = &c.cfg.Settings
 	c.net = newNetwork(&c.cfg.Identity, &c.settings.Common, c)
+	c.rules = &c.net.rules.consumer
 	var names []string
 	for i := range cfg.Topics {
 		names = append(names, cfg.Topics[i].Name)
@@ -235,6 +237,9 @@ func (c *Consumer) Step(ev *edge.Event, out *edge.Effects) {
 		c.run()
 	}
 	if c.app != appClosed {
+		if c.rules.commitsInBackground && c.app != appIdle && c.app != appClosing && !c.inShareGroup() {
+			c.autoCommit()
+		}
 		c.beat()
 		if c.inShareGroup() {
 			c.shareRequests()
@@ -253,11 +258,14 @@ func (c *Consumer) Step(ev *edge.Event, out *edge.Effects) {
 func (c *Consumer) due(id timer.ID) {
 	switch id.Kind {
 	case timerHeartbeat, timerSession:
-		if !c.inConsumerGroup() { // else each step sees to it
+		// In a consumer group each step sees to it. Without a heartbeat now, the next poll sends one.
+		if !c.inConsumerGroup() && (c.rules.heartbeatsInBackground || c.polling()) {
 			c.heartbeat()
 		}
 	case timerPollInterval:
-		c.pollInterval()
+		if c.rules.leavesWhenPollIsLate {
+			c.pollInterval()
+		}
 	case timerEnds:
 		c.askEnds()
 	}
@@ -282,7 +290,7 @@ func (c *Consumer) period(phased *bool, periodMillis int64) time.Duration {
 		return millis(periodMillis)
 	}
 	*phased = true
-	return c.net.firstPeriod(periodMillis)
+	return c.net.firstPeriod(millis(periodMillis))
 }
 
 // stalledUntil is the end of the stall that now lies in; 0 if in none.
@@ -366,8 +374,11 @@ func (c *Consumer) run() {
 // poll or a commit, but neither the work on what the last poll has returned nor a hang. A
 // copier ends its transaction first.
 func (c *Consumer) attentive() bool {
-	return c.app == appCommitting && c.output == nil || c.app == appPolling && c.stalledUntil() == 0
+	return c.app == appCommitting && c.output == nil || c.polling()
 }
+
+// polling reports whether the application is in a call of poll.
+func (c *Consumer) polling() bool { return c.app == appPolling && c.stalledUntil() == 0 }
 
 // roundsMax bounds the polls of one step.
 const roundsMax = 64
@@ -439,7 +450,7 @@ func (c *Consumer) followLeaders() {
 			continue
 		}
 		p.leaderEpoch, p.replica = m.epoch, -1
-		if p.epoch >= 0 {
+		if p.epoch >= 0 && c.rules.validatesPositions {
 			p.state, c.settled = positionValidating, false
 		}
 	}
@@ -573,8 +584,8 @@ func (c *Consumer) lost(from *peer, r *call, _ bool) {
 	}
 }
 
-func (c *Consumer) closed(p *peer) {
-	c.meta.request()
+func (c *Consumer) closed(p *peer, timedOut bool) {
+	c.meta.connectionEnded(timedOut)
 	if p.id >= math.MaxInt32/2 {
 		c.coordinatorLost()
 	}

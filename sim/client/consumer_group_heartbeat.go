@@ -56,7 +56,7 @@ func (c *Consumer) beat() {
 		interval = c.period(&c.phased.heartbeat, g.pulse.interval)
 	}
 	g.beating, g.attempt = true, g.attempt+1
-	c.net.send(to, c.ofGroup(c.consumerHeartbeat(to)), callConsumerHeartbeat, g.attempt, c.net.requestTimeout())
+	c.net.send(to, c.ofGroup(c.consumerHeartbeat(to)), callConsumerHeartbeat, g.attempt)
 	c.beatAt(now.Add(interval))
 }
 
@@ -231,5 +231,5 @@ func (c *Consumer) leaveConsumerGroup() {
 	g.leaving, g.beating = true, false
 	g.attempt++
 	g.keptAt = c.net.now.Add(-millis(c.settings.SessionTimeoutMillis))
-	c.net.send(to, c.ofGroup(req), callLeave, 0, c.net.requestTimeout())
+	c.net.send(to, c.ofGroup(req), callLeave, 0)
 }

@@ -156,7 +156,7 @@ func (c *Consumer) readFrom(p *readPartition) int32 {
 	}
 	m := c.meta.partition(int(p.topic), p.number)
 	if m.leader < 0 {
-		c.meta.request()
+		c.meta.doubt(onMissingLeader)
 	}
 	return m.leader
 }
@@ -298,7 +298,8 @@ func (c *Consumer) fetch(n *fetchNode, to *peer) {
 	size := len(b) - wire.FrameLengthBytes
 	b[0], b[1], b[2], b[3] = byte(size>>24), byte(size>>16), byte(size>>8), byte(size)
 	net.out.Sends = append(net.out.Sends, edge.Send{Conn: to.conn, Head: b})
-	net.flying(to, call{correlation: net.correlation, key: wire.KeyFetch, version: version, kind: callFetch, slot: uint32(n.id)}, net.requestTimeout())
+	net.flying(to, call{correlation: net.correlation, key: wire.KeyFetch, version: version, kind: callFetch, slot: uint32(n.id)},
+		millis(c.settings.FetchMaxWaitMillis))
 }
 
 // forgotten takes out of the session what is not wanted.
@@ -364,7 +365,7 @@ func (c *Consumer) fetched(from *peer, r *call, body []byte, frame *edge.Buffer)
 			n.session = 0
 		}
 		if resp.ErrorCode == codeFetchSessionTopicID || staleMetadata(resp.ErrorCode) {
-			c.meta.request()
+			c.meta.doubt(onLeaderError)
 		}
 		return true
 	}
@@ -458,10 +459,13 @@ func (c *Consumer) fetchFailed(n *fetchNode, p *readPartition, code int16, leade
 		if code == codeOffsetNotAvailable {
 			c.meta.request()
 		}
-	default: // the next fetch does not wait for metadata, as Java's
+	default: // the next fetch does not wait for metadata
 		c.meta.leaderMoved(int(p.topic), p.number, leader.LeaderID, leader.LeaderEpoch)
 		p.replica = noBroker
-		c.meta.request()
+		c.meta.doubt(onLeaderError)
+		if wait := c.rules.fetchErrorBackoff; wait > 0 {
+			p.retryAt, c.settled = c.net.now.Add(wait), false
+		}
 	}
 }
 

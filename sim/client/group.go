@@ -88,9 +88,6 @@ func (g *membership) kept(sent clock.Instant) {
 	}
 }
 
-// joinSlack is added to the rebalance time-out of a JoinGroup, as Java does.
-const joinSlackMillis = 5000
-
 // closeMillis bounds close(), as request.timeout.ms does.
 const closeMillis = 30_000
 
@@ -115,7 +112,7 @@ func (c *Consumer) findCoordinator() {
 		return
 	}
 	g.finding = true
-	c.net.send(to, coordinatorRequest(to, coordinatesGroup, c.settings.GroupID), callCoordinator, 0, c.net.requestTimeout())
+	c.net.send(to, coordinatorRequest(to, coordinatesGroup, c.settings.GroupID), callCoordinator, 0)
 }
 
 func (c *Consumer) coordinatorFound(r *call, body []byte) bool {
@@ -303,7 +300,7 @@ func (c *Consumer) join() {
 	}
 	g.state = joining
 	g.attempt++
-	c.net.send(to, req, callJoin, g.attempt, max(c.net.requestTimeout(), millis(c.settings.MaxPollIntervalMillis+joinSlackMillis)))
+	c.net.send(to, req, callJoin, g.attempt)
 }
 
 func (c *Consumer) instance() *string {
@@ -413,7 +410,7 @@ func (c *Consumer) joined(r *call, body []byte) bool {
 		req.GroupAssignment = assignment
 	}
 	g.attempt++
-	c.net.send(to, req, callSync, g.attempt, c.net.requestTimeout())
+	c.net.send(to, req, callSync, g.attempt)
 	return true
 }
 

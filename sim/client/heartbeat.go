@@ -20,7 +20,7 @@ func (c *Consumer) heartbeat() {
 			req.SetVersion(max(to.version(kmsg.Heartbeat), 0))
 			req.Group, req.Generation, req.MemberID, req.InstanceID = c.settings.GroupID, g.generation, g.memberID, c.instance()
 			g.beating = true
-			c.net.send(to, req, callHeartbeat, uint32(g.generation), c.net.requestTimeout())
+			c.net.send(to, req, callHeartbeat, uint32(g.generation))
 			next = now.Add(c.period(&c.phased.heartbeat, c.settings.HeartbeatIntervalMillis))
 			g.beatAt = next.Add(-millis(c.settings.HeartbeatIntervalMillis))
 		} else {
@@ -68,7 +68,7 @@ func (c *Consumer) beaten(r *call, body []byte) bool {
 func (c *Consumer) pollInterval() {
 	g := &c.group
 	limit := millis(c.settings.MaxPollIntervalMillis)
-	if c.app == appPolling && c.stalledUntil() == 0 || g.state < syncing {
+	if c.polling() || g.state < syncing {
 		return
 	}
 	if c.net.now.Sub(c.lastPoll) < limit {

@@ -27,7 +27,7 @@ func (c *Consumer) leave(reason string) {
 	m.MemberID, m.Reason = g.memberID, kmsg.StringPtr(reason)
 	req.Members = append(req.Members, m)
 	g.leaving = true
-	c.net.send(to, req, callLeave, 0, c.net.requestTimeout())
+	c.net.send(to, req, callLeave, 0)
 }
 
 // close begins close(): commit, give up the partitions, leave.

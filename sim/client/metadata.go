@@ -112,6 +112,20 @@ func (m *metadata) toBootstrap() {
 // request asks for an update as soon as the back-off allows.
 func (m *metadata) request() { m.wanted = true }
 
+// doubt requests an update if the rules say so for what has happened.
+func (m *metadata) doubt(why refreshTrigger) {
+	m.wanted = m.wanted || m.net.rules.metadata.refreshOn&why != 0
+}
+
+// connectionEnded is doubt for a connection or a dial that has ended.
+func (m *metadata) connectionEnded(timedOut bool) {
+	if timedOut {
+		m.doubt(onTimeout)
+	} else {
+		m.doubt(onDisconnect)
+	}
+}
+
 // partition returns what is known of a partition; a leader of -1 if nothing.
 func (m *metadata) partition(topic int, p int32) partitionMeta {
 	t := &m.topics[topic]
@@ -254,7 +268,7 @@ func (m *metadata) send(p *peer) {
 		req.Topics = append(req.Topics, t)
 	}
 	m.inFlight, m.wanted, m.attempted = true, false, true
-	m.net.send(p, req, callMetadata, 0, m.net.requestTimeout())
+	m.net.send(p, req, callMetadata, 0)
 }
 
 // failed notes that a request had no answer.
@@ -267,7 +281,7 @@ func (m *metadata) failed() {
 // wait holds the next request back: longer with each in a row that was of no use.
 func (m *metadata) wait() {
 	n := m.net
-	m.attemptAt = n.now.Add(n.retryBackoff(max(m.failures, m.repetitions, 1) - 1))
+	m.attemptAt = n.now.Add(n.rules.metadata.refreshBackoff(n.common, max(m.failures, m.repetitions, 1)-1, n.rng))
 	m.restUntil = 0
 	n.timers.Set(timer.ID{Owner: ownerMetadata}, m.attemptAt)
 }
@@ -299,9 +313,9 @@ func (m *metadata) answered(c *call, body []byte) bool {
 		m.version++
 	}
 	m.updates++
-	maxAge := millis(m.net.common.MetadataMaxAgeMillis)
+	maxAge := m.net.rules.metadata.refreshPeriod(m.net.common, m.net.rng)
 	if m.updates == 1 {
-		maxAge = m.net.firstPeriod(m.net.common.MetadataMaxAgeMillis)
+		maxAge = m.net.firstPeriod(maxAge)
 	}
 	m.expiresAt, m.askingSince = m.net.now.Add(maxAge), clock.Never
 	m.net.timers.Cancel(rebootstrapTimer)
@@ -375,7 +389,10 @@ func (m *metadata) takeTopic(r *kmsg.MetadataResponseTopic) (changed bool) {
 			next.leader = -1
 		}
 		if next.leader < 0 {
-			m.wanted = true
+			m.doubt(onMissingLeader)
+		}
+		if next.epoch < now.epoch {
+			m.doubt(onStaleResponse)
 		}
 		if next.epoch > now.epoch {
 			m.repetitions = 0
@@ -400,6 +417,9 @@ func (m *metadata) grow(topic int, partitions int32) {
 // leaderMoved takes a leader from the answer to a Produce or Fetch (KIP-951) if
 // it is newer than what is known. It tells whether it was.
 func (m *metadata) leaderMoved(topic int, partition, leader, epoch int32) bool {
+	if !m.net.rules.metadata.followsLeaderHints {
+		return false
+	}
 	t := &m.topics[topic]
 	if leader < 0 || epoch < 0 || int(partition) >= len(t.partitions) || epoch <= t.partitions[partition].epoch {
 		return false

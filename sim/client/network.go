@@ -79,7 +79,7 @@ type owner interface {
 	// lost: the connection was closed, by the peer or, when timedOut, by us.
 	lost(p *peer, c *call, timedOut bool)
 	// closed comes after all lost calls of a connection, and after a failed dial.
-	closed(p *peer)
+	closed(p *peer, timedOut bool)
 	// due is a timer of the client's own.
 	due(id timer.ID)
 }
@@ -108,6 +108,7 @@ func coordinatorPeer(broker int32) int32 { return 1<<31 - 1 - broker }
 // handshake, correlation, time-outs. It knows of no API but ApiVersions.
 type network struct {
 	common      *clientconfig.Common
+	rules       *Rules
 	clientID    string
 	owner       owner
 	rng         *rand.Rand
@@ -139,7 +140,14 @@ func newNetwork(id *Identity, common *clientconfig.Common, o owner) network {
 	if name == "" {
 		name = id.Name
 	}
-	return network{common: common, clientID: name, owner: o, inFlightMax: anyNumber, longRunning: id.LongRunning, rng: rand.New(rand.NewPCG(id.Seed, pcgStream))}
+	rules := id.Rules
+	if rules == nil {
+		rules = JavaRules()
+	}
+	return network{
+		common: common, rules: rules, clientID: name, owner: o, inFlightMax: anyNumber, longRunning: id.LongRunning,
+		rng: rand.New(rand.NewPCG(id.Seed, pcgStream)),
+	}
 }
 
 // begin is the first part of a client's step: it takes in what has come, and which timers are due.
@@ -275,32 +283,14 @@ func (n *network) connect(p *peer) {
 	}
 	n.dials++
 	p.state, p.dial, p.attemptAt = peerDialing, n.dials, n.now
-	p.setupDeadline = n.now.Add(n.backoff(n.common.ConnectionSetupTimeoutMillis, n.common.ConnectionSetupTimeoutMaxMillis, p.setupFailures))
+	p.setupDeadline = n.now.Add(n.rules.connection.connectTimeout(n.common, p.setupFailures, n.rng))
 	n.timers.Set(timer.ID{Owner: ownerNetwork, Kind: timerSetup, A: i}, p.setupDeadline)
 	n.out.Dials = append(n.out.Dials, edge.Dial{ID: p.dial, Host: p.host, Port: p.port})
 }
 
-// backoff is KIP-580's: the first wait doubled for each failure, ±20 %, and at
-// most the longest. Where the first is no shorter than that, it is the longest each time.
-func (n *network) backoff(firstMillis, maxMillis int64, failures int32) time.Duration {
-	if firstMillis >= maxMillis {
-		return millis(maxMillis)
-	}
-	wait := firstMillis
-	for range failures {
-		if wait >= maxMillis {
-			break
-		}
-		wait *= 2
-	}
-	// Microseconds, so that the jitter of short waits is not rounded away.
-	micros := min(wait, maxMillis) * (800_000 + n.rng.Int64N(400_001)) / 1000
-	return time.Duration(min(micros, maxMillis*1000)) * time.Microsecond
-}
-
 // retryBackoff is how long to wait after so many failures of a request before the present one.
 func (n *network) retryBackoff(failures int32) time.Duration {
-	return n.backoff(n.common.RetryBackoffMillis, n.common.RetryBackoffMaxMillis, failures)
+	return n.rules.connection.retryBackoff(n.common, failures, n.rng)
 }
 
 func (n *network) greet(p *peer, c edge.ConnID) {
@@ -331,14 +321,14 @@ func (n *network) drop(p *peer, timedOut bool) {
 	p.calls, p.writing, p.conn, p.dial, p.state = nil, false, 0, 0, peerIdle
 	n.conns[i] = 0
 	p.attemptAt = n.now // as Java's lastConnectAttemptMs: the wait begins with the end
-	p.retryAt = n.now.Add(n.backoff(n.common.ReconnectBackoffMillis, n.common.ReconnectBackoffMaxMillis, p.failures))
+	p.retryAt = n.now.Add(n.rules.connection.reconnectBackoff(n.common, p.failures, n.rng))
 	p.failures++
 	for k := range calls {
 		if calls[k].key != wire.KeyApiVersions {
 			n.owner.lost(p, &calls[k], timedOut)
 		}
 	}
-	n.owner.closed(p)
+	n.owner.closed(p, timedOut)
 	if p.calls == nil {
 		p.calls = calls[:0]
 	}
@@ -369,7 +359,7 @@ func (n *network) due(id timer.ID) {
 			next = min(next, p.calls[i].deadline)
 		}
 		if next <= n.now {
-			n.hangUp(p, true)
+			n.rules.connection.timeOut(n, p)
 		} else if next != clock.Never {
 			n.setCallsTimer(p, next)
 		}
@@ -384,15 +374,27 @@ func (n *network) due(id timer.ID) {
 }
 
 // send encodes a request and puts it in flight.
-func (n *network) send(p *peer, req kmsg.Request, kind uint8, slot uint32, timeout time.Duration) {
+func (n *network) send(p *peer, req kmsg.Request, kind uint8, slot uint32) {
 	n.correlation++
 	head := wire.AppendRequest(n.out.Head(), n.correlation, n.clientID, req)
 	n.out.Sends = append(n.out.Sends, edge.Send{Conn: p.conn, Head: head})
-	n.flying(p, call{correlation: n.correlation, key: req.Key(), version: req.GetVersion(), kind: kind, slot: slot}, timeout)
+	n.flying(p, call{correlation: n.correlation, key: req.Key(), version: req.GetVersion(), kind: kind, slot: slot}, heldFor(req))
 }
 
-func (n *network) flying(p *peer, c call, timeout time.Duration) {
-	c.sent, c.deadline = n.now, n.now.Add(timeout)
+// heldFor is how long a broker may hold a request before it responds.
+func heldFor(req kmsg.Request) time.Duration {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return millis(int64(req.RebalanceTimeoutMillis))
+	case *kmsg.ShareFetchRequest:
+		return millis(int64(req.MaxWaitMillis))
+	}
+	return 0
+}
+
+// flying awaits the response to a request that the broker may hold for a time.
+func (n *network) flying(p *peer, c call, held time.Duration) {
+	c.sent, c.deadline = n.now, n.now.Add(n.rules.connection.responseTimeout(n.common, c.key, held))
 	p.lastUsed = n.now
 	p.calls = append(p.calls, c)
 	// A timer that is set already and too early looks again when it is due:
@@ -409,8 +411,7 @@ func (n *network) setCallsTimer(p *peer, at clock.Instant) {
 
 // firstPeriod is how long a periodic timer runs the first time. In a client that has been running for long, the
 // scenario begins at any point of the period.
-func (n *network) firstPeriod(periodMillis int64) time.Duration {
-	period := millis(periodMillis)
+func (n *network) firstPeriod(period time.Duration) time.Duration {
 	if !n.longRunning || period <= 0 {
 		return period
 	}

@@ -128,7 +128,7 @@ func (a *Admin) operate() {
 		return
 	}
 	a.operating = true
-	a.net.send(p, o.request(p, int32(a.net.common.RequestTimeoutMillis)), callOperate, 0, a.net.requestTimeout())
+	a.net.send(p, o.request(p, int32(a.net.common.RequestTimeoutMillis)), callOperate, 0)
 }
 
 func (o *Operation) request(p *peer, timeoutMillis int32) kmsg.Request {

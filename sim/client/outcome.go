@@ -15,8 +15,10 @@ func (p *Producer) complete(b *batch, code int16, baseOffset, logStart int64) {
 	b.flying = false
 	q.flying--
 	b.view.Now = p.net.now
-	if staleMetadata(code) {
-		p.meta.request()
+	if code == codeNetworkException {
+		p.meta.doubt(onDisconnect)
+	} else if staleMetadata(code) {
+		p.meta.doubt(onLeaderError)
 	}
 	if b.done { // its delivery time was over before
 		if code == codeNone || code == codeDuplicateSequence {
@@ -48,9 +50,9 @@ func (p *Producer) again(q *partitionQueue, b *batch, code int16, logStart int64
 		return false
 	}
 	if p.settings.EnableIdempotence {
-		return p.mayRetry(q, b, code, logStart)
+		return p.rules.retriesIdempotent(p, q, b, code, logStart)
 	}
-	return retriable(code)
+	return p.rules.retriable(code)
 }
 
 func (p *Producer) ack(q *partitionQueue, b *batch, baseOffset int64) {
@@ -102,7 +104,7 @@ func (p *Producer) fail(q *partitionQueue, b *batch, code int16, reason string, 
 				q.close(b)
 			}
 		case bump || code == codeOutOfOrderSequence:
-			if retriable(code) { // only its delivery time has ended the retries
+			if p.rules.retriable(code) { // only its delivery time has ended the retries
 				q.markRenumbered()
 			}
 			p.requestBump(b.place)
@@ -150,12 +152,14 @@ func (p *Producer) expire() {
 			if b.done || !b.flying {
 				continue
 			}
-			if since := b.created.Add(expiryResolution); p.net.now.Sub(since) < limit {
+			since := b.created.Add(expiryResolution)
+			switch {
+			case p.net.now.Sub(since) < limit:
 				oldest = min(oldest, since)
-				continue
+			case p.rules.expiresInFlight:
+				b.maybe = true
+				p.giveUp(b)
 			}
-			b.maybe = true
-			p.giveUp(b)
 		}
 	}
 	for i := range p.partitions {

@@ -52,7 +52,7 @@ func TestBackoff(t *testing.T) {
 		{5000, 1000, 0, time.Second, time.Second},
 	} {
 		for range 100 {
-			if got := n.backoff(test.first, test.most, test.failures); got < test.from || got > test.to {
+			if got := exponentialBackoff(test.first, test.most, test.failures, n.rng); got < test.from || got > test.to {
 				t.Errorf("%d..%d after %d failures: %v, want %v to %v", test.first, test.most, test.failures, got, test.from, test.to)
 				break
 			}

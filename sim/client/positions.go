@@ -116,7 +116,7 @@ func (c *Consumer) of(leader int32, state positionState) (out []place) {
 		switch m := c.meta.partition(int(p.topic), p.number); m.leader {
 		case -1:
 			if state == positionResetting { // Java's client validates when it happens to hear of a leader
-				c.meta.request()
+				c.meta.doubt(onMissingLeader)
 			}
 		case leader:
 			out = append(out, place{p.topic, p.number})
@@ -164,7 +164,7 @@ func (c *Consumer) list(leader int32, about []place, timestamp int64, kind uint8
 			c.observer.ListInvoked(c.cfg.Index, c.public(p), c.net.now)
 		}
 	}
-	c.net.send(to, req, kind, slot, c.net.requestTimeout())
+	c.net.send(to, req, kind, slot)
 }
 
 // askEnds asks for the ends of all assigned partitions, as monitoring does.
@@ -255,14 +255,14 @@ func (c *Consumer) questionLost(r *call) {
 // that is before.
 func (c *Consumer) positionFailed(p *readPartition) {
 	p.retryAt = c.net.now.Add(millis(c.net.common.RetryBackoffMillis))
-	c.meta.request()
+	c.meta.doubt(onLeaderError)
 }
 
 // seek sets a position that was learned elsewhere than by reading.
 func (c *Consumer) seek(p *readPartition, offset int64, epoch int32, why PositionReason) {
 	p.state, p.position, p.epoch, p.retryAt = positionValid, offset, epoch, 0
 	p.leaderEpoch = c.meta.partition(int(p.topic), p.number).epoch
-	if why == PositionCommitted && epoch >= 0 {
+	if why == PositionCommitted && epoch >= 0 && c.rules.validatesPositions {
 		p.state = positionValidating
 	}
 	c.discard(p)
@@ -303,7 +303,7 @@ func (c *Consumer) askEpochs(leader int32) {
 		t := &req.Topics[len(req.Topics)-1]
 		t.Partitions = append(t.Partitions, q)
 	}
-	c.net.send(to, req, callEpochs, slot, c.net.requestTimeout())
+	c.net.send(to, req, callEpochs, slot)
 }
 
 // validated takes the answer to an OffsetForLeaderEpoch.

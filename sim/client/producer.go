@@ -60,6 +60,7 @@ type partitionQueue struct {
 type Producer struct {
 	cfg      ProducerConfig
 	settings *clientconfig.Producer
+	rules    *producerRules
 	observer ProducerObserver
 	net      network
 	meta     metadata
@@ -129,6 +130,7 @@ func NewProducer(cfg ProducerConfig) *Producer {
 	p := &Producer{cfg: cfg, observer: cfg.Observer, nextID: 1, first: cfg.Topic.Index}
 	p.settings = &p.cfg.Settings
 	p.net = newNetwork(&p.cfg.Identity, &p.settings.Common, p)
+	p.rules = &p.net.rules.producer
 	p.net.inFlightMax = int(p.settings.MaxInFlight)
 	rng := rand.New(rand.NewPCG(cfg.Seed, pcgStream+2))
 	names := make([]string, 1+len(cfg.MoreTopics))
@@ -274,8 +276,11 @@ func (p *Producer) lost(from *peer, c *call, timedOut bool) {
 	}
 }
 
-func (p *Producer) closed(to *peer) {
-	p.meta.request()
+func (p *Producer) closed(to *peer, timedOut bool) {
+	p.meta.connectionEnded(timedOut)
+	if to.setupFailures > 0 && to.id >= 0 {
+		p.rules.dialFailed(p, to.id)
+	}
 	if p.txn.on && to.setupFailures > 0 && to.id >= 0 {
 		if to.id == p.txn.coordinator {
 			p.askAgain(callEndTransaction)

@@ -100,7 +100,7 @@ func (a *Admin) member(id int32) *peer {
 
 func (a *Admin) sendReset(p *peer, req kmsg.Request) {
 	a.operating = true
-	a.net.send(p, req, callReset, 0, a.net.requestTimeout())
+	a.net.send(p, req, callReset, 0)
 }
 
 // resetFailed tries a step again later. Who leads and who coordinates may have changed.

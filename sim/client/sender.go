@@ -68,7 +68,7 @@ func (p *Producer) send() {
 	any := false
 	for i := range p.queued.all {
 		if p.nodeOf[i] < 0 {
-			p.meta.request()
+			p.meta.doubt(onMissingLeader)
 			continue
 		}
 		if node := &p.nodes[p.nodeOf[i]]; !node.ready && p.sendable(&p.partitions[i]) {
@@ -110,7 +110,7 @@ func (p *Producer) sendable(q *partitionQueue) bool {
 	b := q.queue[0]
 	now := p.net.now
 	switch {
-	case p.backsOff(b) || p.mutedByOrder(q):
+	case p.backsOff(b) || p.rules.muted(p, q):
 		return false
 	case b.retried || len(q.queue) > 1 || b.closed || p.blocked || p.finishing():
 		return true
@@ -122,12 +122,6 @@ func (p *Producer) sendable(q *partitionQueue) bool {
 // another leader than the one that failed it need not (KIP-951).
 func (p *Producer) backsOff(b *batch) bool {
 	return b.backoffUntil > p.net.now && p.leaderOf(b.place).epoch <= b.leaderEpoch
-}
-
-// mutedByOrder: with one request in flight at a time a partition takes part in
-// one only, whichever broker it goes to.
-func (p *Producer) mutedByOrder(q *partitionQueue) bool {
-	return p.settings.MaxInFlight == 1 && q.flying > 0
 }
 
 // queueWake is when a batch becomes sendable by the mere passing of time.
@@ -163,7 +157,7 @@ func (p *Producer) drain(node *drainNode) bool {
 		}
 		partition := node.partitions[node.turn]
 		q := &p.partitions[partition]
-		if !p.queued.has(partition) || p.mutedByOrder(q) {
+		if !p.queued.has(partition) || p.rules.muted(p, q) {
 			continue
 		}
 		b := q.queue[0]
@@ -246,7 +240,7 @@ func (p *Producer) transmit(slot uint32, to *peer) {
 	if p.settings.Acks == clientconfig.AcksNone {
 		kind, s.Notify, to.writing = callWrite, true, true
 	}
-	n.flying(to, call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: kind, slot: slot}, n.requestTimeout())
+	n.flying(to, call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: kind, slot: slot}, millis(p.settings.RequestTimeoutMillis))
 }
 
 // written takes in that the socket has all of a request with acks=0. Until then the request holds its buffer.memory

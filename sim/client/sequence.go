@@ -113,10 +113,7 @@ func (p *Producer) assign(q *partitionQueue, b *batch) {
 }
 
 // held tells whether the order of sequences forbids to send the partition's
-// first batch now. Nothing bounds how many batches go to a new leader while the
-// old one has yet to answer: max.in.flight.requests.per.connection holds for each
-// connection. librdkafka and franz-go let the old one drain; the Java client does
-// not.
+// first batch now.
 func (p *Producer) held(q *partitionQueue, b *batch) bool {
 	i := &p.identity
 	if i.id < 0 || !p.txn.includes(b.view.Partition) {
@@ -216,7 +213,7 @@ func (p *Producer) askIdentity() {
 	req.ProducerID, req.ProducerEpoch = record.EmptyProducerID, record.EmptyProducerEpoch
 	req.TransactionTimeoutMillis = math.MaxInt32
 	p.identity.asking = true
-	n.send(to, req, callInitProducerID, 0, n.requestTimeout())
+	n.send(to, req, callInitProducerID, 0)
 }
 
 func (p *Producer) identified(c *call, body []byte) {
@@ -270,5 +267,5 @@ func (p *Producer) mayRetry(q *partitionQueue, b *batch, code int16, logStart in
 		}
 		return true
 	}
-	return retriable(code)
+	return p.rules.retriable(code)
 }

@@ -202,7 +202,7 @@ func (c *Consumer) askShare(n *shareNode, req kmsg.Request, kind uint8, with *[]
 	for i := range n.sent {
 		c.cfg.Share.Observer.Acknowledging(c.acknowledged(&n.sent[i]))
 	}
-	c.net.send(c.net.find(n.id), req, kind, uint32(n.id), c.net.requestTimeout())
+	c.net.send(c.net.find(n.id), req, kind, uint32(n.id))
 }
 
 func (c *Consumer) acknowledged(a *acknowledgement) *Acknowledgement {

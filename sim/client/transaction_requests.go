@@ -64,7 +64,7 @@ func (p *Producer) askCoordinator() (busy bool) {
 		return true
 	}
 	t.asking = true
-	p.net.send(to, req(to), kind, 0, p.net.requestTimeout())
+	p.net.send(to, req(to), kind, 0)
 	return true
 }
 

@@ -71,7 +71,7 @@ func (n *network) sendApiVersions(p *peer, version int16) {
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.SetVersion(version)
 	req.ClientSoftwareName, req.ClientSoftwareVersion = "windtunnel", "4.4"
-	n.send(p, req, 0, 0, n.requestTimeout())
+	n.send(p, req, 0, 0)
 }
 
 // greeted ends the handshake: for each API the newest version that both sides

@@ -1,0 +1,106 @@
+package client
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// JavaRules returns the rules of Apache Kafka's Java clients 4.4.
+func JavaRules() *Rules {
+	return &Rules{
+		connection: connectionRules{
+			connectTimeout:   javaConnectTimeout,
+			reconnectBackoff: javaReconnectBackoff,
+			retryBackoff:     javaRetryBackoff,
+			responseTimeout:  javaResponseTimeout,
+			timeOut:          func(n *network, p *peer) { n.hangUp(p, true) },
+		},
+		metadata: metadataRules{
+			refreshOn:          onDisconnect | onTimeout | onLeaderError | onMissingLeader,
+			refreshPeriod:      func(c *clientconfig.Common, _ *rand.Rand) time.Duration { return millis(c.MetadataMaxAgeMillis) },
+			refreshBackoff:     javaRetryBackoff,
+			followsLeaderHints: true,
+		},
+		producer: producerRules{
+			partitionOfKey:    partitionOfKey,
+			leavesPartition:   (*Producer).movesOn,
+			drawPartition:     (*Producer).drawPartition,
+			bufferFull:        javaBufferFull,
+			muted:             javaMuted,
+			retriable:         retriable,
+			retriesIdempotent: (*Producer).mayRetry,
+			requeueAt:         javaRequeueAt,
+			dialFailed:        func(*Producer, int32) {}, // the batches wait, and lose none of their retries
+			expiresInFlight:   true,
+		},
+		consumer: consumerRules{
+			offsetToCommit:         func(_ *Consumer, p *readPartition) (int64, int32) { return p.position, p.epoch },
+			heartbeatsInBackground: true,
+			leavesWhenPollIsLate:   true,
+			validatesPositions:     true,
+		},
+	}
+}
+
+func javaConnectTimeout(c *clientconfig.Common, failures int32, rng *rand.Rand) time.Duration {
+	return exponentialBackoff(c.ConnectionSetupTimeoutMillis, c.ConnectionSetupTimeoutMaxMillis, failures, rng)
+}
+
+func javaReconnectBackoff(c *clientconfig.Common, failures int32, rng *rand.Rand) time.Duration {
+	return exponentialBackoff(c.ReconnectBackoffMillis, c.ReconnectBackoffMaxMillis, failures, rng)
+}
+
+func javaRetryBackoff(c *clientconfig.Common, failures int32, rng *rand.Rand) time.Duration {
+	return exponentialBackoff(c.RetryBackoffMillis, c.RetryBackoffMaxMillis, failures, rng)
+}
+
+// exponentialBackoff is KIP-580's: the first wait doubled for each failure, ±20 %, and at
+// most the longest. Where the first is no shorter than that, it is the longest each time.
+func exponentialBackoff(firstMillis, maxMillis int64, failures int32, rng *rand.Rand) time.Duration {
+	if firstMillis >= maxMillis {
+		return millis(maxMillis)
+	}
+	wait := firstMillis
+	for range failures {
+		if wait >= maxMillis {
+			break
+		}
+		wait *= 2
+	}
+	// Microseconds, so that the jitter of short waits is not rounded away.
+	micros := min(wait, maxMillis) * (800_000 + rng.Int64N(400_001)) / 1000
+	return time.Duration(min(micros, maxMillis*1000)) * time.Microsecond
+}
+
+// joinSlack is added to the rebalance timeout of a JoinGroup.
+const joinSlack = 5 * time.Second
+
+// javaResponseTimeout is request.timeout.ms, however long the broker may hold a Produce or a Fetch.
+func javaResponseTimeout(c *clientconfig.Common, key int16, held time.Duration) time.Duration {
+	timeout := millis(c.RequestTimeoutMillis)
+	if key == int16(kmsg.JoinGroup) {
+		return max(timeout, held+joinSlack)
+	}
+	return timeout
+}
+
+func javaBufferFull(p *Producer, bytes int64) bool {
+	return p.buffered > 0 && p.buffered+bytes > p.settings.BufferMemoryBytes
+}
+
+// javaMuted: with one request in flight at a time, a partition takes part in only one. Otherwise nothing bounds how many
+// batches go to a new leader while the old one has yet to respond.
+func javaMuted(p *Producer, q *partitionQueue) bool {
+	return p.settings.MaxInFlight == 1 && q.flying > 0
+}
+
+// javaRequeueAt keeps the order of sequences. A batch without one goes to the front, which is how records overtake each other.
+func javaRequeueAt(q *partitionQueue, b *batch) (at int) {
+	for b.hasSequence() && at < len(q.queue) && q.queue[at].hasSequence() && q.queue[at].view.Sequence < b.view.Sequence {
+		at++
+	}
+	return at
+}
