@@ -2,6 +2,7 @@
 
 GO            ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GREMLINS      ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 CORE          := ./broker/... ./netsim/... ./sim/...
 SEEDS         ?= 20
 FUZZTIME      ?= 30s
@@ -98,6 +99,10 @@ swarm: ## 200 random clusters, loads and faults, the same ones each time
 
 soak: ## random clusters, loads and faults for SOAK
 	WINDTUNNEL_SOAK=$(SOAK) $(GO) test -timeout 0 -run TestSwarm ./scenarios/swarm
+
+.PHONY: mutants
+mutants: ## mutation tests of the code that could hide a false PASS, or of MUTANTS; prints the survivors, and takes an hour
+	GREMLINS='$(GREMLINS)' .ci/mutants $(MUTANTS)
 
 .PHONY: hunt-museum
 hunt-museum: ON ?= 5m
