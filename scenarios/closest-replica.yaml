@@ -69,4 +69,6 @@ expect:
   thresholds:
     produce_errors: { count: "==0" }
     e2e_latency: ["p99<100ms"]
-    cross_zone_bytes: { total: "<=200MB" }
+    # Replication and the producers account for about 170 MB. The consumers add to that only while their own replica
+    # is away, for a time that varies with the seed.
+    cross_zone_bytes: { total: "<=220MB" }

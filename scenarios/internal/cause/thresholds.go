@@ -228,7 +228,8 @@ func (x *explainer) ofRecovery(want *scenarios.Recovery) []reports.Cause {
 		return x.ofLongest(x.produceStalls(), afterHeal)
 	case "produce_latency":
 		usual := time.Duration(x.result.Latency.Produce.Before.P99 * float64(time.Millisecond))
-		return x.ofProfile("Writes were still slow after the heal.", profileQuery{least: 2 * usual, is: func(r *recorder.Row) bool { return !r.Fetch && r.Now == phase.After }})
+		late := func(r *recorder.Row) bool { return !r.Fetch && (r.Now == phase.After || r.Span.From > heal) } // also within expect.recovery
+		return x.ofProfile("Writes were still slow after the heal.", profileQuery{least: 2 * usual, is: late})
 	}
 	for _, s := range x.underReplication() { // a preferred replica must be in sync before it can lead
 		if _, late := afterHeal(&s); late > want.Within {
