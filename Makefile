@@ -97,7 +97,7 @@ windtunnel-thresholds: ## the shipped scenarios with cluster.behavior: windtunne
 swarm: ## 200 random clusters, loads and faults, the same ones each time
 	$(GO) test -count=1 -run TestSwarm ./scenarios/swarm -rapid.checks=200 -rapid.seed=5
 
-soak: ## random clusters, loads and faults for SOAK
+soak: ## random clusters, loads and faults for SOAK, a duration or a number of runs
 	WINDTUNNEL_SOAK=$(SOAK) $(GO) test -timeout 0 -run TestSwarm ./scenarios/swarm
 
 .PHONY: mutants

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -109,11 +110,7 @@ func failures(t *testing.T, name string) string {
 
 func TestSwarm(t *testing.T) {
 	if text := os.Getenv("WINDTUNNEL_SOAK"); text != "" {
-		length, err := time.ParseDuration(text)
-		if err != nil {
-			t.Fatalf("WINDTUNNEL_SOAK: %v", err)
-		}
-		soak(t, length)
+		soak(t, text)
 		return
 	}
 	var c tally
@@ -135,10 +132,23 @@ func (c *tally) judge(t *testing.T) {
 	}
 }
 
-// soak runs fresh seeds for a while and goes on over failures. The first failure
+// soakLimit reads a number of runs or a duration, and returns what reports whether the soak goes on.
+func soakLimit(t *testing.T, text string) func(runs int, took time.Duration) bool {
+	if most, err := strconv.Atoi(text); err == nil {
+		return func(runs int, _ time.Duration) bool { return runs < most }
+	}
+	length, err := time.ParseDuration(text)
+	if err != nil {
+		t.Fatalf("WINDTUNNEL_SOAK must be a number of runs or a duration: %v", err)
+	}
+	return func(_ int, took time.Duration) bool { return took < length }
+}
+
+// soak runs fresh seeds up to a limit and goes on over failures. The first failure
 // of each kind is shrunk and written; all are listed at the end.
-func soak(t *testing.T, length time.Duration) {
+func soak(t *testing.T, length string) {
 	var c tally
+	goesOn := soakLimit(t, length)
 	dir := failures(t, "soak")
 	draw := rapid.Custom(Draw)
 	begin, failed := time.Now(), 0
@@ -149,7 +159,7 @@ func soak(t *testing.T, length time.Duration) {
 		}
 	}
 	var lines []string
-	for ; time.Since(begin) < length; seed++ {
+	for ; goesOn(c.runs, time.Since(begin)); seed++ {
 		s := draw.Example(seed)
 		s.Name = fmt.Sprintf("swarm-%x", uint64(seed))
 		j := Try(s, uint64(s.Seed))
