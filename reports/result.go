@@ -212,7 +212,7 @@ type Threshold struct {
 	Phase    string `json:"phase"`    // before, during, after, outside, whole
 	Measured string `json:"measured"` // with unit
 	Held     bool   `json:"held"`
-	// Undecided is one that an interrupted run has neither held nor missed.
+	// Undecided is one that an interrupted or starved run has neither held nor missed.
 	Undecided bool   `json:"undecided,omitempty"`
 	Why       string `json:"why,omitempty"`
 }

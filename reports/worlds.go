@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"slices"
 )
 
 // Worlds sets a simulated run beside a real one of the same scenario: claims,
@@ -36,6 +37,7 @@ func Worlds(simulated, real *Result, note string, color bool) string {
 		row(p.name+", ms", shape(p.of(simulated)), shape(p.of(real)))
 	}
 	row("longest gap of a partition", worstGap(simulated), worstGap(real))
+	row("recovery time (RTO)", simulated.eventually(simulated.RTOSeconds), real.eventually(real.RTOSeconds))
 	row("under-replicated, longest", underReplicated(simulated), underReplicated(real))
 	count := func(name string, of func(*Result) int64) {
 		row(name, fmt.Sprint(of(simulated)), fmt.Sprint(of(real)))
@@ -48,6 +50,14 @@ func Worlds(simulated, real *Result, note string, color bool) string {
 	count("errors shown", func(r *Result) int64 { return r.ProduceErrors })
 	count("rebalances", func(r *Result) int64 { return int64(r.Rebalances) })
 	count("faults injected", func(r *Result) int64 { return int64(r.FaultsInjected) })
+	for _, kind := range shortfallKinds(simulated, real) {
+		row("records "+Shortfall{Kind: kind}.word(), shortfallOf(simulated, kind), shortfallOf(real, kind))
+	}
+	for i := range simulated.Thresholds {
+		x := &simulated.Thresholds[i]
+		t.hang("", 2, plain, clean(x.Name+" ("+x.Phase+")"))
+		row("", thresholdWord(simulated, x), thresholdWord(real, x))
+	}
 	t.told("simulated", simulated)
 	t.told(world, real)
 	return t.text.String()
@@ -73,6 +83,43 @@ func claimWord(r *Result, title string) string {
 		}
 	}
 	return "does not apply"
+}
+
+// thresholdWord says what a run has measured for a threshold, and how that compares with the limit.
+func thresholdWord(r *Result, of *Threshold) string {
+	for _, x := range r.Thresholds {
+		switch {
+		case x.Name != of.Name || x.Phase != of.Phase:
+		case x.Undecided:
+			return "undecided: " + clean(x.Measured)
+		case x.Held:
+			return "passed: " + clean(x.Measured)
+		default:
+			return "MISSED: " + clean(x.Measured)
+		}
+	}
+	return "not checked"
+}
+
+// shortfallKinds lists the shortfalls of either run, without those that always have a row.
+func shortfallKinds(runs ...*Result) (kinds []ShortfallKind) {
+	for _, r := range runs {
+		for _, s := range r.Shortfalls {
+			if s.Kind != ShortfallLost && s.Kind != ShortfallFailed && !slices.Contains(kinds, s.Kind) {
+				kinds = append(kinds, s.Kind)
+			}
+		}
+	}
+	return kinds
+}
+
+func shortfallOf(r *Result, kind ShortfallKind) string {
+	for _, s := range r.Shortfalls {
+		if s.Kind == kind {
+			return fmt.Sprintf("%d of %d", s.Records, s.Of)
+		}
+	}
+	return "0"
 }
 
 func shape(q Quantiles) string {
@@ -117,6 +164,9 @@ func (t *terminal) told(world string, r *Result) {
 		if i < worldsErrors {
 			t.hang(world+": ", 2, plain, clean(reason))
 		}
+	}
+	for _, text := range r.Warnings {
+		t.hang(world+": ", 2, yellow, clean(text))
 	}
 	t.notChecked(world+": ", r)
 	for i := range r.Anomalies {

@@ -2,6 +2,7 @@
 // the network's faults, the workload on real clients, and the same checkers and verdict as a simulation. The user's own
 // program can take part (Guest), and is then checked by the frames on its connections.
 //
-// What one machine cannot do is reported: a power loss is a kill, because the page cache survives it, and clock and
-// disk faults make the run inconclusive. Time passes at its real pace, so Shorten cuts long quiet periods.
+// What one machine cannot do is reported: a power loss keeps unsynced data, because the page cache survives it; clock
+// faults, most disk faults and a lack of processors make the run inconclusive. Time passes at its real pace, so Shorten
+// cuts long quiet periods.
 package real

@@ -17,12 +17,10 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/starvation"
 	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
-
-// settleTime is how long everything may take to come to rest after the load, and consumers to catch up.
-const settleTime = 45 * time.Second
 
 // run is the parts of one real run.
 type run struct {
@@ -41,6 +39,7 @@ type run struct {
 	java     *javaload.Library      // nil unless the run is on Apache Kafka
 	program  *supervisor.Supervisor // nil without a program of the user's
 	faults   *realfault.Injector
+	meter    *starvation.Meter
 
 	closers  []func()
 	watchers sync.WaitGroup
@@ -58,17 +57,23 @@ func (r *run) run() (*reports.Result, error) {
 	if r.options.BeforeLoad != nil {
 		r.options.BeforeLoad()
 	}
+	r.journal.Start(r.origin())
 	loading, endLoad := context.WithCancel(r.ctx)
 	defer endLoad()
 	reading, stopReading := context.WithCancel(r.ctx)
 	defer stopReading()
-	if err := r.startClients(reading, loading); err != nil {
+	consuming, stopConsumers := context.WithCancel(reading)
+	defer stopConsumers()
+	if err := r.startWatchers(reading); err != nil {
+		return nil, err
+	}
+	if err := r.startClients(consuming, loading); err != nil {
 		return nil, err
 	}
 	r.runTimeline(endLoad)
 	var unsettled []string
 	if r.ctx.Err() == nil {
-		unsettled = r.settle()
+		unsettled = r.settle(stopConsumers)
 	}
 	var checked *reports.Program
 	if r.program != nil {
@@ -100,6 +105,7 @@ func (r *run) startCluster() (err error) {
 		server, nodeOf = process.Kafka{Installation: o.Kafka.jvm}, process.KafkaParty
 	}
 	r.network = proxy.New(o.Seed, nodeOf)
+	r.network.Exempt(realadmin.OwnClients()...)
 	r.onClose(r.network.Close)
 	if r.cluster, err = process.NewCluster(r.scenario, server, r.dir, r.network); err != nil {
 		return err
@@ -160,18 +166,18 @@ func (r *run) prepareClients() (err error) {
 	return r.java.WarmUp(ctx, len(r.cluster.Brokers()))
 }
 
-// startClients sets the scenario's time zero, and starts everything that waits for it.
-func (r *run) startClients(reading, loading context.Context) error {
+// origin is the scenario's time zero, for a run whose clients start now.
+func (r *run) origin() time.Time {
 	if r.options.Guest != nil && len(r.scenario.Workload.Consumers) == 0 {
-		r.journal.Start(time.Now()) // no group has to join first
-	} else {
-		r.journal.Start(time.Now().Add(load.WarmUp))
+		return time.Now() // no group has to join first
 	}
+	return time.Now().Add(load.WarmUp)
+}
+
+// startClients starts the workload, and readies the user's program and the timeline.
+func (r *run) startClients(reading, loading context.Context) error {
 	instances, err := r.prepareProgram(loading)
 	if err != nil {
-		return err
-	}
-	if err := r.startWatchers(reading); err != nil {
 		return err
 	}
 	var library load.Library = r.franz
@@ -216,21 +222,18 @@ func (r *run) prepareProgram(loading context.Context) (instances []load.Client, 
 
 // startWatchers starts the clients that observe the cluster for the checkers, until the context ends.
 func (r *run) startWatchers(ctx context.Context) error {
-	var brokers []int32
-	for _, n := range r.cluster.Nodes {
-		if !n.Controller {
-			brokers = append(brokers, n.ID)
-		}
-	}
+	r.meter = starvation.Start(r.journal.Now, r.cluster.Processes)
+	r.onClose(func() { r.meter.Stop() })
 	watcher, err := r.newAdmin()
 	if err != nil {
 		return err
 	}
 	if slices.ContainsFunc(r.scenario.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share }) {
-		r.watchers.Go(func() { r.admin.WatchTerms(ctx, r.journal, brokers) })
+		r.watchers.Go(func() { r.admin.WatchTerms(ctx, r.journal, r.cluster.BrokerIDs()) })
 	}
 	r.watchers.Go(func() { r.admin.WatchLeaders(ctx, r.journal) })
-	r.watchers.Go(func() { r.replicas.Run(ctx, watcher.Client, r.journal, brokers) })
+	r.watchers.Go(func() { r.replicas.Run(ctx, watcher, r.journal, r.cluster) })
+	r.watchers.Go(func() { watcher.WatchOffsets(ctx, r.journal) })
 	r.watchers.Go(func() { r.watchErr = r.franz.ReadCompacted(ctx) })
 	return nil
 }
@@ -243,7 +246,7 @@ func (r *run) runTimeline(endLoad func()) {
 	timeline := r.faults.Start(r.ctx)
 	produced, loaded := make(chan struct{}), make(chan struct{})
 	go func() {
-		r.workload.AwaitProducers()
+		r.awaitProducers()
 		close(produced)
 		timeline.Wait()
 		close(loaded)
@@ -271,21 +274,4 @@ func (r *run) reportProgress(loaded <-chan struct{}) {
 			}
 		}
 	}
-}
-
-// settle waits until everything has come to rest, and does the final read. It returns what did not happen.
-func (r *run) settle() (failures []string) {
-	r.options.Progress("waiting for the cluster to recover")
-	if err := r.admin.AwaitInSync(r.ctx, settleTime); err != nil {
-		failures = append(failures, err.Error())
-	}
-	limit := settleTime + max(load.TransactionTimeout(r.scenario), load.SessionTimeout(r.scenario))
-	if err := r.admin.AwaitReaders(r.ctx, r.journal, limit); err != nil {
-		failures = append(failures, fmt.Sprintf("%v within %v", err, limit))
-	}
-	r.options.Progress("reading all topics back")
-	if err := r.franz.FinalRead(r.ctx); err != nil {
-		failures = append(failures, "the final read failed: "+err.Error())
-	}
-	return failures
 }

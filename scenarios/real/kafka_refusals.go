@@ -73,7 +73,9 @@ func sharedIDRefusal(s *scenarios.Scenario, count int64) string {
 func eventRefusal(e *scenarios.Event) string {
 	switch e.Verb() {
 	case "disk":
-		return "Kafka writes to this machine's file system, which simrun cannot fill, slow down or damage"
+		if !e.Lose || e.For > 0 || e.Damages() {
+			return "Kafka writes to this machine's file system, which simrun cannot fill, slow down or damage"
+		}
 	case "pause":
 		if e.Target.Kind == scenarios.TargetClients {
 			return "the applications of the clients run inside simrun, which cannot pause itself; use stalls"

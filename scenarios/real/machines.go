@@ -34,3 +34,12 @@ func machinesNotChecked(s *scenarios.Scenario) []string {
 	}
 	return []string{"the effect of " + strings.Join(keys, ", ") + ": real processes run on this machine as it is."}
 }
+
+// lossNotChecked names the kinds of loss that a scenario provokes, and that real processes on one machine cannot suffer.
+func lossNotChecked(s *scenarios.Scenario) []string {
+	losesPower := slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.LosesPower() })
+	if !losesPower || s.Cluster.Disks.Flush.Mode == scenarios.FlushBeforeAck {
+		return nil
+	}
+	return []string{"the loss of unsynced data in a power loss: it survives in this machine's page cache, so only the simulation can lose it."}
+}

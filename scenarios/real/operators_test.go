@@ -2,24 +2,12 @@ package real
 
 import (
 	"path/filepath"
-	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
-
-// Faults that come closer together take no claim away: the stretches between them
-// are as long as that needs.
-func TestShortenKeepsClaims(t *testing.T) {
-	s := scenariotest.Open(t, "../compaction.yaml")
-	short, _ := Shorten(s, DefaultLimits())
-	if diff := cmp.Diff(claimsMade(s), claimsMade(short)); diff != "" || !slices.Contains(claimsMade(s), lin.ClaimNoResurrectedKeys) {
-		t.Errorf("shortened to %v it makes other claims, or no_resurrected_keys is not among them:\n%s", short.Duration, diff)
-	}
-}
 
 // TestOperators runs a cluster that changes, with a compacted topic: a broker joins
 // and takes a partition, leaders move, names fail and change, a disk comes back old,

@@ -11,12 +11,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/google/go-cmp/cmp"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -26,7 +23,7 @@ func TestMain(m *testing.M) {
 	os.Exit(func() int {
 		defer func() { _ = os.RemoveAll(programs) }() // what is left lies in the temporary folder
 		// They wait for processes more than they compute. The command line's -parallel is read later.
-		if err := flag.Set("test.parallel", "4"); err != nil {
+		if err := flag.Set("test.parallel", "6"); err != nil {
 			panic(err)
 		}
 		return m.Run()
@@ -48,43 +45,6 @@ var builtBrokerd = sync.OnceValue(func() string {
 
 // Goal: what the real world is told to do happens, and what its clients see is
 // judged. Method: the pieces on their own, then a small scenario on processes.
-
-func TestShorten(t *testing.T) {
-	s := &scenarios.Scenario{Duration: 12 * time.Minute, Timeline: []scenarios.Event{
-		{Fault: "zone_outage", At: 3 * time.Minute, For: 3 * time.Minute},
-		{Fault: "kill", At: 7 * time.Minute, RestartAfter: 10 * time.Second},
-	}}
-	s.Expect.Minimums.Acked = 7200
-	s.Workload.Producers = []scenarios.Producer{{Executor: "constant-arrival-rate", Rate: scenarios.Rate{Count: 10, Per: time.Second}}}
-	s.Workload.Consumers = []scenarios.Consumer{{Pauses: []scenarios.Window{{At: 3 * time.Minute, For: 3 * time.Minute}}}}
-	short, note := Shorten(s, Limits{Quiet: 15 * time.Second, Fault: 30 * time.Second})
-	if note == "" {
-		t.Error("nothing says that time was shortened")
-	}
-	// 15 s quiet, 30 s outage, 15 s quiet, 10 s kill, 15 s quiet.
-	type at struct{ At, For, RestartAfter time.Duration }
-	got := []at{{For: short.Duration}, {short.Workload.Consumers[0].Pauses[0].At, short.Workload.Consumers[0].Pauses[0].For, 0}}
-	for _, e := range short.Timeline {
-		got = append(got, at{e.At, e.For, e.RestartAfter})
-	}
-	want := []at{{For: 85 * time.Second}, {15 * time.Second, 30 * time.Second, 0}, {15 * time.Second, 30 * time.Second, 0}, {60 * time.Second, 0, 10 * time.Second}}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-	if least := short.Expect.Minimums.Acked; least != 850 {
-		t.Errorf("at least %d acknowledged; want 850, the load of 85 s", least)
-	}
-	s.Expect.Minimums.Acked, s.Workload.Producers[0].For = 1800, 3*time.Minute
-	if early, _ := Shorten(s, Limits{Quiet: 15 * time.Second, Fault: 30 * time.Second}); early.Expect.Minimums.Acked != 150 {
-		t.Errorf("at least %d acknowledged; want 150, of a load that ends after 15 s", early.Expect.Minimums.Acked)
-	}
-	if s.Timeline[0].At != 3*time.Minute || s.Workload.Consumers[0].Pauses[0].At != 3*time.Minute {
-		t.Error("the scenario itself was changed")
-	}
-	if same, note := Shorten(short, Limits{Quiet: 15 * time.Second, Fault: 30 * time.Second}); same != short || note != "" {
-		t.Error("a short scenario was shortened again")
-	}
-}
 
 // TestBothWorlds runs a small scenario on processes: a topic grows, a group goes back, a broker is
 // restarted, the leader of an added partition is killed, and so is a consumer, a disk is full and a follower's

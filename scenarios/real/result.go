@@ -16,6 +16,7 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 	events := r.faults.Report()
 	notes := events.Notes
 	res := &reports.Result{Faults: events.Done, FaultsInjected: len(events.Done), NotChecked: machinesNotChecked(r.scenario)}
+	res.NotChecked = append(res.NotChecked, lossNotChecked(r.scenario)...)
 	for _, n := range r.cluster.Nodes {
 		role := "broker"
 		if n.Controller {
@@ -23,7 +24,7 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 		}
 		res.Nodes = append(res.Nodes, reports.Node{Name: n.Name, Zone: n.Zone, Role: role, Boots: n.Boots()})
 	}
-	run := verdict.Run{Measures: metric.Records, FaultsInjected: events.Injected, Timeline: events.Missed}
+	run := verdict.Run{Measures: metric.Real, Starvation: r.meter.Stop(), FaultsInjected: events.Injected, Timeline: events.Missed}
 	for _, text := range unsettled {
 		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.NotSettled, Text: text})
 	}

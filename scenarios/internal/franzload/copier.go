@@ -71,9 +71,10 @@ func (c *copier) copy(ctx context.Context, cl *kgo.Client, fetches kgo.Fetches) 
 	c.session.Client().AllowRebalance()
 	committed, err := c.session.End(ctx, kgo.TransactionEndTry(commit))
 	if committed {
-		c.Journal.TransactionEnded(txn.First, true)
+		c.Journal.TransactionEnded(txn.First, journal.Committed)
 		return nil
 	}
+	c.Journal.TransactionEnded(txn.First, journal.GivenUp)
 	c.reader.ForgetAll()
 	return err
 }

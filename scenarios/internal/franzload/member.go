@@ -129,6 +129,9 @@ func isolationOf(s *clientconfig.Consumer) kgo.IsolationLevel {
 	return kgo.ReadCommitted()
 }
 
+// autoCommitMin is as far down as franz-go goes.
+const autoCommitMin = 100 * time.Millisecond
+
 func (l *Library) memberOptions(spec load.ConsumerSpec) []kgo.Opt {
 	group := spec.Group
 	s := &group.Settings
@@ -149,6 +152,8 @@ func (l *Library) memberOptions(spec load.ConsumerSpec) []kgo.Opt {
 	}
 	if !s.EnableAutoCommit {
 		opts = append(opts, kgo.DisableAutoCommit())
+	} else {
+		opts = append(opts, kgo.AutoCommitInterval(max(autoCommitMin, millis(s.AutoCommitIntervalMillis))))
 	}
 	switch s.AutoOffsetReset {
 	case clientconfig.ResetEarliest:

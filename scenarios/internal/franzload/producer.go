@@ -27,6 +27,10 @@ func (l *Library) NewProducer(life context.Context, spec load.ProducerSpec) (loa
 		return nil, err
 	}
 	context.AfterFunc(life, cl.Close)
+	if spec.Group.Settings.EnableIdempotence {
+		// As KafkaProducer does when it is made. Otherwise the first records would wait for it, and look like a stall.
+		go func() { _, _, _ = cl.ProducerID(life) }() // the first record gets the error
+	}
 	return producer{cl, spec.Group.Topic}, nil
 }
 

@@ -146,7 +146,11 @@ workload:
 			s.says(1, s.fetch(1), nil)
 			s.fetches(0, 0, 9, 2)
 		}, ""},
-		{"left out", func(s *shareTalk) { s.fetches(0, 2, 9, 1) }, "skipped-by-group"},
+		{"left out", func(s *shareTalk) {
+			s.fetches(0, 2, 9, 1)
+			member := s.members[0]
+			member.Journal.Delivered(member.reader, &journal.Delivery{Record: journal.Record{ID: journal.RecordID(0, 10)}, Offset: 9, ProducerID: -1})
+		}, "skipped-by-group"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLibrary(t.Context(), t, s, Cluster{Topics: map[[16]byte]int32{{}: 0}})
@@ -156,7 +160,7 @@ workload:
 			}
 			var log []journal.Record
 			for offset := range int64(10) {
-				log = append(log, journal.Record{ID: journal.RecordID(1, offset+1)})
+				log = append(log, journal.Record{ID: journal.RecordID(0, offset+1)})
 				j.Sent(&log[offset], true)
 				j.Acked(&log[offset], offset, true)
 			}

@@ -238,7 +238,7 @@ func (h *History) startWait(g *Group, p lin.Partition) {
 		return
 	}
 	x.Fetch.Wait(h.Now())
-	if g.Share {
+	if g.Share || h.Real { // no member is known to own it
 		x.owner.worked = h.meanWork(g)
 	} else if x.owner.reader != noOwner {
 		x.owner.worked = h.Readers[x.owner.reader].work.done(h.Now())
@@ -274,7 +274,7 @@ func (h *History) ownWait(g *Group, p lin.Partition) (d time.Duration) {
 		d = h.Topics[p.Topic].transaction
 	}
 	switch o := &g.Partition(p).owner; {
-	case g.Share:
+	case g.Share, h.Real:
 		d += h.meanWork(g) - o.worked
 	case o.reader != noOwner:
 		d += h.Readers[o.reader].work.done(h.Now()) - o.worked

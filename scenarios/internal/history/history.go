@@ -42,8 +42,6 @@ type Config struct {
 	// Real is set for a run on real processes. Its clients do not report who owns a partition, and
 	// nothing is known about the inside of the cluster.
 	Real bool
-	// SeesCommits is set if the driver reports the groups' commits as they happen.
-	SeesCommits bool
 	// CleanerSlack is how much longer than in the simulation one pass of a log cleaner may take.
 	CleanerSlack time.Duration
 	// Store and ResidentPages are those of the checker of logs (lin.Config).

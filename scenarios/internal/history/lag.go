@@ -46,7 +46,7 @@ func (h *History) Lag(g *Group) (total, worst int64, counts bool) {
 	for p := range h.PartitionsOf(g) {
 		end := h.Partition(p).AckedEnd
 		lag := max(0, end-g.Partition(p).position())
-		if g.Share && !h.Real { // a real run reports acknowledgements at its end
+		if g.Share {
 			lag = h.Unfinished(g, p, end)
 		}
 		total, worst = total+lag, max(worst, lag)

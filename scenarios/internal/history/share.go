@@ -103,10 +103,7 @@ func (h *History) CheckShareGroups() {
 			if p.Truncation.At > 0 || h.Scenario.HoldsLetters(h.Topics[at.Topic].Name) {
 				continue
 			}
-			end := p.AckedEnd
-			if !h.Real { // the simulator's liveness check covers the rest
-				end = min(end, g.Partition(at).Frontier)
-			}
+			end := min(p.AckedEnd, g.Partition(at).Frontier) // the rules of liveness cover the rest
 			check := func(from, to int64) {
 				if first, count := h.Checkers.Shares.Missing(g.Key(at), from, to); count > 0 {
 					h.Found(SkippedByGroup, at, first, fmt.Sprintf("group %s received records up to offset %d, but no member received %d of those from offset %d on", g.Name, end, count, first))

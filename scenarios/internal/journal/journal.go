@@ -28,7 +28,8 @@ type Journal struct {
 	progress progress
 	readers  []*Reader // by number
 	terms    terms
-	sessions uint64 // of share groups so far
+	ends     map[lin.Partition]int64 // as last listed after the load
+	sessions uint64                  // of share groups so far
 }
 
 // Options are what a journal needs besides its scenario.

@@ -9,6 +9,8 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/starvation"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -26,7 +28,8 @@ var first = lin.Partition{}
 // testJournal is a journal to which a test writes what clients have seen.
 type testJournal struct {
 	*Journal
-	t *testing.T
+	t          *testing.T
+	starvation *starvation.Report
 }
 
 func newTestJournal(t *testing.T, text string) *testJournal {
@@ -37,7 +40,7 @@ func newTestJournal(t *testing.T, text string) *testJournal {
 		t.Fatal(err)
 	}
 	t.Cleanup(j.Close)
-	return &testJournal{j, t}
+	return &testJournal{Journal: j, t: t}
 }
 
 // pass lets time pass.
@@ -45,7 +48,7 @@ func (j *testJournal) pass(d time.Duration) { j.origin = j.origin.Add(-d) }
 
 // record is the first producer's nth record, which is due now.
 func (j *testJournal) record(n int64) *Record {
-	return &Record{ID: RecordID(1, n), Intended: j.Now(), Keyed: lin.Keyed{Key: -1}}
+	return &Record{ID: RecordID(0, n), Intended: j.Now(), Keyed: lin.Keyed{Key: -1}}
 }
 
 // produce has a record acknowledged at an offset with acks=all.
@@ -81,7 +84,7 @@ func (j *testJournal) finalRead(log []*Record) {
 func (j *testJournal) decide() *reports.Result {
 	j.t.Helper()
 	res := &reports.Result{}
-	if err := j.Decide(verdict.Run{}, res); err != nil {
+	if err := j.Decide(verdict.Run{Measures: metric.Real, Starvation: j.starvation}, res); err != nil {
 		j.t.Fatal(err)
 	}
 	return res

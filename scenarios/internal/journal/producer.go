@@ -17,16 +17,11 @@ type Record struct {
 	lin.Keyed
 }
 
-// idShift leaves the low bits of an id to a producer's own count.
-const idShift = 40
+// RecordID names a producer's nth record. Producers count from 0, as in the history, and records from 1.
+func RecordID(producer int, n int64) lin.BatchID { return lin.NewBatchID(uint32(producer), uint64(n)) }
 
-// RecordID names a producer's nth record. Both count from 1.
-func RecordID(producer int, n int64) lin.BatchID {
-	return lin.BatchID(uint64(producer)<<idShift | uint64(n))
-}
-
-// ProducerOf is the index of the producer that has sent a record, from 0.
-func ProducerOf(id lin.BatchID) int32 { return max(0, int32(id>>idShift)-1) }
+// ProducerOf is the number of the producer that has sent a record.
+func ProducerOf(id lin.BatchID) int32 { return int32(id.Producer()) }
 
 // Sent records that a record is about to be sent.
 func (j *Journal) Sent(r *Record, acksAll bool) {

@@ -32,6 +32,8 @@ func (x *progress) observe(e *entry) {
 	case e.Kind == acked:
 		x.acked++
 		x.ackedEnd[p] = max(x.ackedEnd[p], e.Offset+1)
+	case e.Kind == appended:
+		x.ackedEnd[p] = max(x.ackedEnd[p], e.Offset)
 	case e.Kind == logStart:
 		x.logStart[p] = e.Offset
 	case e.Kind == skipped:

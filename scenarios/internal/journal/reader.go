@@ -16,6 +16,7 @@ type Reader struct {
 	earliest  bool   // its group begins at the first record
 	shares    bool   // it is of a share group, and has no position
 	final     bool   // it does the final read
+	gone      bool   // it was killed for good; the journal's lock guards this
 
 	mu sync.Mutex
 	at map[lin.Partition]int64 // where it continues; a partition that is not there has just been assigned

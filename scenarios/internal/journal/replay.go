@@ -9,6 +9,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 )
@@ -30,7 +31,14 @@ type replay struct {
 	sentAt     map[lin.BatchID]uint64 // the event, for records whose offset has not been observed
 	lossWindow time.Duration
 
+	states   map[lin.Partition]PartitionState
+	liveness *liveness.Checker
+	killed   []int32         // consumers that will not start again
+	waited   bool            // the driver has stopped waiting for the groups
+	stuck    liveness.Report // as of then
+
 	withheld map[lin.Partition][]passage
+	begun    map[int32]clock.Instant // when each producer's last transaction began
 	// committedKnown is set once the offsets of the groups that copy have been fetched.
 	committedKnown bool
 	shares         shareCounts
@@ -57,23 +65,29 @@ func (j *Journal) Decide(run verdict.Run, res *reports.Result) error {
 	r.sampler.Close(r.health)
 	run.History, run.Sampler = r.History, r.sampler
 	run.LossWindow = r.lossWindow
+	run.Liveness = r.stuck
 	run.Doubts = slices.Concat(run.Doubts, r.shareDoubts(), r.copyDoubts())
 	verdict.Decide(&run, res)
 	r.explainSingleHolder(res)
 	return nil
 }
 
-func (j *Journal) replay() (*replay, error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
+func (j *Journal) newReplay() *replay {
 	r := &replay{
 		clock: &replayClock{}, sampled: history.Origin, guest: j.guest, readers: j.readers, final: j.final,
 		logs: map[lin.Partition]*logState{}, positions: map[readerPartition]position{}, sentAt: map[lin.BatchID]uint64{},
-		withheld: map[lin.Partition][]passage{},
+		withheld: map[lin.Partition][]passage{}, states: map[lin.Partition]PartitionState{}, begun: map[int32]clock.Instant{},
 	}
 	r.History = history.New(history.Config{Scenario: j.scenario, Clock: r.clock, Real: true, CleanerSlack: CleanerPass})
 	r.sampler = metric.NewSampler(r.History)
-	end := j.Now()
+	r.liveness = &liveness.Checker{History: r.History, Cluster: groupsView{liveness.Outside{History: r.History}, j.ends}}
+	return r
+}
+
+func (j *Journal) replay() (*replay, error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	r, end := j.newReplay(), j.Now()
 	err := j.tape.read(func(e *entry, feed func(*replay)) {
 		r.advance(e.At)
 		if feed != nil {
@@ -91,6 +105,7 @@ func (r *replay) advance(to time.Duration) {
 	now := history.Origin.Add(to)
 	for ; r.sampled <= now; r.sampled = r.sampled.Add(time.Second) {
 		r.clock.now = r.sampled
+		r.sampleStates()
 		r.sampler.Sample(r.sampled, r.health)
 	}
 	r.clock.now = now
@@ -114,6 +129,14 @@ func (r *replay) feed(e *entry) {
 		r.Orphaned(e.Record.batch(), true)
 	case logStart:
 		r.LogStarts(e.Record.Partition, e.Offset, lin.RetentionReason)
+	case appended:
+		if r.knows(e.Record.Partition) {
+			r.Appended(e.Record.Partition, e.Offset)
+		}
+	case committed:
+		if r.knows(e.Record.Partition) && !r.waited { // what counts from then on is fetched once transactions have ended
+			r.SetCommitted(r.Group(e.Text).Key(e.Record.Partition), e.Offset)
+		}
 	default:
 		r.feedRead(e)
 	}
@@ -121,5 +144,5 @@ func (r *replay) feed(e *entry) {
 
 // knows reports whether a partition is one of the scenario's.
 func (r *replay) knows(p lin.Partition) bool {
-	return p.Topic >= 0 && int(p.Index) < len(r.Topics[p.Topic].Partitions)
+	return p.Topic >= 0 && p.Index >= 0 && int(p.Index) < len(r.Topics[p.Topic].Partitions)
 }

@@ -25,6 +25,8 @@ const (
 	failed
 	orphaned
 	logStart
+	appended
+	committed // by the group in Text
 	delivered
 	markerRead
 	foreignRead // a record of the user's program

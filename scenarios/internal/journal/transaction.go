@@ -12,7 +12,10 @@ func transactionOf(first lin.BatchID) history.Transaction {
 
 // TransactionBegun records that a producer begins a transaction with a record.
 func (j *Journal) TransactionBegun(first lin.BatchID) {
-	j.later(func(r *replay) { r.TransactionBegun(transactionOf(first)) })
+	j.later(func(r *replay) {
+		r.begun[ProducerOf(first)] = r.Now()
+		r.TransactionBegun(transactionOf(first))
+	})
 }
 
 // CommitRequested records that a producer is about to request a commit.
@@ -20,9 +23,29 @@ func (j *Journal) CommitRequested(first lin.BatchID) {
 	j.later(func(r *replay) { r.TransactionEnding(transactionOf(first), true) })
 }
 
-// TransactionEnded records that a producer knows the outcome of its transaction.
-func (j *Journal) TransactionEnded(first lin.BatchID, committed bool) {
-	j.later(func(r *replay) { r.TransactionEnded(transactionOf(first), committed) })
+// Outcome is how a transaction has ended for its producer.
+type Outcome uint8
+
+// The outcomes.
+const (
+	Committed Outcome = iota
+	Aborted           // by the application's choice
+	Failed            // aborted because of an error
+	GivenUp           // left to the coordinator after an error
+)
+
+// TransactionEnded records that a producer is done with its transaction.
+func (j *Journal) TransactionEnded(first lin.BatchID, outcome Outcome) {
+	j.later(func(r *replay) {
+		t := transactionOf(first)
+		t.Failed = outcome == Failed
+		t.Overdue = r.Now().Sub(r.begun[t.Producer]) > r.TransactionTimeout(t.Producer)
+		if outcome == GivenUp {
+			r.TransactionGivenUp(t)
+			return
+		}
+		r.TransactionEnded(t, outcome == Committed)
+	})
 }
 
 // Copied records that a record is about to be sent that is the copy of one which a reader has received.

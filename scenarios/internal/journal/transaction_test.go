@@ -36,12 +36,12 @@ workload:
 			}
 			var copies []*Record
 			for i, offset := range c.copies {
-				r := &Record{ID: RecordID(2, int64(i+1)), Partition: to}
+				r := &Record{ID: RecordID(1, int64(i+1)), Partition: to}
 				j.TransactionBegun(r.ID)
 				j.Copied(j.Member(0), r.ID, from, offset)
 				j.produce(r, int64(2*i))
 				j.CommitRequested(r.ID)
-				j.TransactionEnded(r.ID, true)
+				j.TransactionEnded(r.ID, Committed)
 				copies = append(copies, r)
 			}
 			j.CopiersCommitted(map[GroupPartition]int64{{"billers", from}: c.stands})
@@ -114,7 +114,7 @@ workload:
 				j.produce(records[offset], offset)
 				if offset == 1 {
 					j.CommitRequested(records[0].ID)
-					j.TransactionEnded(records[0].ID, true)
+					j.TransactionEnded(records[0].ID, Committed)
 				}
 			}
 			read := func(r *Reader, offsets []int64) {

@@ -89,9 +89,6 @@ func (c *Checker) undisturbed(g *history.Group) (s history.Span) {
 // commit that failed, if the application had no later poll with which to commit again.
 func (c *Checker) uncommitted(g *history.Group) (oldest lin.Partition, found bool) {
 	h := c.History
-	if !h.SeesCommits {
-		return nowhere, false
-	}
 	calm, interval := c.undisturbed(g).From, c.commitInterval(g)
 	retries := g.Copies || len(h.Faults.Windows) == 0 ||
 		slices.ContainsFunc(c.members(g), func(m *scenarios.Consumer) bool { return m.Settings.EnableAutoCommit && !g.Share })

@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
@@ -16,6 +17,7 @@ type producer struct {
 	life   context.Context // of its process
 	client Producer
 	txn    *Transaction // nil: there is none
+	done   atomic.Bool  // its load is over, and every record has its outcome
 }
 
 // rateAt is the group's rate at a moment of the load, in records a second.

@@ -20,7 +20,7 @@ import (
 type Sender struct {
 	journal    *journal.Journal
 	group      *scenarios.Producer
-	number     int // of all producers, from 1
+	number     int // of all producers, from 0
 	topic      int32
 	partitions int64 // of the topic, as far as the client knows
 	grown      int64 // and at the end of the scenario
@@ -33,7 +33,7 @@ type Sender struct {
 func (w *Workload) newSender(group *scenarios.Producer, number int) *Sender {
 	topic := w.Scenario.Topic(group.Topic)
 	s := &Sender{
-		journal: w.Journal, group: group, number: number, random: rand.New(rand.NewPCG(w.Seed, uint64(number))),
+		journal: w.Journal, group: group, number: number, random: rand.New(rand.NewPCG(w.Seed, uint64(number+1))),
 		topic: w.Topic(topic.Name), partitions: topic.Partitions, grown: w.Scenario.PartitionsAtEnd(topic),
 	}
 	if group.Keys.Distribution == "zipf" {
@@ -44,7 +44,7 @@ func (w *Workload) newSender(group *scenarios.Producer, number int) *Sender {
 
 // NewCopySender returns the producer of a consumer with copy_to. It is numbered behind those of the scenario.
 func (w *Workload) NewCopySender(c ConsumerSpec) (*Sender, ProducerSpec) {
-	number := int(c.Reader.Number()) + 1
+	number := int(c.Reader.Number())
 	for i := range w.Scenario.Workload.Producers {
 		number += int(w.Scenario.Workload.Producers[i].Count)
 	}

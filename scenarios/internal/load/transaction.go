@@ -7,6 +7,7 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
 
@@ -83,7 +84,14 @@ func (p *producer) end() {
 	ctx := context.Background() // the end of the load is no reason to leave it open
 	err := p.client.Flush(ctx)
 	p.Wait()
-	commit := !p.draw(p.group.Transaction.Abort) && !t.Failed()
+	outcome := journal.Committed
+	if p.draw(p.group.Transaction.Abort) {
+		outcome = journal.Aborted
+	}
+	if t.Failed() {
+		outcome = journal.Failed
+	}
+	commit := outcome == journal.Committed
 	if commit {
 		p.Journal.CommitRequested(t.First)
 	}
@@ -91,17 +99,19 @@ func (p *producer) end() {
 		err = p.client.EndTransaction(ctx, commit)
 	}
 	if commit && errors.Is(err, ErrAbortable) {
-		commit, err = false, p.client.EndTransaction(ctx, false)
+		outcome = journal.Failed
+		err = p.client.EndTransaction(ctx, false)
 	}
 	if p.life.Err() != nil {
 		return // killed: the next process knows nothing of it
 	}
 	if err != nil {
 		p.Journal.CallFailed("end", err)
+		p.Journal.TransactionEnded(t.First, journal.GivenUp)
 		p.replaceClient()
 		return
 	}
-	p.Journal.TransactionEnded(t.First, commit)
+	p.Journal.TransactionEnded(t.First, outcome)
 }
 
 // replaceClient replaces the producer.

@@ -6,6 +6,7 @@ package load
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,6 +27,8 @@ type Workload struct {
 	lives     *lives
 	library   Library
 	clients   []Client
+	producers []*producer
+	consumers []ConsumerSpec
 	consuming sync.WaitGroup
 	producing sync.WaitGroup
 }
@@ -66,6 +69,7 @@ func (w *Workload) startConsumers(ctx context.Context) {
 		for i := range int(group.Count) {
 			spec := ConsumerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group, Reader: w.Journal.Member(number)}
 			number++
+			w.consumers = append(w.consumers, spec)
 			consumer := w.library.NewConsumer(spec)
 			w.consuming.Go(func() { w.consume(ctx, spec, consumer) })
 		}
@@ -77,13 +81,17 @@ func (w *Workload) startProducers(ctx context.Context) error {
 	for g := range w.Scenario.Workload.Producers {
 		group := &w.Scenario.Workload.Producers[g]
 		for i := range int(group.Count) {
-			number++
 			spec := ProducerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group}
 			p := &producer{Sender: w.newSender(group, number), Workload: w, spec: spec, index: i}
+			number++
 			if err := p.connect(ctx); err != nil {
 				return err
 			}
-			w.producing.Go(func() { p.run(ctx) })
+			w.producers = append(w.producers, p)
+			w.producing.Go(func() {
+				p.run(ctx)
+				p.done.Store(true)
+			})
 		}
 	}
 	return nil
@@ -103,8 +111,27 @@ func (w *Workload) Kill(names []string) (start func(), met int) {
 	return start, met
 }
 
+// StayDown records that killed clients will not start again.
+func (w *Workload) StayDown(names []string) {
+	for _, c := range w.consumers {
+		if slices.Contains(names, c.Name) {
+			w.Journal.KilledForGood(c.Reader)
+		}
+	}
+}
+
 // AwaitProducers returns when every record has its outcome.
 func (w *Workload) AwaitProducers() { w.producing.Wait() }
+
+// AbandonProducers ends the producers that have not finished, and writes them to the journal as still waiting.
+func (w *Workload) AbandonProducers() {
+	for _, p := range w.producers {
+		if !p.done.Load() {
+			w.Journal.ProducerAbandoned(p.number)
+			w.Kill([]string{p.spec.Name})
+		}
+	}
+}
 
 // AwaitConsumers returns when every consumer has stopped.
 func (w *Workload) AwaitConsumers() { w.consuming.Wait() }

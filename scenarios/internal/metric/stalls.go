@@ -13,11 +13,12 @@ import (
 
 // stall is the longest stall in the period. If nothing was waited for, the absence of a stall proves nothing.
 func (q *query) stall(s *history.Stall, where string, waitedFor bool) Value {
-	d := s.Outside
+	spans := cmp.Or(s.Spans, &history.StallSpans{})
+	d, span := s.Outside, spans.Outside
 	if q.period == history.During {
-		d = s.InFault
+		d, span = s.InFault, spans.InFault
 	}
-	return Value{Amount: int64(d), Where: where, Known: waitedFor || d > 0}
+	return Value{Amount: int64(d), Where: where, Known: waitedFor || d > 0, Span: span}
 }
 
 func (q *query) produceUnavailability() Value {
@@ -70,7 +71,7 @@ func (q *query) leaderless(g *history.Group, at lin.Partition) (longest Value) {
 				continue
 			}
 			if int64(length) > longest.Amount {
-				longest = Value{Amount: int64(length), Where: q.Name(at), Known: true, Leaderless: true}
+				longest = Value{Amount: int64(length), Where: q.Name(at), Known: true, Leaderless: true, Span: history.Span{From: from, To: to}}
 			}
 		}
 	}

@@ -20,6 +20,8 @@ type Value struct {
 	Amount int64
 	Where  string // the partition or group that it is about, if it is one of several
 	Known  bool   // false if nothing happened that could be measured
+	// Span is when a stall was; the zero Span for other measurements.
+	Span history.Span
 	// Leaderless is set for a group's wait that is the time in which its partition had no leader.
 	Leaderless bool
 }
@@ -32,9 +34,13 @@ type Source uint8
 // The sources.
 const (
 	Records Source = iota // what clients sent and received
-	Timing                // when they did, on machines that behave like the scenario's
+	Waits                 // how long they waited, which follows from Kafka's timeouts on any machine that keeps up
+	Timing                // their latencies, on machines that behave like the scenario's
 	Inside                // a view into the cluster and its clients, which only the simulator has
 )
+
+// Real is what a run on real processes can measure.
+const Real = Waits
 
 // table says how each metric is measured.
 var table = map[string]struct {
@@ -47,32 +53,55 @@ var table = map[string]struct {
 	"fetch_throughput":       {Inside, func(q *query) Value { return q.throughput(q.ConsumersNamed(q.Series)) }},
 	"produce_throttle_time":  {Inside, func(q *query) Value { return q.throttleTime(q.ProducersNamed(q.Series)) }},
 	"fetch_throttle_time":    {Inside, func(q *query) Value { return q.throttleTime(q.ConsumersNamed(q.Series)) }},
-	"produce_unavailability": {Timing, (*query).produceUnavailability},
-	"fetch_unavailability":   {Timing, (*query).fetchUnavailability},
+	"produce_unavailability": {Waits, (*query).produceUnavailability},
+	"fetch_unavailability":   {Waits, (*query).fetchUnavailability},
 	"group_unavailability":   {Inside, (*query).groupUnavailability},
 	"paused_partition_time":  {Inside, (*query).pausedPartitionTime},
 	"admin_unavailability":   {Inside, func(q *query) Value { return q.stall(&q.Cluster.Admin, "", true) }},
-	"recovery_time":          {Timing, (*query).recoveryTime},
-	"under_replicated_time":  {Inside, func(q *query) Value { return q.stall(&q.Cluster.UnderReplicated, "", true) }},
+	"recovery_time":          {Waits, (*query).recoveryTime},
+	"under_replicated_time":  {Waits, func(q *query) Value { return q.stall(&q.Cluster.UnderReplicated, "", true) }},
 	"under_min_isr_time":     {Inside, func(q *query) Value { return q.stall(&q.Cluster.UnderMinISR, "", true) }},
 	"broker_start_time":      {Inside, (*query).brokerStartTime},
-	"produce_errors":         {Timing, (*query).produceErrors},
+	"produce_errors":         {Waits, (*query).produceErrors},
 	"lost_records":           {Records, func(q *query) Value { return known(q.result.Records.Lost) }},
 	"reordered_records":      {Records, func(q *query) Value { return known(q.result.Records.Reordered) }},
 	"broker_duplicates":      {Records, func(q *query) Value { return known(q.result.Records.Duplicated) }},
-	"consumer_lag":           {Timing, (*query).consumerLag},
+	"consumer_lag":           {Waits, (*query).consumerLag},
 	"leader_moves":           {Inside, func(q *query) Value { return known(q.Cluster.LeaderElections.In(q.period)) }},
 	"unclean_elections":      {Inside, func(q *query) Value { return known(q.Cluster.UncleanElections.In(q.period)) }},
 	"isr_shrinks":            {Inside, func(q *query) Value { return known(q.Cluster.ISRShrinks.In(q.period)) }},
 	"isr_expands":            {Inside, func(q *query) Value { return known(q.Cluster.ISRExpands.In(q.period)) }},
-	"rebalances":             {Timing, (*query).rebalances},
+	"rebalances":             {Waits, (*query).rebalances},
 	"controller_elections":   {Inside, func(q *query) Value { return known(q.Cluster.ControllerElections.In(q.period)) }},
-	"duplicate_ratio":        {Timing, func(q *query) Value { return known(redeliveredPPM(q.result.Records)) }},
+	"duplicate_ratio":        {Waits, func(q *query) Value { return known(redeliveredPPM(q.result.Records)) }},
 	"cross_zone_bytes":       {Inside, (*query).crossZoneBytes},
 }
 
 // SourceOf is what it takes to measure a metric.
 func SourceOf(metric string) Source { return table[metric].source }
+
+// SourceOfRecovery is what it takes to see a state that after_heal waits for.
+func SourceOfRecovery(state string) Source {
+	switch state {
+	case consumerLag:
+		return Waits
+	case produceLatency:
+		return Timing
+	}
+	return Inside
+}
+
+// CountsFromBoot reports whether a state returns by a timer that has run since the cluster's boot.
+func CountsFromBoot(state string) bool { return state == preferredLeaders }
+
+// IsSum reports whether a metric adds durations up, and so grows with the length of a run.
+func IsSum(metric string) bool { return metric == "paused_partition_time" }
+
+// IsBacklog reports whether a metric counts records that have piled up.
+func IsBacklog(metric string) bool { return metric == consumerLag }
+
+// IsErrors reports whether a metric counts records that have failed.
+func IsErrors(metric string) bool { return metric == "produce_errors" }
 
 // query is one threshold in one period.
 type query struct {
@@ -103,7 +132,9 @@ func (q *query) recoveryTime() Value {
 	if q.result.RTOSeconds < 0 {
 		return known(Never)
 	}
-	return known(int64(math.Round(q.result.RTOSeconds * float64(time.Second))))
+	v := known(int64(math.Round(q.result.RTOSeconds * float64(time.Second))))
+	v.Span = q.Faults.LongestOutage()
+	return v
 }
 
 func (q *query) brokerStartTime() (longest Value) {

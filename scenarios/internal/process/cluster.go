@@ -156,3 +156,43 @@ func (c *Cluster) LastWords() string {
 func (c *Cluster) Members() []*Node {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return !n.belongs() })
 }
+
+// Down lists the nodes that were told to end, and that nothing has started again.
+func (c *Cluster) Down() (ids []int32) {
+	for _, n := range c.Nodes {
+		n.mu.Lock()
+		if n.ending {
+			ids = append(ids, n.ID)
+		}
+		n.mu.Unlock()
+	}
+	return ids
+}
+
+// Processes returns the process ids of the running nodes, by their names.
+func (c *Cluster) Processes() map[string]int {
+	ids := map[string]int{}
+	for _, n := range c.Nodes {
+		n.mu.Lock()
+		if n.cmd != nil {
+			ids[n.Name] = n.cmd.Process.Pid
+		}
+		n.mu.Unlock()
+	}
+	return ids
+}
+
+// Runs reports whether the node with an id has a process that is not paused.
+func (c *Cluster) Runs(id int32) bool {
+	return slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.ID == id && n.Running() && n.pauses.Load() == 0 })
+}
+
+// BrokerIDs are those of all brokers, also of the ones that the timeline adds or removes.
+func (c *Cluster) BrokerIDs() (ids []int32) {
+	for _, n := range c.Nodes {
+		if !n.Controller {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}

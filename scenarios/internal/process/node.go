@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -26,6 +27,7 @@ type Node struct {
 	lines  []string // what that says
 	log    *os.File
 	server Server
+	pauses atomic.Int32 // those of stands that last, unlike the moments that stress takes
 
 	mu     sync.Mutex
 	cmd    *exec.Cmd
@@ -136,10 +138,16 @@ func (one *Node) Signal(s syscall.Signal) {
 }
 
 // Pause stops the process until Resume has been called as often.
-func (one *Node) Pause() { one.stand(1) }
+func (one *Node) Pause() {
+	one.pauses.Add(1)
+	one.stand(1)
+}
 
 // Resume ends one Pause.
-func (one *Node) Resume() { one.stand(-1) }
+func (one *Node) Resume() {
+	one.stand(-1)
+	one.pauses.Add(-1)
+}
 
 // stand begins (by 1) or ends (by -1) one of the reasons for which the process stands
 // still, also for one that starts meanwhile.
@@ -178,6 +186,19 @@ func (one *Node) Running() bool {
 	one.mu.Lock()
 	defer one.mu.Unlock()
 	return one.cmd != nil
+}
+
+// LoseDisk replaces the disk of a node that is down by an empty one. The node does not start meanwhile.
+func (one *Node) LoseDisk(ctx context.Context) error {
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	if one.cmd != nil {
+		return fmt.Errorf("%s is not down", one.Name)
+	}
+	if err := os.RemoveAll(one.Disk); err != nil {
+		return fmt.Errorf("empty the disk of %s: %w", one.Name, err)
+	}
+	return one.server.format(ctx, []*Node{one})
 }
 
 // Boots is how many processes the node has had.

@@ -21,11 +21,11 @@ func Stress(nodes []*Node, taken scenarios.PPM) (heal func() error) {
 		defer close(ended)
 		for ctx.Err() == nil {
 			for _, n := range nodes {
-				n.Pause()
+				n.stand(1)
 			}
 			wait.Sleep(ctx, stands)
 			for _, n := range nodes {
-				n.Resume()
+				n.stand(-1)
 			}
 			wait.Sleep(ctx, stressPeriod-stands)
 		}

@@ -22,30 +22,36 @@ type Link struct {
 	Client, Back net.Conn
 
 	network *Network
-	opened  time.Time
 	onReset func() // may be nil
 	deaf    bool   // nothing passes any more, in either direction
+
+	// connecting is set for a link that was opened into a cut, until the node's first response has passed.
+	connecting           bool
+	callerGone, nodeGone bool // that end has lost power
 }
 
 // Connect connects a client to its node, or resets it and returns nil. open is called once the node has accepted, and
 // returns what is to be called before a fault resets the link. Either may be nil.
 func (n *Network) Connect(client net.Conn, route Route, open func() (onReset func())) *Link {
-	if !n.lookUp(route.Caller) {
+	if !n.lookUp(route.Caller) || !n.awaitPower(route) {
 		Reset(client)
 		return nil
 	}
 	back, err := net.DialTimeout("tcp", route.Backend, DialTimeout)
 	if err != nil {
-		Reset(client) // refused, as by a host whose process is gone
+		n.awaitPower(route) // it may just have been lost
+		Reset(client)       // refused, as by a host whose process is gone
 		return nil
 	}
-	k := &Link{Route: route, Client: client, Back: back, network: n, opened: time.Now()}
+	k := &Link{Route: route, Client: client, Back: back, network: n}
 	if open != nil {
 		k.onReset = open()
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.links[k] = true
+	k.connecting = k.drops(k.Requests()) || k.drops(k.Responses())
+	k.notePower()
 	return k
 }
 
@@ -61,21 +67,34 @@ func (k *Link) AwaitRequest(key int16) bool {
 	return n.life.Err() == nil
 }
 
-// Await waits until bytes that are sent now get through a direction. It returns false if they never do.
+// Await waits until bytes that are sent now get through a direction. It returns false if they never do: the network is
+// closed, the sender has lost power, or the receiver has, and has reset the link after its return.
 func (k *Link) Await(d Direction) bool {
 	n, sent := k.network, time.Now()
 	n.mu.Lock()
-	held := n.cuts.stops(d)
-	for closed := held; (closed || k.deaf) && n.life.Err() == nil; closed = n.cuts.closed[d] > 0 {
-		n.changed.Wait()
+	defer n.mu.Unlock()
+	n.cuts.stops(d) // counts what a cut has met
+	for k.drops(d) && !k.isGone(d.From) && n.life.Err() == nil {
+		// A connection that was opened into the cut stands for a series of attempts to connect,
+		// each with a short back-off of its own, and so goes on at the heal.
+		if k.connecting {
+			n.changed.Wait()
+			continue
+		}
+		n.mu.Unlock()
+		wait.Sleep(n.life, untilRetransmission(time.Since(sent)))
+		n.mu.Lock()
 	}
-	n.mu.Unlock()
-	// A connection that was opened into the cut stands for a series of attempts to connect,
-	// each with a short back-off of its own, and so does not wait.
-	if held && n.nodeOf != nil && sent.Sub(k.opened) > retransmission {
-		return wait.Sleep(n.life, untilRetransmission(time.Since(sent)))
+	k.connecting = k.connecting && d == k.Requests()
+	if k.isGone(d.To) && !k.isGone(d.From) {
+		k.Reset()
 	}
-	return n.life.Err() == nil
+	return !k.callerGone && !k.nodeGone && n.life.Err() == nil
+}
+
+// drops reports whether packets vanish in a direction now. The caller holds the network's lock.
+func (k *Link) drops(d Direction) bool {
+	return k.deaf || k.network.cuts.closed[d] > 0 || k.isGone(d.To) && k.network.off[d.To] > 0
 }
 
 // retransmissionMax is Linux's TCP_RTO_MAX.

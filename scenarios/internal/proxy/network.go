@@ -24,6 +24,8 @@ type Network struct {
 	cuts       barrier[Direction]
 	holds      barrier[heldRequest]
 	names      barrier[string] // of parties whose DNS lookups get no response
+	off        map[string]int  // parties without power, by how many faults
+	exempt     []string
 	impairment map[Direction][]*Impairment
 	random     *rand.Rand
 	links      map[*Link]bool
@@ -61,7 +63,7 @@ func New(seed uint64, nodeOf func(clientID string) string) *Network {
 	n := &Network{
 		nodeOf: nodeOf, random: rand.New(rand.NewPCG(seed, 1)),
 		cuts: newBarrier[Direction](), holds: newBarrier[heldRequest](), names: newBarrier[string](),
-		impairment: map[Direction][]*Impairment{}, links: map[*Link]bool{},
+		impairment: map[Direction][]*Impairment{}, links: map[*Link]bool{}, off: map[string]int{},
 		callers: map[string]string{}, aliases: map[string]string{}, nodes: map[string]bool{},
 	}
 	n.changed = sync.NewCond(&n.mu)

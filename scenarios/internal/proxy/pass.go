@@ -73,9 +73,11 @@ func (k *Link) flow(d Direction, from io.Reader, to net.Conn, requests *frame.Sp
 		}
 	}()
 	// An end is passed on as it came: cleanly, or with a reset.
-	if k.forward(d, chunks, to, requests) && errors.Is(ended, io.EOF) {
+	switch complete := k.forward(d, chunks, to, requests); {
+	case k.Silent(d):
+	case complete && errors.Is(ended, io.EOF):
 		_ = to.Close()
-	} else {
+	default:
 		Reset(to)
 	}
 	// The other direction, and a reader that waits for room, end with this one.

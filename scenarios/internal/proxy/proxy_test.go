@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -286,4 +287,50 @@ func TestUntilRetransmission(t *testing.T) {
 			t.Errorf("after %v the next retransmission is in %v, want %v", lost, got, want)
 		}
 	}
+}
+
+// A node that loses power says nothing, on old connections or on new ones, although its process is killed. Once the power
+// is back, what was sent to it is reset. The driver's own clients are reset at once.
+func TestPowerLossIsSilent(t *testing.T) {
+	t.Parallel()
+	const quiet = 100 * time.Millisecond
+	n := newProxied(t)
+	n.Exempt("admin")
+	sending, idle, admin := n.dial("producer-1"), n.dial("producer-2"), n.dial("admin")
+	powerOn := n.PowerOff([]string{"broker-1"})
+	n.mu.Lock()
+	for k := range n.links {
+		Reset(k.Back) // as the kill does
+	}
+	n.mu.Unlock()
+	if err := n.read(admin, 1, readLimit); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("the driver's client got %v", err)
+	}
+	n.write(sending, request(3, "ping"))
+	late, err := net.Dial("tcp", n.address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = late.Close() }() // it is being thrown away
+	n.write(late, string(hello("producer-3")))
+	for name, c := range map[string]net.Conn{"sending": sending, "idle": idle, "late": late} {
+		if err := n.read(c, 1, quiet); !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("without power, the %s client got %v", name, err)
+		}
+	}
+	powerOn()
+	if err := n.read(sending, 1, readLimit); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("with power, the sending client got %v", err)
+	}
+	if err := n.read(late, 1, readLimit); errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Error("with power, the late client still waits")
+	}
+	if err := n.read(idle, 1, quiet); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("with power, the idle client got %v before it sent anything", err)
+	}
+	n.write(idle, request(3, "ping"))
+	if err := n.read(idle, 1, readLimit); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("the idle client's request got %v", err)
+	}
+	n.dial("producer-1")
 }

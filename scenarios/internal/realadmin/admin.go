@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -50,13 +51,13 @@ func (a *Admin) partition(topic string, index int32) lin.Partition {
 	return lin.Partition{Topic: int32(a.scenario.TopicIndex(topic)), Index: index}
 }
 
-// AwaitInSync waits until every replica of every topic is in sync.
-func (a *Admin) AwaitInSync(ctx context.Context, limit time.Duration) error {
+// AwaitInSync waits until every replica of every topic is in sync, but for those on brokers that stay down.
+func (a *Admin) AwaitInSync(ctx context.Context, limit time.Duration, down ...int32) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
 		m, err := a.Metadata(ctx)
-		if err == nil && inSync(m) {
+		if err == nil && inSync(m, down) {
 			return nil
 		}
 		if !wait.Sleep(ctx, 200*time.Millisecond) {
@@ -65,10 +66,11 @@ func (a *Admin) AwaitInSync(ctx context.Context, limit time.Duration) error {
 	}
 }
 
-func inSync(m *kmsg.MetadataResponse) bool {
+func inSync(m *kmsg.MetadataResponse, down []int32) bool {
 	for _, t := range m.Topics {
 		for _, p := range t.Partitions {
-			if p.ErrorCode != 0 || len(p.ISR) != len(p.Replicas) {
+			missing := func(id int32) bool { return !slices.Contains(p.ISR, id) && !slices.Contains(down, id) }
+			if p.ErrorCode != 0 || slices.ContainsFunc(p.Replicas, missing) {
 				return false
 			}
 		}

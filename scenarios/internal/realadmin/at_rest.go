@@ -1,6 +1,7 @@
 package realadmin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/load"
@@ -15,31 +17,51 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// AwaitReaders waits until every group has finished with what was acknowledged, and every transaction has ended.
-func (a *Admin) AwaitReaders(ctx context.Context, j *journal.Journal, limit time.Duration) error {
-	for deadline := time.Now().Add(limit); ; {
-		if err := a.checkAtRest(ctx, j); err == nil || time.Now().After(deadline) || !wait.Sleep(ctx, 100*time.Millisecond) {
-			return err
-		}
-	}
-}
+// Behind is the error for groups that have work left.
+type Behind string
 
-// checkAtRest goes in the order in which records travel: what is copied in transactions is read by others in turn.
-func (a *Admin) checkAtRest(ctx context.Context, j *journal.Journal) error {
-	if err := a.checkCopied(ctx, j); err != nil {
-		return err
-	}
+func (b Behind) Error() string { return string(b) }
+
+// CheckAtRest checks that every group has finished with what was acknowledged, and every transaction has ended. It goes
+// in the order in which records travel: what is copied in transactions is read by others in turn.
+func (a *Admin) CheckAtRest(ctx context.Context, j *journal.Journal) error {
+	copied := a.checkCopied(ctx, j)
 	ends, err := a.ListOffsets(ctx, HighWatermark)
 	if err != nil {
 		return err
 	}
-	if err := a.checkStable(ctx, ends); err != nil {
-		return err
+	j.LogsEnd(ends)
+	if copied != nil {
+		return copied
 	}
-	if err := a.checkDelivered(j, ends); err != nil {
-		return err
+	return cmp.Or(a.checkStable(ctx, ends), a.checkDelivered(j, ends), a.checkAcknowledged(ctx, j))
+}
+
+// AwaitTransactions waits until no transaction is open, and writes what the groups that copy have committed to the journal.
+func (a *Admin) AwaitTransactions(ctx context.Context, j *journal.Journal, limit time.Duration) error {
+	if load.TransactionTimeout(a.scenario) == 0 {
+		return nil
 	}
-	return a.checkAcknowledged(ctx)
+	for deadline := time.Now().Add(limit); ; {
+		ends, err := a.ListOffsets(ctx, HighWatermark)
+		if err == nil {
+			err = a.checkStable(ctx, ends)
+		}
+		if err == nil {
+			err = a.checkCopied(ctx, j)
+		}
+		if err == nil || errors.As(err, new(Behind)) {
+			return nil
+		}
+		if time.Now().After(deadline) || !wait.Sleep(ctx, lookEvery) {
+			return fmt.Errorf("%w within %v", err, limit)
+		}
+	}
+}
+
+// mustFinish reports whether consumers still run at the end.
+func mustFinish(j *journal.Journal, c *scenarios.Consumer) bool {
+	return c.StopAt == 0 && j.HasMembers(c.Group)
 }
 
 // checkCopied checks that groups that copy have committed what was acknowledged, and writes their offsets to the journal.
@@ -62,17 +84,19 @@ func (a *Admin) checkCopied(ctx context.Context, j *journal.Journal) error {
 			o, _ := offsets.Lookup(a.scenario.Topics[p.Topic].Name, p.Index)
 			at := max(0, o.At) // without a commit it stands at the start
 			committed[journal.GroupPartition{Group: group.Group, Partition: p}] = at
-			if group.StopAt == 0 {
+			if mustFinish(j, group) {
 				left += j.Behind(p, history.Offsets{From: at, To: ends[p]})
 			}
 		}
 	}
 	j.CopiersCommitted(committed)
 	if left > 0 {
-		return fmt.Errorf("groups have not copied %d records", left)
+		return Behind(fmt.Sprintf("groups have not copied %d records", left))
 	}
 	return nil
 }
+
+var errOpenTransaction = errors.New("not every transaction has ended")
 
 // checkStable checks that no transaction is open any more.
 func (a *Admin) checkStable(ctx context.Context, ends map[lin.Partition]int64) error {
@@ -81,7 +105,7 @@ func (a *Admin) checkStable(ctx context.Context, ends map[lin.Partition]int64) e
 	}
 	stable, err := a.ListOffsets(ctx, LastStableOffset)
 	if err == nil && !maps.Equal(ends, stable) {
-		err = errors.New("not every transaction has ended")
+		err = errOpenTransaction
 	}
 	return err
 }
@@ -92,7 +116,7 @@ func (a *Admin) checkDelivered(j *journal.Journal, ends map[lin.Partition]int64)
 	left := int64(0)
 	for g := range a.scenario.Workload.Consumers {
 		group := &a.scenario.Workload.Consumers[g]
-		if group.StopAt > 0 || group.CopyTo != "" || group.Share {
+		if !mustFinish(j, group) || group.CopyTo != "" || group.Share {
 			continue
 		}
 		for _, p := range a.partitionsOf(group) {
@@ -100,17 +124,17 @@ func (a *Admin) checkDelivered(j *journal.Journal, ends map[lin.Partition]int64)
 		}
 	}
 	if left > 0 {
-		return fmt.Errorf("groups have not received %d records", left)
+		return Behind(fmt.Sprintf("groups have not received %d records", left))
 	}
 	return nil
 }
 
 // checkAcknowledged checks that share groups have nothing left to do, as their brokers say.
-func (a *Admin) checkAcknowledged(ctx context.Context) error {
+func (a *Admin) checkAcknowledged(ctx context.Context, j *journal.Journal) error {
 	left := int64(0)
 	for g := range a.scenario.Workload.Consumers {
 		group := &a.scenario.Workload.Consumers[g]
-		if !group.Share || group.StopAt > 0 {
+		if !group.Share || !mustFinish(j, group) {
 			continue
 		}
 		described, err := kadm.NewClient(a.Client).DescribeShareGroupOffsets(ctx, group.Group)
@@ -127,7 +151,7 @@ func (a *Admin) checkAcknowledged(ctx context.Context) error {
 		}
 	}
 	if left > 0 {
-		return fmt.Errorf("share groups have not acknowledged %d records", left)
+		return Behind(fmt.Sprintf("share groups have not acknowledged %d records", left))
 	}
 	return nil
 }

@@ -1,13 +1,16 @@
 package realadmin
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"sync"
 	"time"
 
+	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -22,11 +25,16 @@ const (
 // of the brokers' views: a broker that is cut off from the controllers still reports a
 // whole ISR, while none can report a short one for long after it has rejoined.
 type ReplicaWatch struct {
-	mu      sync.Mutex
-	views   map[int32]replicaView
-	leaders map[string]map[int32]int32
+	mu     sync.Mutex
+	views  map[int32]replicaView
+	newest map[partitionName]kmsg.MetadataResponseTopicPartition // the latest response of the highest leader epoch
 	// factors are the replicas that each partition had when it was last in sync. Those that a reassignment adds do not count.
 	factors map[partitionID]int
+}
+
+type partitionName struct {
+	topic string
+	index int32
 }
 
 type partitionID struct {
@@ -41,18 +49,19 @@ type replicaView struct {
 
 // NewReplicaWatch returns a watch that knows nothing yet.
 func NewReplicaWatch() *ReplicaWatch {
-	return &ReplicaWatch{views: map[int32]replicaView{}, leaders: map[string]map[int32]int32{}, factors: map[partitionID]int{}}
+	return &ReplicaWatch{views: map[int32]replicaView{}, newest: map[partitionName]kmsg.MetadataResponseTopicPartition{}, factors: map[partitionID]int{}}
 }
 
 // Run asks the brokers until the context ends.
-func (w *ReplicaWatch) Run(ctx context.Context, admin *kgo.Client, j *journal.Journal, brokers []int32) {
+func (w *ReplicaWatch) Run(ctx context.Context, a *Admin, j *journal.Journal, c *process.Cluster) {
 	var all sync.WaitGroup
 	defer all.Wait()
-	for _, id := range brokers {
+	all.Go(func() { w.reportPartitions(ctx, a, j, c.Runs) })
+	for _, id := range c.BrokerIDs() {
 		all.Go(func() {
 			for wait.Sleep(ctx, replicasEvery) {
 				limited, cancel := context.WithTimeout(ctx, replicasFresh)
-				resp, err := admin.Broker(int(id)).Request(limited, kmsg.NewPtrMetadataRequest())
+				resp, err := a.Client.Broker(int(id)).Request(limited, kmsg.NewPtrMetadataRequest())
 				cancel()
 				if err == nil { // otherwise the broker is down or paused
 					w.observe(id, resp.(*kmsg.MetadataResponse), j.Now(), j.UnderReplicated)
@@ -67,9 +76,10 @@ func (w *ReplicaWatch) observe(broker int32, m *kmsg.MetadataResponse, now time.
 	defer w.mu.Unlock()
 	view := replicaView{at: now}
 	for _, t := range m.Topics {
-		leaders := map[int32]int32{}
 		for _, p := range t.Partitions {
-			leaders[p.Partition] = p.Leader
+			if name := (partitionName{*cmp.Or(t.Topic, new(string)), p.Partition}); p.LeaderEpoch >= w.newest[name].LeaderEpoch {
+				w.newest[name] = p
+			}
 			id := partitionID{t.TopicID, p.Partition}
 			if w.factors[id] == 0 || len(p.ISR) == len(p.Replicas) {
 				w.factors[id] = len(p.Replicas)
@@ -77,9 +87,6 @@ func (w *ReplicaWatch) observe(broker int32, m *kmsg.MetadataResponse, now time.
 			if len(p.ISR) < min(w.factors[id], len(p.Replicas)) {
 				view.underReplicated++
 			}
-		}
-		if t.Topic != nil {
-			w.leaders[*t.Topic] = leaders
 		}
 	}
 	w.views[broker] = view
@@ -92,12 +99,30 @@ func (w *ReplicaWatch) observe(broker int32, m *kmsg.MetadataResponse, now time.
 	report(worst)
 }
 
-// Leader returns the leader of a partition in the latest response, or -1.
+// Leader returns the newest leader of a partition that any broker knows, or -1.
 func (w *ReplicaWatch) Leader(topic string, partition int32) int32 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if id, ok := w.leaders[topic][partition]; ok {
-		return id
+	if p, known := w.newest[partitionName{topic, partition}]; known {
+		return p.Leader
 	}
 	return -1
+}
+
+// reportPartitions writes the changes of the scenario's partitions to the journal until the context ends. runs reports
+// whether a broker's process does: its peers name it as a leader until its session is over.
+func (w *ReplicaWatch) reportPartitions(ctx context.Context, a *Admin, j *journal.Journal, runs func(broker int32) bool) {
+	reported := map[lin.Partition]journal.PartitionState{}
+	for wait.Sleep(ctx, replicasEvery) {
+		w.mu.Lock()
+		newest := maps.Clone(w.newest)
+		w.mu.Unlock()
+		for name, p := range newest {
+			at, state := a.partition(name.topic, name.index), journal.PartitionState{Led: runs(p.Leader), InSync: len(p.ISR)}
+			if was, known := reported[at]; at.Topic >= 0 && (!known || was != state) {
+				reported[at] = state
+				j.PartitionChanged(at, state)
+			}
+		}
+	}
 }

@@ -20,7 +20,8 @@ func (f *Injector) killClients(e *scenarios.Event) action {
 			return nil, noEffect(target + " was not running")
 		}
 		if e.For == 0 && e.RestartAfter == 0 {
-			return nil, nil // it lasts
+			f.Workload.StayDown(names)
+			return nil, nil
 		}
 		return func() error { start(); return nil }, nil
 	})

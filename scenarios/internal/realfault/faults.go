@@ -95,11 +95,11 @@ func (f *Injector) plan(e *scenarios.Event, index int) (action, error) {
 			return nil, errors.New("the built-in clients run inside simrun and cannot be paused; use stalls")
 		}
 	}
-	if e.LosesPower() {
-		f.note("A power loss runs as kill -9, so unsynced data survives in the page cache.")
-	}
 	if e.ChangeIP && e.Operator != "" {
 		return nil, errors.New("a real node restarts on the same loopback address; leave out change_ip")
+	}
+	if e.LosesPower() {
+		return f.onNodes(e, f.cutPower), nil
 	}
 	if e.TakesDown() {
 		return f.onNodes(e, f.kill), nil
@@ -114,8 +114,11 @@ func (f *Injector) plan(e *scenarios.Event, index int) (action, error) {
 	case "link":
 		return f.slowLink(e)
 	case "disk":
-		if !e.Full || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 {
-			return nil, errors.New("a real run supports only a full disk, because brokerd writes to this machine's file system")
+		if e.Full == e.Lose || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 || e.Damages() {
+			return nil, errors.New("a real run supports only a full disk or a lost one, because the nodes write to this machine's file system")
+		}
+		if e.Lose {
+			return f.onNodes(e, loseDisks), nil
 		}
 		f.note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")
 		return f.onNodes(e, f.fill), nil
@@ -140,7 +143,7 @@ func (f *Injector) plan(e *scenarios.Event, index int) (action, error) {
 		}), nil
 	case "restart":
 		return f.onNodes(e, func(ctx context.Context, nodes []*process.Node) (func() error, error) {
-			return nil, f.restart(ctx, nodes, e.DownFor)
+			return nil, f.restartAndServe(ctx, nodes, e.DownFor)
 		}), nil
 	case "hold_rpc":
 		return f.holdRPC(e), nil
@@ -251,6 +254,24 @@ func (f *Injector) kill(ctx context.Context, nodes []*process.Node) (func() erro
 	}, nil
 }
 
+// cutPower kills nodes without a sign to their peers.
+func (f *Injector) cutPower(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	var parties []string
+	for _, n := range nodes {
+		parties = append(parties, n.Party())
+	}
+	powerOn := f.Network.PowerOff(parties)
+	start, err := f.kill(ctx, nodes)
+	if err != nil {
+		powerOn()
+		return nil, err
+	}
+	return func() error {
+		powerOn()
+		return start()
+	}, nil
+}
+
 func (f *Injector) pause(_ context.Context, nodes []*process.Node) (func() error, error) {
 	for _, n := range nodes {
 		n.Pause()
@@ -262,6 +283,22 @@ func (f *Injector) pause(_ context.Context, nodes []*process.Node) (func() error
 		return nil
 	}, nil
 }
+
+// loseDisks replaces the disks of nodes that an earlier event has taken down.
+func loseDisks(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		exit, cancel := context.WithTimeout(ctx, exitLimit)
+		_ = n.Wait(exit) // LoseDisk reports a node that runs
+		cancel()
+		if err := n.LoseDisk(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// exitLimit is how long a process may take to end after an event of the same instant has killed it.
+const exitLimit = 5 * time.Second
 
 // fill lets every write of the nodes fail for want of space. A node that halts
 // for it finds the same when it starts again.

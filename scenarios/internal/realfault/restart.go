@@ -20,10 +20,7 @@ func (f *Injector) rollingRestart(ctx context.Context, e *scenarios.Event, nodes
 		if i > 0 && !wait.Sleep(ctx, e.Gap) {
 			return ctx.Err()
 		}
-		err := f.restart(ctx, []*process.Node{n}, e.DownFor)
-		if err == nil && !n.Controller {
-			err = f.awaitReady(ctx, n)
-		}
+		err := f.restartAndServe(ctx, []*process.Node{n}, e.DownFor)
 		if err == nil && e.WaitFor != scenarios.WaitForReady {
 			err = f.Admin.AwaitInSync(ctx, syncLimit)
 		}
@@ -32,6 +29,17 @@ func (f *Injector) rollingRestart(ctx context.Context, e *scenarios.Event, nodes
 		}
 	}
 	return nil
+}
+
+// restartAndServe restarts nodes, and returns when the brokers among them serve again.
+func (f *Injector) restartAndServe(ctx context.Context, nodes []*process.Node, downFor time.Duration) error {
+	err := f.restart(ctx, nodes, downFor)
+	for _, n := range nodes {
+		if err == nil && !n.Controller {
+			err = f.awaitReady(ctx, n)
+		}
+	}
+	return err
 }
 
 // restart shuts nodes down, all together, and starts each once it has been down for a while.

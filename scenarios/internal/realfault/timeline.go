@@ -108,6 +108,9 @@ func (f *Injector) begin(ctx context.Context, e *scenarios.Event, index int) (*a
 		h.over()
 		return nil, err
 	}
+	if h.fault && h.heal == nil && e.Lasts() && e.End() == e.At {
+		h.over = func() {} // it lasts for the rest of the run
+	}
 	f.Say(fmt.Sprintf("%v %s %s", h.from.Round(time.Millisecond), h.verb, h.target))
 	return h, nil
 }

@@ -126,7 +126,7 @@ func (c *Cluster) Start(o Options) error {
 // Attach connects the cluster to a world with its hosts.
 func (c *Cluster) Attach(w *sim.World) {
 	c.World = w
-	config := history.Config{Scenario: c.Scenario, Clock: worldClock{w}, Store: archiveStore{w.Archive()}, SeesCommits: true}
+	config := history.Config{Scenario: c.Scenario, Clock: worldClock{w}, Store: archiveStore{w.Archive()}}
 	if c.eagerStorage {
 		config.ResidentPages = 1
 	}

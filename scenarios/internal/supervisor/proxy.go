@@ -208,6 +208,9 @@ func (k *programLink) passResponses() {
 			k.survives(after)
 		}
 	}
+	if k.Silent(d) {
+		return // the connection lasts until the program gives it up, or its next request is reset
+	}
 	if k.closed(); errors.Is(ended, io.EOF) {
 		_ = k.Client.Close() // passed on as it came
 	} else {
@@ -225,6 +228,8 @@ func (k *programLink) survives(m program.Moment) bool {
 	if k.process.running() && k.broker.Running() {
 		return true
 	}
-	k.Reset()
+	if !k.process.running() || !k.Silent(k.Responses()) {
+		k.Reset()
+	}
 	return false
 }

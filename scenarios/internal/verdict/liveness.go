@@ -18,6 +18,10 @@ func (d *decision) checkLiveness() {
 		if res.RTOSeconds = -1; s.Role == reports.StuckGroup {
 			res.LagRecoverySeconds = -1
 		}
+		if d.mayBeStarved(&s) {
+			d.doubt(reports.MachineStarved, s.Text+", but the processes waited for a processor for most of that time")
+			continue
+		}
 		if s.Expected {
 			continue
 		}

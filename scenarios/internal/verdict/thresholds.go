@@ -29,8 +29,9 @@ func (d *decision) checkThresholds() {
 	check(expect.DuringFault, history.During)
 	check(expect.Thresholds, history.Outside)
 	for i := range d.Sampler.Recoveries {
-		if r := &d.Sampler.Recoveries[i]; d.Measures < metric.Inside {
-			skipped[metric.Inside] = append(skipped[metric.Inside], recoveryName(r))
+		r := &d.Sampler.Recoveries[i]
+		if source := metric.SourceOfRecovery(r.Want.Name); source > d.Measures {
+			skipped[source] = append(skipped[source], recoveryName(r))
 		} else {
 			d.result.Thresholds = append(d.result.Thresholds, d.recovery(r))
 		}
@@ -72,6 +73,7 @@ func (d *decision) threshold(a *scenarios.Assertion, period history.Period) repo
 	default:
 		t.Measured = "never"
 	}
+	d.allowForDelays(&t, a, v)
 	return t
 }
 
@@ -93,6 +95,7 @@ func (d *decision) recovery(r *metric.Recovery) reports.Threshold {
 	case d.Partial && (r.Lapsed != clock.Never || d.History.Now() <= heal.Add(r.Want.Within)):
 		t.Measured, t.Undecided = "not yet", true
 	}
+	d.allowForDelayedRecovery(&t, r.Took(heal), r.Want.Within)
 	return t
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/starvation"
 )
 
 // Run is a run that is over.
@@ -40,6 +41,8 @@ type Run struct {
 	Damage string
 	// LossWindow is Missing.Window in a real run.
 	LossWindow time.Duration
+	// Starvation is how long the processes of a real run waited for a processor; nil in a simulation.
+	Starvation *starvation.Report
 
 	// Liveness is the report of the driver's liveness.Checker, from before the history is closed. A partial run has none.
 	Liveness liveness.Report
@@ -95,6 +98,7 @@ type decision struct {
 	doubts      []reports.Reason
 	files       map[string][]byte
 	unaccounted []string // partitions whose records do not add up
+	starved     bool     // the machine has changed the run as a whole
 }
 
 // Decide completes a result, which has what only the driver knows: faults, nodes and zone traffic. It returns further
@@ -116,6 +120,7 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 		result.AddReason(reports.Reason{Kind: reports.NotStarted, Text: run.NotStarted})
 		return d.files
 	}
+	d.checkStarvation()
 	if !run.Partial {
 		d.checkLiveness()
 	}

@@ -61,7 +61,7 @@ func New(tb testing.TB, changes ...string) *Script {
 		tb.Fatal(err)
 	}
 	s := &Script{time: scriptClock{now: history.Origin}}
-	s.History = history.New(history.Config{Scenario: scenario, Clock: &s.time, SeesCommits: true})
+	s.History = history.New(history.Config{Scenario: scenario, Clock: &s.time})
 	return s
 }
 
