@@ -156,7 +156,7 @@ conformance-jvm: ## Apache Kafka's own tools and clients against real brokers, i
 	cd conformance && $(GO) vet -tags jvm . && $(GO) test -tags jvm -count=1 -timeout 90m -v -run 'KafkaTools|Verifiable|MirrorMaker|ConsumerProtocol|ShareGroup|StreamsApplication|Migration|Transactional|DumpLogSegments|LogDirectory|Oracle|OnKafka' .
 	$(MAKE) bench B=kafka REPEATS=1 DURATION=3s WARMUP=3s JVM_WARMUP=20s MEMORY_GIB=2
 
-.PHONY: against-kafka calibrate
+.PHONY: real-cases against-kafka calibrate
 EXAMPLE_RUNS ?= 20
 .PHONY: examples
 examples: ## run each example EXAMPLE_RUNS times with its bug and without; needs Python 3, a JDK 17 and Maven
@@ -165,8 +165,11 @@ examples: ## run each example EXAMPLE_RUNS times with its bug and without; needs
 	cd examples && $(GO) test -count=1 -timeout 2h -parallel 4 -v . -runs $(EXAMPLE_RUNS) \
 		-python $(CURDIR)/bin/examples-python/bin/python -classpath "$$(cat $(CURDIR)/bin/examples.classpath)"
 
+real-cases: ## real runs on brokerd with Kafka's default timeouts, each compared with its simulation
+	$(GO) test -tags long -count=1 -timeout 30m -run 'CasesOnBrokerd' ./scenarios/real
+
 against-kafka: ## the tests of simrun --real --against kafka; needs a JDK 17 and Maven
-	$(GO) test -tags jvm -count=1 -timeout 30m -run 'OnKafka' ./scenarios/real
+	$(GO) test -tags jvm -count=1 -timeout 1h -run 'OnKafka' ./scenarios/real
 
 calibrate: RUNS ?= 3
 calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: none), then the table of docs/fidelity.md; needs a quiet machine

@@ -89,3 +89,14 @@ func TestLossOnKafkaIsFound(t *testing.T) {
 		t.Errorf("%s with %d records lost: %v", res.Verdict, res.Records.Lost, res.Reasons)
 	}
 }
+
+// One at a time: a machine that is short of processors makes them inconclusive.
+func TestCasesOnKafka(t *testing.T) {
+	kafka, err := FindKafka(t.Context(), os.Getenv("KAFKA_HOME"), func(text string) { t.Log(text) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range cases {
+		t.Run(name, func(t *testing.T) { runCase(t, name, Options{Kafka: kafka}) })
+	}
+}
