@@ -94,6 +94,11 @@ func (d *drawer) transaction(p *scenarios.Producer) {
 	}
 	p.Transaction = scenarios.Transaction{Every: d.millis("transaction", 1, 2000), Abort: pick[scenarios.PPM](d, "abort", 0, 300_000)}
 	set(&p.Config, "transaction.timeout.ms", pick(d, "transaction.timeout.ms", "10000", "3000"))
+	// With a round trip between zones for every few records, a backlog grows until no transaction can end in time.
+	if closedLoop := p.VUs > 0; !closedLoop && len(d.s.Cluster.Zones) > 1 {
+		p.BatchRecords = 0
+		p.Config = slices.DeleteFunc(p.Config, func(kv scenarios.KV) bool { return kv.Name == "batch.size" })
+	}
 }
 
 // compacted tells what the loader will find.
