@@ -155,7 +155,7 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 	}
 	changed, err := m.follower.Feed(&m.response)
 	if errors.Is(err, meta.ErrLost) {
-		c.Halt("%v: was a controller's disk restored from an older backup?", err)
+		c.Halt("%w: was a controller's disk restored from an older backup?", err)
 		return false
 	}
 	if err != nil {

@@ -433,7 +433,7 @@ func (n *Node) reply(c *step.Context, r *caller.Reply) {
 // which may have led with records that this one no longer has.
 func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 	if n.image.Offset >= 0 && image.LogID != n.image.LogID {
-		c.Halt("%v: the controllers have started a new metadata log", meta.ErrLost)
+		c.Halt("%w: the controllers have started a new metadata log", meta.ErrLost)
 		return
 	}
 	if !n.started || n.epoch < 0 || image.Offset < n.epoch || image.Offset <= n.image.Offset {

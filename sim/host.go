@@ -214,6 +214,7 @@ type host struct {
 	boots     int
 	halts     int
 	halted    string // why, the last time
+	haltErr   error
 	disk      *disk.Disk
 	clock     *clock.NodeClock
 

@@ -148,6 +148,9 @@ func (w *World) StartedAt(h netsim.HostID) clock.Instant { return w.hosts[h].lau
 // Boots returns how often a host's process has been started.
 func (w *World) Boots(h netsim.HostID) int { return w.hosts[h].boots }
 
+// HaltError returns the error with which a host's process last gave up by itself, or nil.
+func (w *World) HaltError(h netsim.HostID) error { return w.hosts[h].haltErr }
+
 // Halts returns how often a host's process has given up by itself, and why the last time.
 func (w *World) Halts(h netsim.HostID) (count int, why string) {
 	return w.hosts[h].halts, w.hosts[h].halted
@@ -361,7 +364,8 @@ func (w *World) perform(now clock.Instant, h *host, e *edge.Effects) {
 	}
 	switch {
 	case e.Halt != "":
-		h.halts, h.halted = h.halts+1, e.Halt
+		h.halts++
+		h.halted, h.haltErr = e.Halt, e.HaltErr
 		w.exit(now, h, "halted: "+e.Halt, after)
 	case e.Stopped:
 		w.exit(now, h, "stopped", after)

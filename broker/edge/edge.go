@@ -118,6 +118,8 @@ type Effects struct {
 	// Halt, when not empty, ends the process after the effects above: the
 	// reason is logged. Kafka halts a broker whose only log directory fails.
 	Halt string
+	// HaltErr may be the error whose text is Halt, for a host that tells reasons apart.
+	HaltErr error
 	// Stopped says that a controlled shutdown is complete.
 	Stopped bool
 	Logs    []LogLine
@@ -196,6 +198,7 @@ func (e *Effects) Reset() {
 	e.Silenced = e.Silenced[:0]
 	e.Close = e.Close[:0]
 	e.Logs = e.Logs[:0]
+	e.HaltErr = nil
 	e.Wake, e.Halt, e.Stopped, e.Brief, e.Timed = clock.Never, "", false, nil, false
 }
 

@@ -54,9 +54,10 @@ func (c *Context) Logf(severity edge.Severity, format string, args ...any) {
 }
 
 // Halt ends the process after this Step, as a broker does whose only log
-// directory has failed. The first reason stands.
+// directory has failed. The first reason stands. The format may wrap an error with %w.
 func (c *Context) Halt(format string, args ...any) {
 	if c.Out.Halt == "" {
-		c.Out.Halt = fmt.Sprintf(format, args...)
+		c.Out.HaltErr = fmt.Errorf(format, args...)
+		c.Out.Halt = c.Out.HaltErr.Error()
 	}
 }

@@ -4,11 +4,11 @@
 package simcluster
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -288,11 +288,9 @@ func (c *Cluster) Describe(res *reports.Result) {
 	}
 }
 
-// MetadataLost reports whether a node has halted because the quorum lost committed metadata. A process leaves
-// nothing but its last message, so this compares with the broker's own error value.
+// MetadataLost reports whether a node has halted because the quorum lost committed metadata.
 func (c *Cluster) MetadataLost() bool {
 	return slices.ContainsFunc(slices.Concat(c.Controllers, c.Brokers), func(h netsim.HostID) bool {
-		_, why := c.World.Halts(h)
-		return strings.Contains(why, meta.ErrLost.Error())
+		return errors.Is(c.World.HaltError(h), meta.ErrLost)
 	})
 }
