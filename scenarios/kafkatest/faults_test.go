@@ -3,14 +3,13 @@ package kafkatest_test
 import (
 	"flag"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/kafkatest"
 	"pgregory.net/rapid"
 )
@@ -58,7 +57,6 @@ func TestFaultMethods(t *testing.T) {
 
 // Every verb of a scenario's timeline either runs and heals under load, or is refused with an alternative.
 func TestEveryVerb(t *testing.T) {
-	refused := []string{"add_brokers", "poison_pill", "reset_offsets", "restore_backup"}
 	options := map[string]string{
 		"zone_outage": "fault: %s, target: {zone: b}, mode: network", "kill": "fault: %s, target: {coordinator_of: billing}, for: 2s",
 		"pause": "fault: %s, target: active_controller", "power_loss": "fault: %s, target: minority",
@@ -74,14 +72,16 @@ func TestEveryVerb(t *testing.T) {
 		"delete_records": "operator: %s, partition: other/0", "upgrade": `operator: %s, software: "4.4"`, "downgrade": `operator: %s, features: {share.version: 0}`,
 		"admin_storm": "operator: %s, rate: 2/s, partitions: 1, names: 2, for: 3s",
 	}
-	for _, verb := range scenarios.Verbs() {
+	for _, v := range spec.VerbTable() {
+		verb := v.Name
 		bubble(t, verb, func(t *testing.T) {
-			if slices.Contains(refused, verb) {
+			if v.NotLive != "" {
 				record(func(t kafkatest.TB) { kafkatest.Start(t).Inject("{operator: " + verb + "}") }).failedWith(t, verb+" is not available here: ")
 				return
 			}
-			if options[verb] == "" {
-				t.Fatal("give this verb a row here, or refuse it in the table unavailable")
+			event := strings.Replace(v.Example, "at: 10s, ", "", 1)
+			if options[verb] != "" {
+				event = "{" + fmt.Sprintf(options[verb], verb) + "}"
 			}
 			config := []string{"offsets.topic.num.partitions=2"}
 			if verb == "upgrade" {
@@ -91,7 +91,7 @@ func TestEveryVerb(t *testing.T) {
 			stop := startLoad(t, connect(t, c), time.Second)
 			consumer := connect(t, c, member...)
 			early := len(consume(t, consumer, 1))
-			fault := c.Inject("{" + fmt.Sprintf(options[verb], verb) + "}")
+			fault := c.Inject(event)
 			time.Sleep(12 * time.Second)
 			fault.Heal()
 			c.WaitHealthy()

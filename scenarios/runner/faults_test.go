@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -96,10 +98,11 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		}
 	}
 	ops := func(g glimpse) bool { return g.World.Disk(g.host("broker-1")).Stats().Errors > 0 }
-	cases := map[string]struct {
+	type verbCase struct {
 		timeline      string
 		during, later func(glimpse) bool
-	}{
+	}
+	cases := map[string]verbCase{
 		"kill":          {"{ at: 10s, for: 8s, fault: kill, target: { node: broker-1 } }", is("broker-1", sim.Exited), up("broker-1")},
 		"restart after": {"{ at: 10s, fault: kill, target: { node: broker-1 }, restart_after: 8s }", is("broker-1", sim.Exited), up("broker-1")},
 		"for good":      {"{ at: 10s, fault: kill, target: { node: broker-1 } }", is("broker-1", sim.Exited), is("broker-1", sim.Exited)},
@@ -195,16 +198,17 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 			return g.state("broker-1") != sim.Running
 		}, up("broker-1", "controller-1")},
 	}
-	untested := scenarios.Verbs()
+	for _, v := range spec.VerbTable() { // one without a case must at least have an effect, and leave a calm cluster
+		if !slices.ContainsFunc(slices.Collect(maps.Values(cases)), func(c verbCase) bool { return strings.Contains(c.timeline, ": "+v.Name+",") }) {
+			cases[v.Name] = verbCase{v.Example, func(g glimpse) bool { return len(g.faults.Begun) > 0 }, calm}
+		}
+	}
 	for name, c := range cases {
 		text := small
 		if name == "offsets reset" { // which needs an empty group
 			text = strings.Replace(small, "group: readers", "group: readers\n      pauses: [{ at: 10s, for: 6s }]", 1)
 		}
 		s := loadText(t, text, safe, "["+c.timeline+"]", "{}")
-		for i := range s.Timeline {
-			untested = slices.DeleteFunc(untested, func(verb string) bool { return verb == s.Timeline[i].Verb() })
-		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := prepare(t, s, 3)
@@ -222,9 +226,6 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 				t.Errorf("%d done, missed: %+v", len(r.faults.Begun), r.faults.Missed)
 			}
 		})
-	}
-	if len(untested) > 0 {
-		t.Errorf("no case runs %v", untested)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -69,18 +70,12 @@ var refusalExcuses = map[string]excuse{
 	kerr.LeaderNotAvailable.Message:          leftUnavailable,
 }
 
-// unfinishedExcuses are those of operations that were not complete at the end, by verb. Liveness checks by itself that
-// every replica gets in sync again.
-var unfinishedExcuses = map[string]excuse{
-	"move_leader":     missedByChance, // its broker was out of sync just then
-	"rolling_restart": tookTooLong,
-	"upgrade":         tookTooLong,
-	"downgrade":       tookTooLong,
-	"reset_offsets":   tookTooLong, // the group's coordinator may be down for all of its pause
-	"add_partitions":  leftUnavailable,
-	"restart":         leftUnavailable,
-	"reassign":        leftUnavailable,
-	"decommission":    leftUnavailable,
+// unfinishedExcuses are those of operations that were not complete at the end, by what can block their verb. Liveness
+// checks by itself that every replica gets in sync again.
+var unfinishedExcuses = map[spec.Blocker]excuse{
+	spec.ByTiming:      missedByChance,
+	spec.ByOtherFaults: tookTooLong,
+	spec.ByLostNodes:   leftUnavailable,
 }
 
 func excuseOf(r reports.Reason) excuse {
@@ -88,7 +83,7 @@ func excuseOf(r reports.Reason) excuse {
 	case reports.OperationRefused:
 		return refusalExcuses[r.Error]
 	case reports.OperationUnfinished:
-		return unfinishedExcuses[r.Verb]
+		return unfinishedExcuses[spec.FindVerb(r.Verb).Blocked]
 	}
 	return kindExcuses[r.Kind]
 }

@@ -192,6 +192,11 @@ func writeVerbs(b *bytes.Buffer) {
 			}
 			fmt.Fprintf(b, "| `%s` | %s | %s | %s | %s |\n", v.Name, needNames[v.lasts], needNames[v.target], strings.Join(options, ", "), v.doc)
 		}
+		b.WriteString("\n```text\n")
+		for _, v := range verbsOf(operator) {
+			b.WriteString("- " + v.Example + "\n")
+		}
+		b.WriteString("```\n")
 	}
 }
 

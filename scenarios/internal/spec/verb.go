@@ -60,6 +60,11 @@ type Verb struct {
 	Odds     Odds
 	// NotLive says what to do instead, for a verb that a running cluster without a workload cannot take.
 	NotLive string
+	// Blocked says what can keep an operator action from finishing although the cluster has no bug.
+	Blocked Blocker
+	// Example is an event for the reference and the tests. It begins at 10s, in a cluster with the zones a, b and c, whose
+	// topic orders has the producers writer and the group readers.
+	Example string
 
 	lasts   need // the key for
 	target  need // the key target
@@ -70,6 +75,16 @@ type Verb struct {
 
 	*variant
 }
+
+// Blocker is a reason for which an operator action may not finish. The zero value is none.
+type Blocker uint8
+
+// The blockers.
+const (
+	ByTiming      Blocker = iota + 1 // it has one chance
+	ByOtherFaults                    // which delay it beyond the end of the run
+	ByLostNodes                      // that never come back, or have lost their data
+)
 
 // need says whether a key must, may or must not be given.
 type need uint8

@@ -14,7 +14,9 @@ type AddPartitions struct {
 func init() {
 	defineVerb(&AddPartitions{}, Verb{
 		Name: "add_partitions", Operator: true,
-		Odds: Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		Odds:    Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		Blocked: ByLostNodes,
+		Example: "{ at: 10s, operator: add_partitions, topic: orders, partitions: 6 }",
 		doc: "A topic gets more partitions, as with kafka-topics --alter --partitions. Clients see them at their next metadata " +
 			"refresh (metadata.max.age.ms), and keys move to other partitions. A static member that returns as group leader " +
 			"misses partitions added while it was away (KIP-814). It lasts until each new partition has a leader.",

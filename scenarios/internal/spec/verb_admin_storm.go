@@ -16,7 +16,8 @@ type AdminStorm struct {
 func init() {
 	defineVerb(&AdminStorm{}, Verb{
 		Name: "admin_storm", Operator: true, lasts: required,
-		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 2, OnRequest: true, Once: true},
+		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 2, OnRequest: true, Once: true},
+		Example: "{ at: 10s, for: 8s, operator: admin_storm, rate: 2/s, partitions: 1 }",
 		doc: "Topics named admin-storm-N-M are created and deleted repeatedly, with up to three replicas and a " +
 			"file.delete.delay.ms of 1 s. After 'for' the remaining ones are deleted. It lasts until they are gone from the " +
 			"controllers and the disks.",

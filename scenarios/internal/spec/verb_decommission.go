@@ -13,6 +13,8 @@ type Decommission struct{}
 func init() {
 	defineVerb(&Decommission{}, Verb{
 		Name: "decommission", Operator: true, target: required, targets: AtNodes,
+		Blocked: ByLostNodes,
+		Example: "{ at: 10s, operator: decommission, target: { node: broker-4 } }",
 		doc: "A broker's replicas move to other brokers, in its own zone where possible. It is then shut down and " +
 			"unregistered, which ends the event.",
 	})

@@ -15,7 +15,8 @@ type DeleteRecords struct {
 func init() {
 	defineVerb(&DeleteRecords{}, Verb{
 		Name: "delete_records", Operator: true,
-		Odds: Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		Odds:    Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		Example: "{ at: 10s, operator: delete_records, partition: orders/0 }",
 		doc: "The oldest records of a partition are deleted, read or not, as with kafka-delete-records. It lasts until the " +
 			"leader reports that every live replica has deleted them.",
 	})

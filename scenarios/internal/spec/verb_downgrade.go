@@ -12,6 +12,8 @@ type Downgrade Upgrade
 func init() {
 	defineVerb(&Downgrade{}, Verb{
 		Name: "downgrade", Operator: true,
+		Blocked: ByOtherFaults,
+		Example: "{ at: 10s, operator: downgrade, features: { transaction.version: 1 } }",
 		doc: "The reverse of upgrade. It cancels an upgrade in progress. Kafka cannot go back to a release that does not " +
 			"support the cluster's feature levels, nor past a metadata.version that changed the metadata. Raise levels late " +
 			"to keep a way back.",

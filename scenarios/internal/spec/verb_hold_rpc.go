@@ -19,8 +19,9 @@ type HoldRPC struct {
 func init() {
 	defineVerb(&HoldRPC{}, Verb{
 		Name: "hold_rpc", lasts: required,
-		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 8, Aims: AtNodes | AtClients},
-		doc:  "Requests of one kind from one node to another are held back and delivered at the end.",
+		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 8, Aims: AtNodes | AtClients},
+		Example: "{ at: 10s, for: 8s, fault: hold_rpc, api: Fetch, from: brokers, to: { leader_of: orders/0 } }",
+		doc:     "Requests of one kind from one node to another are held back and delivered at the end.",
 	})
 }
 

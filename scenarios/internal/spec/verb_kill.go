@@ -13,7 +13,8 @@ type Kill struct {
 func init() {
 	defineVerb(&Kill{}, Verb{
 		Name: "kill", lasts: optional, target: required, targets: AtZones | AtNodes | AtClients,
-		Odds: Odds{Scopes: everyScope, Weight: 6, Aims: AtNodes | AtClients},
+		Odds:    Odds{Scopes: everyScope, Weight: 6, Aims: AtNodes | AtClients},
+		Example: "{ at: 10s, for: 8s, fault: kill, target: { leader_of: orders/0 } }",
 		doc: "Processes end at once; what they wrote survives in the page cache. A killed consumer does not leave its group. A " +
 			"killed producer loses its unsent records and never learns the outcome of those in flight. Without 'for' or " +
 			"'restart_after' they stay down.",

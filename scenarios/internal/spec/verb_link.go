@@ -22,8 +22,9 @@ type LinkFault struct {
 func init() {
 	defineVerb(&LinkFault{}, Verb{
 		Name: "link", lasts: required,
-		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 3, Aims: AtZones | AtNodes},
-		doc:  "Links get slower, lossy or narrower.",
+		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 3, Aims: AtZones | AtNodes},
+		Example: "{ at: 10s, for: 8s, fault: link, zones: [a, b], latency: 300ms }",
+		doc:     "Links get slower, lossy or narrower.",
 	})
 }
 

@@ -9,7 +9,9 @@ type MoveLeader struct {
 func init() {
 	defineVerb(&MoveLeader{}, Verb{
 		Name: "move_leader", Operator: true,
-		Odds: Odds{Scopes: everyScope, Weight: 1, OnRequest: true},
+		Odds:    Odds{Scopes: everyScope, Weight: 1, OnRequest: true},
+		Blocked: ByTiming, // its broker may be out of sync just then
+		Example: "{ at: 10s, operator: move_leader, partition: orders/0, to: { follower_of: orders/0 } }",
 		doc: "A partition's leadership is moved to one of its replicas, by a reassignment to another order and a preferred " +
 			"election.",
 	})

@@ -12,8 +12,9 @@ type Partition struct {
 func init() {
 	defineVerb(&Partition{}, Verb{
 		Name: "partition", lasts: required, target: optional, targets: AtZones | AtNodes | AtClients,
-		Odds: Odds{Scopes: everyScope, Weight: 8, Aims: AtZones | AtNodes | AtClients},
-		doc:  "Packets between two sets are dropped.",
+		Odds:    Odds{Scopes: everyScope, Weight: 8, Aims: AtZones | AtNodes | AtClients},
+		Example: "{ at: 10s, for: 8s, fault: partition, between: [[a], [b, c]] }",
+		doc:     "Packets between two sets are dropped.",
 	})
 }
 

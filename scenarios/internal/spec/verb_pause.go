@@ -6,8 +6,9 @@ type Pause struct{}
 func init() {
 	defineVerb(&Pause{}, Verb{
 		Name: "pause", lasts: required, target: required, targets: AtZones | AtNodes | AtClients,
-		Odds: Odds{Scopes: everyScope, Weight: 6, Aims: AtZones | AtNodes | AtClients},
-		doc:  "Processes are paused, as by SIGSTOP or a long garbage collection, and then resume.",
+		Odds:    Odds{Scopes: everyScope, Weight: 6, Aims: AtZones | AtNodes | AtClients},
+		Example: "{ at: 10s, for: 8s, fault: pause, target: active_controller }",
+		doc:     "Processes are paused, as by SIGSTOP or a long garbage collection, and then resume.",
 	})
 }
 

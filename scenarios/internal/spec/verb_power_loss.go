@@ -10,8 +10,9 @@ type PowerLoss struct {
 func init() {
 	defineVerb(&PowerLoss{}, Verb{
 		Name: "power_loss", lasts: optional, target: required, targets: AtZones | AtNodes,
-		Odds: Odds{Scopes: everyScope, Weight: 5, Aims: AtNodes},
-		doc:  "Machines lose power; unsynced data is gone. Without 'for' or 'restart_after' they stay down.",
+		Odds:    Odds{Scopes: everyScope, Weight: 5, Aims: AtNodes},
+		Example: "{ at: 10s, for: 8s, fault: power_loss, target: { node: broker-1 } }",
+		doc:     "Machines lose power; unsynced data is gone. Without 'for' or 'restart_after' they stay down.",
 	})
 }
 

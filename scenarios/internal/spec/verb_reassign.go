@@ -16,7 +16,9 @@ type Reassign struct {
 func init() {
 	defineVerb(&Reassign{}, Verb{
 		Name: "reassign", Operator: true,
-		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 3, OnRequest: true},
+		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 3, OnRequest: true},
+		Blocked: ByLostNodes,
+		Example: "{ at: 10s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-3] } }",
 		doc: "A partition moves to the replicas in 'to'. Without 'to', a reassignment in progress is cancelled. It lasts until " +
 			"the added replicas are in sync or, if it removes more than it adds, all target replicas.",
 	})

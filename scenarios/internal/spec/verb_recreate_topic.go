@@ -18,6 +18,7 @@ type RecreateTopic struct {
 func init() {
 	defineVerb(&RecreateTopic{}, Verb{
 		Name: "recreate_topic", Operator: true, checkAll: (*loader).checkRecreations,
+		Example: "{ at: 10s, operator: recreate_topic, topic: orders, gap: 2s }",
 		doc: "A topic is deleted and, after 'gap', created again with its initial properties. The new topic has another id " +
 			"(KIP-516) and must hold none of the old records. Running consumers behave as Java's 4.4 do against Apache Kafka " +
 			"4.4. They may commit their old position for the new topic and skip the records before it, which the report " +

@@ -24,6 +24,8 @@ func init() {
 	defineVerb(&ResetOffsets{}, Verb{
 		Name: "reset_offsets", Operator: true,
 		NotLive: "commit the offsets with an admin client",
+		Blocked: ByOtherFaults, // the group's coordinator may be down for all of its pause
+		Example: "{ at: 10s, operator: reset_offsets, group: readers, to_earliest: true }",
 		doc: "A group's offsets are reset, as with kafka-consumer-groups --reset-offsets: in all its topics, in one topic or " +
 			"in one partition. Its consumers must be stopped at that time, by pauses, start_at or stop_at. After a rewind, " +
 			"every record must be delivered again; skipped records are not delivered. It lasts until the coordinator has the " +

@@ -14,7 +14,9 @@ type Restart struct {
 func init() {
 	defineVerb(&Restart{}, Verb{
 		Name: "restart", Operator: true, target: required, targets: AtZones | AtNodes,
-		Odds: Odds{Scopes: everyScope, Weight: 2, Aims: AtNodes},
+		Odds:    Odds{Scopes: everyScope, Weight: 2, Aims: AtNodes},
+		Blocked: ByLostNodes,
+		Example: "{ at: 10s, operator: restart, target: { node: broker-2 }, down_for: 3s }",
 		doc: "Nodes are shut down cleanly (SIGTERM), all together and whatever the state of the cluster, and started again at " +
 			"once or after down_for. It lasts until all of them serve again.",
 	})

@@ -19,7 +19,9 @@ const (
 func init() {
 	defineVerb(&RollingRestart{}, Verb{
 		Name: "rolling_restart", Operator: true, target: optional, targets: AtZones | AtNodes,
-		Odds: Odds{Scopes: Survivable | Unrestricted, Weight: 2, Once: true},
+		Odds:    Odds{Scopes: Survivable | Unrestricted, Weight: 2, Once: true},
+		Blocked: ByOtherFaults,
+		Example: "{ at: 10s, operator: rolling_restart, target: { zone: a } }",
 		doc: "Nodes are shut down cleanly and restarted one by one, each once the previous one is in sync or ready (wait_for). " +
 			"The default target is every broker.",
 	})

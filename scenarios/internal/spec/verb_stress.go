@@ -8,8 +8,9 @@ type Stress struct {
 func init() {
 	defineVerb(&Stress{}, Verb{
 		Name: "stress", lasts: required, target: required, targets: AtZones | AtNodes,
-		Odds: Odds{Scopes: Budgeted | Unrestricted, Weight: 1, Aims: AtNodes},
-		doc:  "Other processes use the CPU, so the nodes are slower.",
+		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 1, Aims: AtNodes},
+		Example: "{ at: 10s, for: 8s, fault: stress, target: brokers, cpu: 90% }",
+		doc:     "Other processes use the CPU, so the nodes are slower.",
 	})
 }
 

@@ -26,6 +26,8 @@ type Levels []KV
 func init() {
 	defineVerb(&Upgrade{}, Verb{
 		Name: "upgrade", Operator: true, checkAll: (*loader).checkUpgrades,
+		Blocked: ByOtherFaults,
+		Example: "{ at: 10s, operator: upgrade, software: 4.4 }",
 		doc: "Nodes are restarted one by one, controllers first, as a newer Kafka release (`windtunnel.kafka.release`), each " +
 			"once all replicas are in sync. Or feature levels are raised, as with kafka-features upgrade, which the " +
 			"controllers refuse while a broker does not support them. It lasts until every node serves again, or the " +

@@ -8,8 +8,9 @@ type ZoneOutage struct {
 func init() {
 	defineVerb(&ZoneOutage{}, Verb{
 		Name: "zone_outage", lasts: required, target: required, targets: AtZones,
-		Odds: Odds{Scopes: everyScope, Weight: 3, Aims: AtZones},
-		doc:  "A zone fails and comes back.",
+		Odds:    Odds{Scopes: everyScope, Weight: 3, Aims: AtZones},
+		Example: "{ at: 10s, for: 8s, fault: zone_outage, target: { zone: b } }",
+		doc:     "A zone fails and comes back.",
 	})
 }
 
