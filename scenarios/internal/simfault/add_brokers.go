@@ -18,10 +18,29 @@ func addBrokers(in *Injector, f *Fault) {
 	}
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
 	for _, h := range f.Hosts {
+		if outage := in.outageOf(in.Hosts[h].Zone); outage != nil {
+			outage.Hosts = append(slices.Clip(outage.Hosts), h) // it starts with the rest of its zone
+			continue
+		}
 		in.World.Start(h, 0)
 	}
 	in.operations.arrivals = append(in.operations.arrivals, f)
 	in.track(f)
+}
+
+// outageOf is the active fault that has taken a whole zone down; nil if there is none.
+func (in *Injector) outageOf(zone string) *Fault {
+	for _, f := range in.Begun {
+		if f.Event.TakesDown() && f.Event.Target.Zone == zone && !f.Over(in.now()) {
+			return f
+		}
+	}
+	return nil
+}
+
+// arriving reports whether a broker has been added, and has not run yet.
+func (in *Injector) arriving(h netsim.HostID) bool {
+	return in.World.Boots(h) == 0 && slices.ContainsFunc(in.operations.arrivals, func(f *Fault) bool { return slices.Contains(f.Hosts, h) })
 }
 
 func (in *Injector) allServe(brokers []netsim.HostID) bool {
