@@ -33,7 +33,7 @@ type Obstacle string
 const (
 	ObstacleUnavailable        Obstacle = "unavailable"         // nodes stay down, or stored data is damaged
 	ObstacleRejected           Obstacle = "rejected"            // the leader refuses the records with an error that no retry cures
-	ObstacleOverloaded         Obstacle = "overloaded"          // the leader accepts the requests, but the records expire while they queue
+	ObstacleOverloaded         Obstacle = "overloaded"          // the leader accepts the requests, but records or transactions expire while they queue
 	ObstacleUnfilledBatches    Obstacle = "unfilled_batches"    // records expire before batch_records of them have come
 	ObstacleBootstrapLost      Obstacle = "bootstrap_lost"      // every broker that the client knows was decommissioned
 	ObstacleMembersStopped     Obstacle = "members_stopped"     // with a fatal error

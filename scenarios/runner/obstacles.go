@@ -21,7 +21,7 @@ func (r *run) ProducerObstacle(producer int32, at lin.Partition) liveness.Obstac
 	if o := r.unavailable(at); o.Kind != "" || !r.Observer.Overloaded(producer) {
 		return o
 	}
-	return liveness.Obstacle{Kind: reports.ObstacleOverloaded, Text: "brokers accept its requests, but it sends too slowly, and its records expire in the queue"}
+	return liveness.Obstacle{Kind: reports.ObstacleOverloaded, Text: "brokers accept its requests, but it cannot send as fast as its records are due"}
 }
 
 // GroupObstacle implements liveness.Cluster.

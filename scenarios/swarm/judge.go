@@ -172,6 +172,8 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 	switch stuck.Obstacle {
 	case reports.ObstacleUnavailable:
 		return !Calm(s)
+	case reports.ObstacleRejected: // their timestamps are too far from a leader's clock
+		return slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.SetsClock() })
 	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
 		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned:
 		return true

@@ -134,13 +134,18 @@ func (c *Checker) failingProducer(number int32, at lin.Partition) Stuck {
 	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its records failed (%s)",
 		s.Client, where, clockText(streak.FirstDue), c.afterFaults(), reports.CountText(failed), streak.Reason)
 	obstacle := c.Cluster.ProducerObstacle(number, at)
-	if streak.Permanent && p.Aborting.Count == 0 && obstacle.Kind == "" { // a fenced producer gets such errors too
-		obstacle.Kind = reports.ObstacleRejected
-	}
-	if obstacle.Kind == "" {
-		obstacle = batchObstacle(h.ProducerEntry(number), streak)
+	if obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded {
+		obstacle = cmp.Or(rejection(p, streak), batchObstacle(h.ProducerEntry(number), streak), obstacle)
 	}
 	return explained(s, obstacle)
+}
+
+// rejection is the obstacle of records that the leader refuses for good. A fenced producer gets such errors too.
+func rejection(p *history.ProducerProgress, s *history.Streak) Obstacle {
+	if !s.Permanent || p.TimedOut {
+		return Obstacle{}
+	}
+	return Obstacle{Kind: reports.ObstacleRejected}
 }
 
 // batchObstacle is that of a producer whose records come too slowly to fill a batch before they expire.
@@ -159,7 +164,8 @@ func (c *Checker) abortingProducer(number int32) Stuck {
 	s.Text = fmt.Sprintf("producer %s committed none of its %s transactions since %s%s",
 		s.Client, reports.CountText(p.Aborting.Count), clockText(p.Aborting.FirstDue), c.afterFaults())
 	obstacle := c.Cluster.ProducerObstacle(number, nowhere)
-	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded) {
+	tooLong := c.History.ProducerEntry(number).Transaction.Every > c.History.TransactionTimeout(number)
+	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || tooLong) {
 		obstacle = timeout
 	}
 	return explained(s, obstacle)

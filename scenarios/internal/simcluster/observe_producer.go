@@ -28,25 +28,36 @@ func newObserver(c *Cluster) *Observer {
 	return &Observer{cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers))}
 }
 
-// exchanges is when a producer last got a response to a Produce, and when it last got an error for a batch.
-type exchanges struct{ responded, errored clock.Instant }
+// exchanges counts a producer's responses to Produce and its batches' errors, in the current period and the one before.
+type exchanges struct {
+	responded, periodFrom clock.Instant
+	responses, errors     [2]int
+}
 
-// overloadedMin is how long a producer's requests must have succeeded for its failures to count as an overload.
-const overloadedMin = 10 * time.Second
+// exchangesPeriod is the length of such a period.
+const exchangesPeriod = 10 * time.Second
 
-// Overloaded reports whether a producer's last requests all succeeded, long after its last acknowledgement or commit.
+func (x *exchanges) respond(now clock.Instant) {
+	if now.Sub(x.periodFrom) >= exchangesPeriod {
+		*x = exchanges{periodFrom: now, responses: [2]int{0, x.responses[0]}, errors: [2]int{0, x.errors[0]}}
+	}
+	x.responded = now
+	x.responses[0]++
+}
+
+// Overloaded reports whether most of a stuck producer's last requests succeeded, up to about its last failure.
 func (o *Observer) Overloaded(producer int32) bool {
 	x, p := &o.exchanges[producer], o.history.Producer(producer)
-	worked := p.AckedAt
-	if p.Aborting.Count > 0 {
-		worked = p.CommittedAt
+	failed := p.Aborting.FailedAt
+	for _, streak := range p.Failing {
+		failed = max(failed, streak.FailedAt)
 	}
-	return x.responded.Sub(max(x.errored, worked)) >= overloadedMin
+	return failed > 0 && failed.Sub(x.responded) < exchangesPeriod && 2*(x.errors[0]+x.errors[1]) < x.responses[0]+x.responses[1]
 }
 
 func (o *Observer) noteError(b *client.Batch) {
 	if int(b.Producer) < len(o.exchanges) {
-		o.exchanges[b.Producer].errored = o.history.Now()
+		o.exchanges[b.Producer].errors[0]++
 	}
 }
 
@@ -130,7 +141,7 @@ func (o *Observer) Acked(b *client.Batch, base int64) {
 
 // Failed implements client.ProducerObserver.
 func (o *Observer) Failed(b *client.Batch, code int16, reason string, definite bool) {
-	if code != 0 && code != kerr.RequestTimedOut.Code { // it has not expired
+	if code != 0 && code != kerr.RequestTimedOut.Code && b.Attempts > 0 { // a broker has refused it
 		o.noteError(b)
 	}
 	o.history.Failed(new(o.datedBatchOf(b)), history.Failure{
@@ -166,7 +177,7 @@ func (o *Observer) Retried(b *client.Batch, _ int16) {
 // Produced implements client.ProducerObserver.
 func (o *Observer) Produced(e client.Exchange) {
 	if int(e.Client) < len(o.history.Producers) { // otherwise it belongs to a consumer that copies
-		o.exchanges[e.Client].responded = e.Now
+		o.exchanges[e.Client].respond(e.Now)
 		o.history.Exchanged(o.history.Producers[e.Client], e.Bytes, e.Throttled)
 	}
 }
