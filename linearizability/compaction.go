@@ -100,7 +100,7 @@ func (c *Checker) passOver(p *partitionState, r *readerState, to int64, event ui
 	if young := k.young.from(c.seen.FetchedMillis - k.rules.MinLagMillis + roundingMillis); k.rules.MinLagMillis > 0 && to > young {
 		c.found(Finding{Kind: CompactedTooYoung, Partition: p.name, Offset: max(from, young), Records: to - max(from, young),
 			First:  Witness{0, 0, young, fmt.Sprintf("the record at %d was younger than min.compaction.lag.ms=%d", young, k.rules.MinLagMillis)},
-			Second: Witness{event, 0, to, fmt.Sprintf("consumer c%d found nothing between %d and %d", r.reader, from, to)}})
+			Second: Witness{event, 0, to, fmt.Sprintf("%s found nothing between %d and %d", c.readerName(r.reader), from, to)}})
 	}
 	for i := k.at(from); i < len(k.order) && k.order[i].offset < to; i++ {
 		at := k.order[i]
@@ -113,7 +113,7 @@ func (c *Checker) passOver(p *partitionState, r *readerState, to int64, event ui
 			aged := c.seen.FetchedMillis + roundingMillis - k.rules.MinLagMillis
 			c.suspect(p, suspicion{key: at.key, tick: c.tick, dueMillis: aged, finding: Finding{Kind: CompactedTooYoung, Partition: p.name, Offset: at.offset,
 				First:  Witness{n.event, n.id, n.offset, fmt.Sprintf("was at %d, and all later records of key %d were younger than min.compaction.lag.ms=%d", n.offset, at.key, k.rules.MinLagMillis)},
-				Second: Witness{event, 0, at.offset, fmt.Sprintf("consumer c%d did not find the record at %d", r.reader, at.offset)}}})
+				Second: Witness{event, 0, at.offset, fmt.Sprintf("%s did not find the record at %d", c.readerName(r.reader), at.offset)}}})
 		}
 	}
 }
@@ -210,7 +210,7 @@ func (c *Checker) explain(p *partitionState, n *newestRecord, laterTick uint64) 
 	if n.missed == 0 || laterTick < n.missedTick || laterTick != maxTick && !p.asserted.NoDuplicates {
 		return
 	}
-	second := fmt.Sprintf("consumer c%d skipped it", n.missedBy)
+	second := fmt.Sprintf("%s skipped it", c.readerName(n.missedBy))
 	if n.missed == Resurrected {
 		second += fmt.Sprintf(" within delete.retention.ms=%d of having read a value at %d from the same replica", p.keys.rules.DeleteRetentionMillis, n.valueAt)
 	}

@@ -180,20 +180,25 @@ func (f Finding) String() string { return f.Describe(f.Partition.String(), nil) 
 // Describe prints one sentence. name is how users call the partition; when, if
 // not nil, prints the virtual time of an event, for example "t=12.300s".
 func (f Finding) Describe(name string, when func(event uint64) string) string {
+	return f.DescribeWith(nil, name, when)
+}
+
+// DescribeWith is Describe with a run's names for the batches.
+func (f Finding) DescribeWith(names Names, name string, when func(event uint64) string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s %s@%d: ", f.Kind, name, f.Offset)
-	f.First.describe(&text, when)
+	f.First.describe(&text, &naming{names}, when)
 	if f.Second.Action != "" {
 		text.WriteString("; ")
-		f.Second.describe(&text, when)
+		f.Second.describe(&text, &naming{names}, when)
 	}
 	text.WriteByte('.')
 	return text.String()
 }
 
-func (w Witness) describe(text *strings.Builder, when func(event uint64) string) {
+func (w Witness) describe(text *strings.Builder, n *naming, when func(event uint64) string) {
 	if w.Batch != 0 {
-		fmt.Fprintf(text, "%s ", w.Batch)
+		fmt.Fprintf(text, "%s ", n.batchName(w.Batch))
 	}
 	text.WriteString(w.Action)
 	switch {

@@ -34,6 +34,7 @@ const offsetSettleAt = 32
 // Clusters that no later read may legally return are forgotten, so memory depends
 // on what is in flight or in doubt only.
 type OffsetChecker struct {
+	naming
 	keys     map[OffsetKey]*offsetRegister
 	order    []OffsetKey
 	clock    int64
@@ -134,7 +135,7 @@ func (c *OffsetChecker) FetchReturned(key OffsetKey, handle int64, token OffsetT
 	i, known := r.index[token]
 	if !known {
 		c.findings.add(Finding{Kind: OffsetRewind, Partition: key.Partition, Offset: offset, Records: 1,
-			First:  Witness{event, 0, offset, fmt.Sprintf("group g%d fetched commit %d at offset %d", key.Group, token, offset)},
+			First:  Witness{event, 0, offset, fmt.Sprintf("group %s fetched commit %d at offset %d", c.groupName(key.Group), token, offset)},
 			Second: Witness{0, 0, offset, "that commit was never sent or had been overwritten"}})
 		return
 	}
@@ -242,7 +243,7 @@ func (c *OffsetChecker) settle(r *offsetRegister) {
 
 func (c *OffsetChecker) found(r *offsetRegister, a, b *offsetCluster, event uint64, action string) {
 	c.findings.add(Finding{Kind: OffsetRewind, Partition: r.key.Partition, Offset: a.offset, Records: 1,
-		First:  Witness{b.event, 0, b.offset, fmt.Sprintf("group g%d committed %d (commit %d)", r.key.Group, b.offset, b.token)},
+		First:  Witness{b.event, 0, b.offset, fmt.Sprintf("group %s committed %d (commit %d)", c.groupName(r.key.Group), b.offset, b.token)},
 		Second: Witness{event, 0, a.offset, fmt.Sprintf("offset %d (commit %d) %s", a.offset, a.token, action)}})
 }
 

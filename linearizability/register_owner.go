@@ -12,6 +12,7 @@ import (
 // coordinator expelled loses its partitions at that moment, whatever it believes,
 // because its heartbeats and commits are fenced by then.
 type OwnershipChecker struct {
+	naming
 	owners   map[OffsetKey]ownership
 	findings Findings
 }
@@ -71,14 +72,14 @@ func (c *OwnershipChecker) Superseded(key OffsetKey, generation int32) bool {
 func (c *OwnershipChecker) CommitAccepted(key OffsetKey, member, generation int32, event uint64) {
 	now := c.owners[key]
 	c.findings.add(Finding{Kind: ZombieCommit, Partition: key.Partition, Offset: -1, Records: 1,
-		First:  Witness{Event: now.event, Action: fmt.Sprintf("group g%d assigned it to member %d in generation %d", key.Group, now.member, now.generation)},
-		Second: Witness{Event: event, Action: fmt.Sprintf("member %d sent a commit for generation %d, and it was accepted", member, generation)}})
+		First:  Witness{Event: now.event, Action: fmt.Sprintf("group %s assigned it to %s in generation %d", c.groupName(key.Group), c.memberName(now.member), now.generation)},
+		Second: Witness{Event: event, Action: fmt.Sprintf("%s sent a commit for generation %d, and it was accepted", c.memberName(member), generation)}})
 }
 
 func (c *OwnershipChecker) found(key OffsetKey, first, second ownership, how string) {
 	c.findings.add(Finding{Kind: TwoOwners, Partition: key.Partition, Offset: -1, Records: 1,
-		First:  Witness{Event: first.event, Action: fmt.Sprintf("group g%d assigned it to member %d in generation %d", key.Group, first.member, first.generation)},
-		Second: Witness{Event: second.event, Action: fmt.Sprintf("it was assigned to member %d in generation %d, %s", second.member, second.generation, how)}})
+		First:  Witness{Event: first.event, Action: fmt.Sprintf("group %s assigned it to %s in generation %d", c.groupName(key.Group), c.memberName(first.member), first.generation)},
+		Second: Witness{Event: second.event, Action: fmt.Sprintf("it was assigned to %s in generation %d, %s", c.memberName(second.member), second.generation, how)}})
 }
 
 // Finish returns the findings.

@@ -41,6 +41,7 @@ type ShareRules struct {
 // a record accepted is not asked again, a lock keeps others away, and deliveries are counted.
 // Its memory is that of the records that members hold, and of two minutes of acknowledgements.
 type ShareChecker struct {
+	naming
 	groups   map[int32]*shareGroup // only looked up
 	parts    []*sharePartition
 	doubts   []shareDoubt
@@ -131,12 +132,12 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 	p, rules := c.of(key), c.groups[key.Group]
 	c.heard(a.Asked, func(x *shareExcess) bool { return x.key == key && x.finding.Offset <= a.Last })
 	found := func(kind Kind, at int64, before shareRun, text string, args ...any) Finding {
-		now := Witness{event, 0, a.First, fmt.Sprintf("consumer c%d received %d to %d, ", a.Reader, a.First, a.Last) + fmt.Sprintf(text, args...)}
+		now := Witness{event, 0, a.First, fmt.Sprintf("%s received %d to %d, ", c.readerName(a.Reader), a.First, a.Last) + fmt.Sprintf(text, args...)}
 		if before.event == 0 {
 			return Finding{Kind: kind, Partition: key.Partition, Offset: at, First: now}
 		}
 		return Finding{Kind: kind, Partition: key.Partition, Offset: at, Second: now,
-			First: Witness{before.event, 0, before.First, fmt.Sprintf("consumer c%d had received %d to %d, delivered %d times", before.Reader, before.First, before.Last, before.Count)}}
+			First: Witness{before.event, 0, before.First, fmt.Sprintf("%s had received %d to %d, delivered %d times", c.readerName(before.Reader), before.First, before.Last, before.Count)}}
 	}
 	// A broker that was cut off may not know that it leads no more, nor what others are done with since.
 	deposed := a.Term < 0
@@ -273,8 +274,8 @@ func (c *ShareChecker) Confirmed(key OffsetKey, reader int32, first, last int64,
 		}
 		if r.Reader != reader && !r.spoken && r.Term >= 0 && now < r.Asked+rules.Lock {
 			c.findings.add(Finding{Kind: TakenFromOther, Partition: key.Partition, Offset: r.First, Records: r.Last + 1 - r.First,
-				First:  Witness{r.event, 0, r.First, fmt.Sprintf("consumer c%d received %d to %d", r.Reader, r.First, r.Last)},
-				Second: Witness{event, 0, r.First, fmt.Sprintf("the leader accepted an acknowledgement for them from consumer c%d", reader)}})
+				First:  Witness{r.event, 0, r.First, fmt.Sprintf("%s received %d to %d", c.readerName(r.Reader), r.First, r.Last)},
+				Second: Witness{event, 0, r.First, fmt.Sprintf("the leader accepted an acknowledgement for them from %s", c.readerName(reader))}})
 		}
 	}
 	c.progress += p.done.add(first, last+1)

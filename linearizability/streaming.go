@@ -36,6 +36,7 @@ const (
 // the hot window, the digests and the readers of each partition, and nothing that
 // grows with the number of records (16 bytes and two counters per 65,536 of them).
 type Checker struct {
+	naming
 	config Config
 	report Report
 	tick   uint64 // calls so far, the real-time order
@@ -169,6 +170,7 @@ func (c *Checker) Sample(name Partition, config WindowConfig) *Recorder {
 	config.Asserted = p.asserted
 	config.Compacted = p.keys != nil
 	p.sample = NewRecorder(name, config)
+	p.sample.naming = c.naming
 	p.sample.operations.store = c.config.Store
 	p.sample.sessions = &c.sessions
 	return p.sample

@@ -43,7 +43,7 @@ func (c *Checker) closeSum(p *partitionState, r *readerState) {
 		c.found(Finding{Kind: DigestMismatch, Partition: p.name, Offset: r.sumFrom, Records: r.position - r.sumFrom,
 			First: Witness{0, 0, r.sumFrom, fmt.Sprintf("the records %d to %d had different contents when first read", r.sumFrom, r.position-1)},
 			Second: Witness{r.event, 0, r.position - 1,
-				fmt.Sprintf("consumer c%d received different records up to %d", r.reader, r.position-1)}})
+				fmt.Sprintf("%s received different records up to %d", c.readerName(r.reader), r.position-1)}})
 	}
 }
 

@@ -32,7 +32,7 @@ func (c *Checker) HighWatermark(reader int32, name Partition, watermark int64, l
 	}
 	if leaderEpoch >= 0 && leaderEpoch == r.leaderEpoch && watermark < r.watermark {
 		c.found(Finding{Kind: HighWatermarkRegress, Partition: p.name, Offset: watermark,
-			First:  Witness{r.watermarkedAt, 0, r.watermark, fmt.Sprintf("consumer c%d saw high watermark %d in epoch %d", reader, r.watermark, leaderEpoch)},
+			First:  Witness{r.watermarkedAt, 0, r.watermark, fmt.Sprintf("%s saw high watermark %d in epoch %d", c.readerName(reader), r.watermark, leaderEpoch)},
 			Second: Witness{event, 0, watermark, fmt.Sprintf("it then saw %d in the same epoch", watermark)}})
 	}
 	if leaderEpoch >= 0 {
@@ -56,8 +56,8 @@ func (c *Checker) strictRead(p *partitionState, r *readerState, watermark int64,
 	}
 	if watermark < r.strictFloor {
 		c.found(Finding{Kind: StaleRead, Partition: p.name, Offset: watermark, Records: r.strictFloor - watermark,
-			First: Witness{r.event, 0, r.strictFloor, fmt.Sprintf("consumer c%d requested the end offset after all offsets "+
-				"below %d had been acknowledged or read", r.reader, r.strictFloor)},
+			First: Witness{r.event, 0, r.strictFloor, fmt.Sprintf("%s requested the end offset after all offsets "+
+				"below %d had been acknowledged or read", c.readerName(r.reader), r.strictFloor)},
 			Second: Witness{event, 0, watermark, fmt.Sprintf("the response was %d", watermark)}})
 	}
 	if len(p.ackedUnplaced) > 0 {
@@ -146,7 +146,7 @@ func (c *Checker) arrive(p *partitionState, r *readerState, seen *run) {
 	}
 	if r.watermarkMax >= 0 && seen.end() > r.watermarkMax {
 		c.found(Finding{Kind: ReadAboveHighWatermark, Partition: p.name, Offset: seen.base, Records: int64(seen.count),
-			First:  Witness{r.watermarkMaxAt, 0, r.watermarkMax, fmt.Sprintf("consumer c%d saw no high watermark above %d", r.reader, r.watermarkMax)},
+			First:  Witness{r.watermarkMaxAt, 0, r.watermarkMax, fmt.Sprintf("%s saw no high watermark above %d", c.readerName(r.reader), r.watermarkMax)},
 			Second: Witness{seen.event, seen.id, seen.base, fmt.Sprintf("was delivered to it up to %d", seen.end()-1)}})
 	}
 }
@@ -326,12 +326,12 @@ func (c *Checker) jump(p *partitionState, r *readerState, to int64, event uint64
 	switch {
 	case to < position:
 		c.found(Finding{Kind: NonMonotonicRead, Partition: p.name, Offset: to,
-			First:  Witness{r.event, 0, position, fmt.Sprintf("consumer c%d had read up to %d", r.reader, position-1)},
+			First:  Witness{r.event, 0, position, fmt.Sprintf("%s had read up to %d", c.readerName(r.reader), position-1)},
 			Second: Witness{event, 0, to, fmt.Sprintf("it received %d without an offset reset", to)}})
 	case to > from:
 		c.report.Skipped += to - from
 		c.found(Finding{Kind: SkippedRecords, Partition: p.name, Offset: from, Records: to - from,
-			First:  Witness{r.event, 0, from, fmt.Sprintf("consumer c%d was at offset %d with the log start at %d", r.reader, position, p.logStart)},
+			First:  Witness{r.event, 0, from, fmt.Sprintf("%s was at offset %d with the log start at %d", c.readerName(r.reader), position, p.logStart)},
 			Second: Witness{event, 0, to, fmt.Sprintf("it received %d", to)}})
 	}
 	c.closeSum(p, r)

@@ -18,6 +18,7 @@ import (
 // A producer that does not know the outcome is bound by T1 only. That committed records
 // arrive in order, once and without a gap is what Checker says of every reader.
 type TransactionChecker struct {
+	naming
 	producers  [][]transaction // by BatchID.Producer, in the order of their first batch
 	count      int
 	blind      bool // nothing is judged any more
@@ -160,26 +161,26 @@ func (c *TransactionChecker) Withheld(reader int32, name Partition, id BatchID, 
 	s := sighting{event, name, id, offset, reader}
 	if c.of(id) == nil && !c.blind {
 		c.report.Findings.add(Finding{Kind: LostTransaction, Partition: name, Offset: offset,
-			First: Witness{event, id, offset, fmt.Sprintf("belongs to no transaction but %s", s.action(false))}})
+			First: Witness{event, id, offset, fmt.Sprintf("belongs to no transaction but %s", s.action(&c.naming, false))}})
 		return
 	}
 	c.saw(s, false)
 }
 
-func (s *sighting) action(commit bool) string {
+func (s *sighting) action(n *naming, commit bool) string {
 	switch {
 	case s.reader >= 0 && commit:
-		return fmt.Sprintf("was delivered to consumer c%d at %d", s.reader, s.offset)
+		return fmt.Sprintf("was delivered to %s at %d", n.readerName(s.reader), s.offset)
 	case s.reader >= 0:
-		return fmt.Sprintf("was hidden from consumer c%d at %d as aborted", s.reader, s.offset)
+		return fmt.Sprintf("was hidden from %s at %d as aborted", n.readerName(s.reader), s.offset)
 	case commit:
 		return fmt.Sprintf("is followed by a commit marker at %d", s.offset)
 	}
 	return fmt.Sprintf("is followed by an abort marker at %d", s.offset)
 }
 
-func (s *sighting) witness(commit bool) Witness {
-	return Witness{s.event, s.batch, s.offset, s.action(commit)}
+func (s *sighting) witness(n *naming, commit bool) Witness {
+	return Witness{s.event, s.batch, s.offset, s.action(n, commit)}
 }
 
 // saw is T1 to T3 for a new witness.
@@ -196,10 +197,10 @@ func (c *TransactionChecker) saw(s sighting, commit bool) {
 	switch {
 	case other.event != 0:
 		c.report.Findings.add(Finding{Kind: TornTransaction, Partition: s.partition, Offset: s.offset,
-			First: other.witness(!commit), Second: s.witness(commit)})
+			First: other.witness(&c.naming, !commit), Second: s.witness(&c.naming, commit)})
 	case commit && t.asked == 0:
 		c.report.Findings.add(Finding{Kind: UncommittedRead, Partition: s.partition, Offset: s.offset,
-			First: s.witness(commit), Second: Witness{0, t.first, s.offset, "began a transaction whose commit was never requested"}})
+			First: s.witness(&c.naming, commit), Second: Witness{0, t.first, s.offset, "began a transaction whose commit was never requested"}})
 	case t.told != 0 && t.commit != commit:
 		c.contradicted(t, own)
 	}
@@ -212,7 +213,7 @@ func (c *TransactionChecker) contradicted(t *transaction, s *sighting) {
 		kind, told = UncommittedRead, "aborted"
 	}
 	c.report.Findings.add(Finding{Kind: kind, Partition: s.partition, Offset: s.offset,
-		First: Witness{t.told, t.first, s.offset, "began a transaction that was reported to its producer as " + told}, Second: s.witness(!t.commit)})
+		First: Witness{t.told, t.first, s.offset, "began a transaction that was reported to its producer as " + told}, Second: s.witness(&c.naming, !t.commit)})
 }
 
 // Stored says that somebody who reads everything, in order, has found records of a batch

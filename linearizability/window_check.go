@@ -264,16 +264,16 @@ func (r *Recorder) broken(operations []*operation, at int, state logState, resul
 	o := operations[at]
 	kind, action := InconsistentOffset, fmt.Sprintf("the log ended at %d", state.end)
 	if state.id != 0 {
-		action += fmt.Sprintf(" with %s at %d", state.id, state.base)
+		action += fmt.Sprintf(" with %s at %d", r.batchName(state.id), state.base)
 	}
 	switch {
 	case o.kind == readOperation && (o.id != state.id || o.base != state.base):
 	case o.kind == readOperation && o.asked != o.base+int64(o.first):
-		kind, action = SkippedRecords, fmt.Sprintf("consumer c%d was at offset %d", o.reader, o.asked)
+		kind, action = SkippedRecords, fmt.Sprintf("%s was at offset %d", r.readerName(o.reader), o.asked)
 	case o.kind == readOperation && o.first+o.count > state.count:
 		kind = TornBatch
 	case o.kind == readOperation:
-		kind, action = ReadAboveHighWatermark, fmt.Sprintf("consumer c%d saw no high watermark above %d", o.reader, o.bound)
+		kind, action = ReadAboveHighWatermark, fmt.Sprintf("%s saw no high watermark above %d", r.readerName(o.reader), o.bound)
 	case o.position() > state.end:
 		kind = HoleBelowHighWatermark
 	case o.kind == watermarkOperation:

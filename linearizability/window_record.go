@@ -29,6 +29,7 @@ const (
 // check it. It takes the same calls as the streaming checker and shares no code
 // with it, so that each checks the other. One goroutine.
 type Recorder struct {
+	naming
 	name       Partition
 	config     WindowConfig
 	clock      int64 // calls so far: the real-time order
@@ -226,7 +227,7 @@ func (r *Recorder) HighWatermark(reader int32, watermark int64, epoch int32, str
 	now := r.tick()
 	seen := r.reader(reader)
 	if epoch >= 0 && epoch == seen.epoch && watermark < seen.watermark && r.config.Asserted.HighWatermarkMonotonic {
-		r.fault(HighWatermarkRegress, watermark, 0, event, fmt.Sprintf("consumer c%d saw %d after %d in epoch %d", reader, watermark, seen.watermark, epoch))
+		r.fault(HighWatermarkRegress, watermark, 0, event, fmt.Sprintf("%s saw %d after %d in epoch %d", r.readerName(reader), watermark, seen.watermark, epoch))
 	}
 	if epoch >= 0 {
 		seen.epoch, seen.watermark = epoch, watermark

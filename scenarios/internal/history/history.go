@@ -143,6 +143,7 @@ func New(c Config) *History {
 		Store: c.Store, ResidentPages: c.ResidentPages,
 	})
 	h.Checkers.Log.FollowTransactions(h.Checkers.Transactions)
+	h.nameFindings()
 	for i := range s.Timeline {
 		if !c.Real { // whose events begin a little late
 			h.Faults.Planned = min(h.Faults.Planned, Origin.Add(s.Timeline[i].At))

@@ -108,14 +108,14 @@ func (d *decision) anomaly(f *lin.Finding, picture string) reports.Anomaly {
 	at := func(event uint64) float64 { return history.Seconds(h.TimeOf(event)) }
 	a := reports.Anomaly{
 		Kind: f.Kind.String(), Claim: f.Kind.Claim(), Partition: name, Offset: f.Offset, Event: f.Second.Event, AtSeconds: at(last), Picture: picture,
-		Text: f.Describe(name, func(event uint64) string { return fmt.Sprintf("t=%.3fs", at(event)) }),
+		Text: f.DescribeWith(h, name, func(event uint64) string { return fmt.Sprintf("t=%.3fs", at(event)) }),
 	}
 	for _, w := range []lin.Witness{f.First, f.Second} {
 		if w.Action != "" {
 			a.Witnesses = append(a.Witnesses, reports.Witness{Action: w.Action, Batch: w.Batch.String(), Offset: w.Offset, Event: w.Event, AtSeconds: at(w.Event)})
 		}
 	}
-	if d.useNames(&a); d.Inside == nil {
+	if d.Inside == nil {
 		return a
 	}
 	if e, found := d.Inside.Election(f.Partition, h.TimeOf(last)); found {

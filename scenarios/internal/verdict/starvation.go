@@ -107,7 +107,7 @@ func (d *decision) allowForDelayedRecovery(t *reports.Threshold, took, within ti
 func (d *decision) leaveUndecided(t *reports.Threshold) {
 	t.Held, t.Undecided = false, true
 	t.Why = "this machine's delays can account for the difference to the limit"
-	d.doubt(reports.MachineStarved, missedText(t)+", but "+t.Why)
+	d.doubt(reports.MachineStarved, outcomeText(t)+", but "+t.Why)
 }
 
 // mayBeStarved reports whether the machine took most of the time in which a client was stuck.

@@ -23,7 +23,7 @@ func (d *decision) checkThresholds() {
 				skipped[source] = append(skipped[source], list[i].String())
 				continue
 			}
-			d.result.Thresholds = append(d.result.Thresholds, d.threshold(&list[i], period))
+			d.addThreshold(d.threshold(&list[i], period))
 		}
 	}
 	check(expect.DuringFault, history.During)
@@ -33,7 +33,7 @@ func (d *decision) checkThresholds() {
 		if source := metric.SourceOfRecovery(r.Want.Name); source > d.Measures {
 			skipped[source] = append(skipped[source], recoveryName(r))
 		} else {
-			d.result.Thresholds = append(d.result.Thresholds, d.recovery(r))
+			d.addThreshold(d.recovery(r), true)
 		}
 	}
 	for source, why := range []string{metric.Timing: "their timing would be that of one machine, not of a cluster", metric.Inside: "only the simulator measures these"} {
@@ -46,23 +46,33 @@ func (d *decision) checkThresholds() {
 // nothingMeasured is the value of Threshold.Measured when a period has no samples.
 const nothingMeasured = "nothing"
 
-// missedText is the reason that a missed threshold gives for the verdict.
-func missedText(t *reports.Threshold) string {
-	if t.Measured == nothingMeasured {
-		return fmt.Sprintf("%s (%s) had nothing to measure", t.Name, t.Phase)
-	}
+// outcomeText says what was measured for a threshold.
+func outcomeText(t *reports.Threshold) string {
 	return fmt.Sprintf("%s (%s) was %s", t.Name, t.Phase, t.Measured)
 }
 
-func (d *decision) threshold(a *scenarios.Assertion, period history.Period) reports.Threshold {
+// addThreshold lists a threshold, and notes the reason that it gives for the verdict if it was missed.
+func (d *decision) addThreshold(t reports.Threshold, measured bool) {
+	d.result.Thresholds = append(d.result.Thresholds, t)
+	if t.Held || t.Undecided {
+		return
+	}
+	text := outcomeText(&t)
+	if !measured {
+		text = fmt.Sprintf("%s (%s) had nothing to measure", t.Name, t.Phase)
+	}
+	d.missed = append(d.missed, reports.Reason{Kind: reports.ThresholdMissed, Text: text})
+}
+
+func (d *decision) threshold(a *scenarios.Assertion, period history.Period) (t reports.Threshold, measured bool) {
 	if a.Whole() {
 		period = history.Whole
 	}
-	t := reports.Threshold{Name: a.String(), Phase: string(period)}
+	t = reports.Threshold{Name: a.String(), Phase: string(period)}
 	v := d.Sampler.Measure(a, period, d.result)
 	if !v.Known {
 		t.Measured, t.Why, t.Undecided = nothingMeasured, "there was nothing to measure in that period, so the threshold proves nothing", d.Partial
-		return t
+		return t, false
 	}
 	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where
 	t.Undecided = d.Partial && !t.Held && (v.Amount == metric.Never || !a.Missed(v.Amount))
@@ -74,7 +84,7 @@ func (d *decision) threshold(a *scenarios.Assertion, period history.Period) repo
 		t.Measured = "never"
 	}
 	d.allowForDelays(&t, a, v)
-	return t
+	return t, true
 }
 
 func recoveryName(r *metric.Recovery) string {

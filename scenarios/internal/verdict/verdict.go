@@ -95,6 +95,7 @@ type decision struct {
 	result      *reports.Result
 	log         *lin.Report
 	failures    []reports.Reason
+	missed      []reports.Reason // thresholds
 	doubts      []reports.Reason
 	files       map[string][]byte
 	unaccounted []string // partitions whose records do not add up
@@ -167,11 +168,7 @@ func (d *decision) conclude() {
 	if text := fidelity.Summary(res.Anomalies); text != "" {
 		d.fail(reports.KafkaBehavior, text)
 	}
-	for _, t := range res.Thresholds {
-		if !t.Held && !t.Undecided {
-			d.fail(reports.ThresholdMissed, missedText(&t))
-		}
-	}
+	d.failures = append(d.failures, d.missed...)
 	if len(d.failures) == 0 && len(res.Anomalies) > 0 { // nothing that a client could see, yet
 		d.fail(reports.InvariantViolated, "an invariant was violated: "+strings.TrimPrefix(res.Anomalies[0].Kind, "invariant: "))
 	}
