@@ -1,11 +1,10 @@
 package hunt
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 type role uint8
@@ -35,13 +34,13 @@ type cluster struct {
 	timeouts []time.Duration
 }
 
-func newCluster(s *scenarios.Scenario) *cluster {
+func newCluster(s *plan.Plan) *cluster {
 	c := &cluster{}
-	for _, n := range s.Cluster.Nodes() {
+	for _, n := range s.Nodes {
 		if n.AddedBy > 0 {
 			continue
 		}
-		m := &machine{name: n.Name, zone: n.Zone, startTime: s.Cluster.Machine(n).StartTime.Max}
+		m := &machine{name: n.Name, zone: n.Zone, startTime: n.Machine.StartTime.Max}
 		if n.Controller {
 			m.role = roleController
 			c.controllers = append(c.controllers, m)
@@ -53,19 +52,13 @@ func newCluster(s *scenarios.Scenario) *cluster {
 	settings := &s.Cluster.Brokers.Settings
 	c.addTimeout(int64(settings.SessionTimeoutMillis))
 	c.addTimeout(int64(settings.ReplicaLagTimeMaxMillis))
-	for i := range s.Workload.Producers {
-		p := &s.Workload.Producers[i]
-		c.addTimeout(int64(p.Settings.RequestTimeoutMillis))
-		for n := range int(p.Count) {
-			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", p.Name, n+1), zone: s.Cluster.ClientZone(p.Zone, n), role: roleProducer})
-		}
+	for _, p := range s.Producers {
+		c.addTimeout(int64(s.Workload.Producers[p.Entry].Settings.RequestTimeoutMillis))
+		c.clients = append(c.clients, &machine{name: p.Name, zone: p.Zone, role: roleProducer})
 	}
-	for i := range s.Workload.Consumers {
-		r := &s.Workload.Consumers[i]
-		c.addTimeout(int64(r.Settings.SessionTimeoutMillis))
-		for n := range int(r.Count) {
-			c.clients = append(c.clients, &machine{name: fmt.Sprintf("%s-%d", r.Name, n+1), zone: s.Cluster.ClientZone(r.Zone, n), role: roleConsumer})
-		}
+	for _, r := range s.Consumers {
+		c.addTimeout(int64(s.Workload.Consumers[r.Entry].Settings.SessionTimeoutMillis))
+		c.clients = append(c.clients, &machine{name: r.Name, zone: r.Zone, role: roleConsumer})
 	}
 	return c
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
@@ -62,7 +63,7 @@ func New(s *scenarios.Scenario, o Options, simulate Simulator) (*Hunt, error) {
 		return nil, fmt.Errorf("a hunt replaces the faults of the timeline, and the scenario is not valid without them: %w", err)
 	}
 	loaded.Expect = base.Expect // each schedule keeps those that apply to it
-	h.base, h.cluster = loaded, newCluster(loaded)
+	h.base, h.cluster = loaded, newCluster(plan.Compile(loaded).FullSize)
 	if o.Budget == (Budget{}) {
 		if h.options.Budget = (Budget{Zones: 1}); len(h.cluster.zones) == 1 {
 			h.options.Budget = Budget{Nodes: 1}
@@ -97,8 +98,8 @@ const schedulesMax = 100
 // firstValid draws schedules until one has faults and is a valid scenario.
 func (h *Hunt) firstValid(draw func() schedule) (candidate, bool) {
 	for range schedulesMax {
-		if plan := draw(); len(plan.faults) > 0 {
-			if c, err := h.load(plan); err == nil {
+		if drawn := draw(); len(drawn.faults) > 0 {
+			if c, err := h.load(drawn); err == nil {
 				return c, true
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
@@ -104,7 +105,7 @@ func (c *Cluster) start(s *settings) (err error) {
 	}
 	withoutPlaceholder := *c.declared
 	withoutPlaceholder.Topics = c.declared.Topics[1:]
-	c.sim = simcluster.NewExternal(withoutPlaceholder)
+	c.sim = simcluster.NewExternal(plan.Compile(&withoutPlaceholder))
 	c.faults, c.clients, c.reader = simfault.New(c.sim.Cluster, s.seed), newRelay(c.sim.ClientsHost), newRelay(c.sim.ReaderHost)
 	c.origin = time.Now()
 	err = c.sim.Start(simcluster.ExternalOptions{

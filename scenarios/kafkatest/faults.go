@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
@@ -149,7 +150,7 @@ func (c *Cluster) LoseDisk(t Target) *Fault {
 	for _, h := range killed.fault.Hosts {
 		lose.Target.Nodes = append(lose.Target.Nodes, c.sim.Hosts[h].Name)
 	}
-	_, err := c.faults.Inject(&lose)
+	_, err := c.faults.Inject(new(plan.NewEvent(lose)))
 	c.must(err)
 	return killed
 }
@@ -242,7 +243,7 @@ func (g *groupTarget) UnmarshalYAML(text []byte) error {
 }
 
 // parseEvent validates an event against the cluster as it is now.
-func (c *Cluster) parseEvent(text string) (*scenarios.Event, error) {
+func (c *Cluster) parseEvent(text string) (*plan.Event, error) {
 	if c.phase != serving {
 		return nil, errors.New("no fault can be injected after Check, or after the end of the test")
 	}
@@ -273,7 +274,7 @@ func (c *Cluster) parseEvent(text string) (*scenarios.Event, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", text, withoutPosition(err))
 	}
-	return e, nil
+	return new(plan.NewEvent(*e)), nil
 }
 
 // currentTopics describes the topics that exist now, whoever has created them, without Kafka's internal ones.

@@ -98,7 +98,7 @@ func (c *Cluster) serves(h netsim.HostID, image *meta.Image) bool {
 // heldDown reports whether an active fault keeps a node out of the cluster.
 func (c *Cluster) heldDown(h netsim.HostID) bool {
 	return slices.ContainsFunc(c.faults.Begun, func(f *simfault.Fault) bool {
-		out := spec.TraitsOf(f.Event).Has(spec.TakesDown | spec.Freezes | spec.Isolates)
+		out := f.Event.Has(spec.TakesDown | spec.Freezes | spec.Isolates)
 		return out && c.faults.Active(f) && slices.Contains(f.Hosts, h)
 	})
 }

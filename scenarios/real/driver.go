@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/javaload"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
@@ -25,7 +26,7 @@ import (
 // run is the parts of one real run.
 type run struct {
 	ctx      context.Context
-	scenario *scenarios.Scenario
+	scenario *plan.Plan
 	options  Options
 	dir      string
 

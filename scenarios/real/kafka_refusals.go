@@ -3,12 +3,13 @@ package real
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/javaload"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // kafkaNodesMax bounds the JVMs that a run starts on one machine.
@@ -16,7 +17,9 @@ const kafkaNodesMax = 20
 
 // CheckForKafka returns an error that lists everything in a scenario that a run on Apache
 // Kafka cannot do, each with the reason. Run calls it too.
-func CheckForKafka(s *scenarios.Scenario) error {
+func CheckForKafka(s *scenarios.Scenario) error { return checkForKafka(plan.Compile(s).FullSize) }
+
+func checkForKafka(s *plan.Plan) error {
 	var reasons []string
 	refuse := func(place, reason string) {
 		if reason != "" {
@@ -29,7 +32,7 @@ func CheckForKafka(s *scenarios.Scenario) error {
 	if s.HasHistory() {
 		refuse("history", "Kafka would have to write all of it first")
 	}
-	if n := len(s.Cluster.Nodes()); n > kafkaNodesMax {
+	if n := len(s.Nodes); n > kafkaNodesMax {
 		refuse("cluster", fmt.Sprintf("%d nodes are too many JVMs for one machine; the limit is %d", n, kafkaNodesMax))
 	}
 	for _, kv := range s.Cluster.Brokers.Config {
@@ -63,34 +66,34 @@ func producerRefusal(p *scenarios.Producer) string {
 	return ""
 }
 
-func sharedIDRefusal(s *scenarios.Scenario, count int64) string {
-	if count > 1 && javaload.SharesClientIDs(s) && (realfault.HasDistances(&s.Cluster) || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.HitsClients() })) {
+func sharedIDRefusal(s *plan.Plan, count int64) string {
+	if count > 1 && javaload.SharesClientIDs(s) && (realfault.HasDistances(&s.Cluster) || s.AnyEvent(spec.HitsClients)) {
 		return "quotas need one client.id for all of them, and then the proxies cannot tell them apart for network faults and latencies; use count: 1"
 	}
 	return ""
 }
 
-func eventRefusal(e *scenarios.Event) string {
-	switch e.Verb() {
-	case "disk":
-		if !e.Lose || e.For > 0 || e.Damages() {
+func eventRefusal(e *plan.Event) string {
+	switch e.Action.(type) {
+	case *spec.DiskFault:
+		if !e.Lose || e.For > 0 || e.Has(spec.DamagesData) {
 			return "Kafka writes to this machine's file system, which simrun cannot fill, slow down or damage"
 		}
-	case "pause":
+	case *spec.Pause:
 		if e.Target.Kind == scenarios.TargetClients {
 			return "the applications of the clients run inside simrun, which cannot pause itself; use stalls"
 		}
-	case "clock":
+	case *spec.ClockFault:
 		return "every JVM has this machine's clock"
-	case "recreate_topic":
+	case *spec.RecreateTopic:
 		return "Java clients do not say which of the two topics of a name they wrote or read"
-	case "poison_pill":
+	case *spec.PoisonPill:
 		return "the Java driver deserializes nothing"
-	case "link":
+	case *spec.LinkFault:
 		if e.Duplicate > 0 || e.Reorder > 0 {
 			return "a TCP proxy sees no packets that it could duplicate or reorder"
 		}
-	case "upgrade", "downgrade":
+	case *spec.Upgrade, *spec.Downgrade:
 		if e.Software != "" {
 			return "a run has the jars of one release; changes of feature levels work"
 		}

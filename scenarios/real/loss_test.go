@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -105,11 +106,11 @@ func runOnBrokerd(t *testing.T, s *scenarios.Scenario) *reports.Result {
 func TestLossOfUnsyncedDataIsNamed(t *testing.T) {
 	timeline := `{ at: 6s, for: 2s, fault: power_loss, target: { nodes: [broker-1, broker-2] } }`
 	s := scenariotest.Parse(t, fmt.Sprintf(lossScenario, "", "all", "", timeline))
-	if lost := simulate(t, s).Records.Lost; lost == 0 || len(lossNotChecked(s)) != 1 {
-		t.Errorf("the simulation loses %d records, and a real run says %q", lost, lossNotChecked(s))
+	if lost := simulate(t, s).Records.Lost; lost == 0 || len(lossNotChecked(plan.Compile(s))) != 1 {
+		t.Errorf("the simulation loses %d records, and a real run says %q", lost, lossNotChecked(plan.Compile(s)))
 	}
 	s.Cluster.Disks.Flush.Mode = scenarios.FlushBeforeAck
-	if said := lossNotChecked(s); len(said) > 0 {
+	if said := lossNotChecked(plan.Compile(s)); len(said) > 0 {
 		t.Errorf("nothing is unsynced, and a real run says %q", said)
 	}
 }

@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 var errHistory = errors.New("a topic's history exists in the simulation only: a real cluster would have to write all of it. Remove the key history")
 
 // machinesNotChecked names the keys of a scenario that describe machines which a real run does not have.
-func machinesNotChecked(s *scenarios.Scenario) []string {
+func machinesNotChecked(s *plan.Plan) []string {
 	b, d := &s.Cluster.Brokers, &s.Cluster.Disks
 	hardware := func(o scenarios.Override) bool {
 		return o.Disks != (scenarios.DiskOverride{}) || o.Interface != nil || o.StartTime != nil || o.CPUSpeed != 0
@@ -36,8 +38,8 @@ func machinesNotChecked(s *scenarios.Scenario) []string {
 }
 
 // lossNotChecked names the kinds of loss that a scenario provokes, and that real processes on one machine cannot suffer.
-func lossNotChecked(s *scenarios.Scenario) []string {
-	losesPower := slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.LosesPower() })
+func lossNotChecked(s *plan.Plan) []string {
+	losesPower := slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return e.Has(spec.LosesPower) })
 	if !losesPower || s.Cluster.Disks.Flush.Mode == scenarios.FlushBeforeAck {
 		return nil
 	}

@@ -10,8 +10,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // Options are what a run needs besides its scenario.
@@ -32,6 +34,10 @@ type Options struct {
 // Run carries the scenario out, as it is: see Shorten. An error means that the
 // cluster could not be built; everything that happens then is in the result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+	return runPlan(ctx, plan.Compile(s).FullSize, o)
+}
+
+func runPlan(ctx context.Context, s *plan.Plan, o Options) (*reports.Result, error) {
 	if err := process.CheckSystem(); err != nil {
 		return nil, err
 	}
@@ -39,14 +45,14 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result
 		if o.Guest != nil {
 			return nil, errors.New("a run against Apache Kafka cannot include a program of your own")
 		}
-		if err := CheckForKafka(s); err != nil {
+		if err := checkForKafka(s); err != nil {
 			return nil, err
 		}
 	}
 	if err := s.NeedsProgram(); err != nil && o.Guest == nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "recreate_topic" }); i >= 0 {
+	if i := slices.IndexFunc(s.Timeline, func(e plan.Event) bool { return plan.Is[*spec.RecreateTopic](&e) }); i >= 0 {
 		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, realfault.ErrRecreated)
 	}
 	if err := refuseSimulatedOnly(s); err != nil {

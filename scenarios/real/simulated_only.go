@@ -4,16 +4,18 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // refuseSimulatedOnly refuses the kinds of load that only the simulator can make.
-func refuseSimulatedOnly(s *scenarios.Scenario) error {
+func refuseSimulatedOnly(s *plan.Plan) error {
 	if s.Scale > 1 {
 		return fmt.Errorf("real processes cannot be a %s scale model, because their disks and links keep their speed; lower the rates instead", s.Scale)
 	}
 	for i := range s.Workload.Producers {
 		switch p := &s.Workload.Producers[i]; {
-		case p.Executor == scenarios.ExecutorReplay:
+		case plan.Executes[*spec.Replay](p):
 			return fmt.Errorf("producers %s: only the simulator replays a trace; give them a rate", p.Name)
 		case len(p.Topics) > 1:
 			return fmt.Errorf("producers %s: on real processes an entry writes one topic; write one entry for each", p.Name)

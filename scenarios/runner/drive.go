@@ -9,6 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 const drainMax = scenarios.DrainMax
@@ -96,7 +98,7 @@ func (r *run) doubt(kind reports.ReasonKind, text string) {
 
 // loadSent reports whether every producer has a fixed number of records, and all of them are decided.
 func (r *run) loadSent() bool {
-	endless := func(p scenarios.Producer) bool { return p.Executor != "shared-iterations" }
+	endless := func(p scenarios.Producer) bool { return !plan.Executes[*spec.SharedIterations](&p) }
 	return !slices.ContainsFunc(r.Scenario.Workload.Producers, endless) && r.ProducersIdle()
 }
 

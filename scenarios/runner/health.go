@@ -6,7 +6,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // unhealthy describes what the cluster lacks although the nodes that are meant to run could provide it; "" if it is
@@ -65,7 +66,7 @@ func (r *run) permanentlyUnavailable() bool {
 
 func (r *run) quorumLost() bool { return 2*count(r.Controllers, r.gone) >= len(r.Controllers) }
 
-func (r *run) damaged() bool { return r.History.Faults.Any((*scenarios.Event).Damages) }
+func (r *run) damaged() bool { return r.History.Faults.Any(plan.With(spec.DamagesData)) }
 
 // gone reports whether a fault has taken a node down for good.
 func (r *run) gone(h netsim.HostID) bool { return !r.Alive(h) && slices.Contains(r.DownForGood, h) }

@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/netsim/reach"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -47,8 +48,8 @@ func newBare(t *testing.T, seed uint64, zones, timeline string) *bare {
 	text := strings.NewReplacer(threeZones, zones, "per_zone: 1, config", brokers, "per_zone: 1 }", "count: 3 }", "%CONFIG%", safe, "%TIMELINE%", "["+timeline+"]", "%EXPECT%", "{}").Replace(small)
 	s := scenariotest.Parse(t, text)
 	s.Cluster.Network.DNSCache = 0 // these tests are about the network, not about what a JVM remembers
-	b := &bare{t: t, Cluster: simcluster.New(s)}
-	topology := b.Topology(s)
+	b := &bare{t: t, Cluster: simcluster.New(plan.Compile(s))}
+	topology := b.Topology(b.Scenario)
 	for i := range topology.Hosts {
 		topology.Hosts[i].Ports = reach.Ports(2 * reachRounds)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
@@ -92,7 +93,6 @@ func RefusedAcknowledgement(code int16) bool { return simcluster.RefusedAcknowle
 type run struct {
 	*simcluster.Cluster
 	options    Options
-	written    *scenarios.Scenario // Cluster.Scenario is its model
 	resources  resources
 	faults     *simfault.Injector
 	sampler    *metric.Sampler
@@ -103,7 +103,7 @@ type run struct {
 }
 
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
-	r := &run{Cluster: simcluster.New(s.Model()), written: s, options: o, nextSample: history.Origin}
+	r := &run{Cluster: simcluster.New(plan.Compile(s)), options: o, nextSample: history.Origin}
 	r.faults, r.recorder = simfault.New(r.Cluster, o.Seed), recorder.New(r.Cluster)
 	var observers []sim.Observer
 	if !o.unrecorded {
@@ -174,7 +174,7 @@ func (r *run) outcome() *Outcome {
 	if !r.options.unrecorded {
 		r.recorder.Finish()
 		cause.Explain(cause.Run{
-			Cluster: r.Cluster, Scenario: r.written, Recording: r.recorder, Sampler: r.sampler,
+			Cluster: r.Cluster, Scenario: s.FullSize, Recording: r.recorder, Sampler: r.sampler,
 			Faults: r.faults.Begun, Stuck: e.Liveness.Stuck, Damage: e.Damage,
 		}, res)
 	}

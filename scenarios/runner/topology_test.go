@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -26,7 +27,8 @@ func TestTopology(t *testing.T) {
 		},
 		Interface: 80_000,
 	}
-	got := simcluster.New(s).Topology(s)
+	p := plan.Compile(s)
+	got := simcluster.New(p).Topology(p)
 	far := netsim.Link{Latency: netsim.Measured([]time.Duration{40 * ms, 41 * ms})}
 	want := netsim.Topology{
 		Loopback:  got.Loopback,

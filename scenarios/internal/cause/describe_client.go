@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
@@ -52,7 +53,7 @@ func (x *explainer) describeConnectTimeout(p *recorder.Part) description {
 
 func (x *explainer) describeUnreachable(p *recorder.Part) description {
 	client, broker := x.name(p.Client), x.nameOr(p.Node, "a broker")
-	moved := x.faultOn(p.Node, 0, p.To, func(e *scenarios.Event) bool { return e.ChangeIP })
+	moved := x.faultOn(p.Node, 0, p.To, func(e *plan.Event) bool { return e.ChangeIP })
 	if moved == nil {
 		return say(reports.CauseClientTimeout, client+" connecting to "+broker, x.connectTimeout(p), "The attempts of %s to connect to %s got no response", client, broker)
 	}

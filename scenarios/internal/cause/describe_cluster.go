@@ -8,14 +8,16 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // downtimeOf returns the event of the timeline that kept the node of a part down.
 func (x *explainer) downtimeOf(p *recorder.Part) *simfault.Fault {
-	return x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.TakesDown() || e.Fault == "pause" || e.DownFor > 0 })
+	return x.faultOn(p.Node, p.From, p.To, func(e *plan.Event) bool { return e.Has(spec.TakesDown|spec.Freezes) || e.DownFor > 0 })
 }
 
 func (x *explainer) describeDown(p *recorder.Part) description {
@@ -86,8 +88,8 @@ func (x *explainer) livenessProbe() *reports.Setting {
 	return newSetting("kill_unless_serving_after", "cluster.brokers.liveness_probe.kill_unless_serving_after", limit, 10*limit, duration)
 }
 
-func slowsDisk(e *scenarios.Event) bool {
-	return e.Fault == "disk" && (e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0)
+func slowsDisk(e *plan.Event) bool {
+	return e.Has(spec.DelaysDisk | spec.ThrottlesDisk)
 }
 
 func (x *explainer) describeUnfencing(p *recorder.Part) description {

@@ -7,7 +7,9 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -19,7 +21,7 @@ func (x *explainer) saturated(p *recorder.Part, d description) description {
 
 func (x *explainer) describeSlowDisk(p *recorder.Part) description {
 	name := x.name(p.Node)
-	f := x.faultOn(p.Node, 0, p.To, func(e *scenarios.Event) bool { return e.Fault == "disk" && e.Latency > 0 })
+	f := x.faultOn(p.Node, 0, p.To, plan.With(spec.DelaysDisk))
 	if f == nil {
 		return say(reports.CauseDiskSaturated, "slow disk of "+name, nil, "Every operation on the disk of %s was delayed", name)
 	}
@@ -44,7 +46,7 @@ func (x *explainer) describeDiskLatency(p *recorder.Part) description {
 // diskLimit is the setting that limited a disk: a fault's, or the lower of its bandwidth and what its IOPS can move.
 func (x *explainer) diskLimit(p *recorder.Part) *reports.Setting {
 	disks := &x.machine(p.Node).Disks
-	f := x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.Fault == "disk" && (e.Bandwidth > 0 || e.IOPS > 0) })
+	f := x.faultOn(p.Node, p.From, p.To, plan.With(spec.ThrottlesDisk))
 	const operationBytes = 256 << 10
 	switch {
 	case f != nil && f.Event.IOPS > 0 && (p.Reason == recorder.DiskOperations || f.Event.Bandwidth == 0):
@@ -73,7 +75,7 @@ func (x *explainer) describeBusyDisk(p *recorder.Part) description {
 
 func (x *explainer) describeProcessor(p *recorder.Part) description {
 	name := x.name(p.Node)
-	if f := x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.CPU > 0 }); f != nil {
+	if f := x.faultOn(p.Node, p.From, p.To, func(e *plan.Event) bool { return e.CPU > 0 }); f != nil {
 		return x.saturated(p, say(reports.CauseProcessorSaturated, "processor of "+name, x.faultSetting(f, "cpu", int64(f.Event.CPU), max(int64(f.Event.CPU)/2, 10_000), percent),
 			"Requests queued for the processor of %s, of which other work took %s from %s on", name, percent(int64(f.Event.CPU)), clockText(f.From)))
 	}
@@ -164,7 +166,7 @@ func (x *explainer) describeStuckConnection(p *recorder.Part) description {
 		label, what = "dead connection", "The connection from %s to %s had been dropped silently, and only a timeout could show that"
 	}
 	for _, id := range []netsim.HostID{p.Peer, p.Node} {
-		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, func(e *scenarios.Event) bool { return e.ChangeIP }); f != nil && p.Reason == recorder.DeadConnection {
+		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, func(e *plan.Event) bool { return e.ChangeIP }); f != nil && p.Reason == recorder.DeadConnection {
 			what = "The connection from %s to %s had been dead since a change of address at " + clockText(f.From) + ", and only a timeout could show that"
 		}
 	}
@@ -227,6 +229,6 @@ func (x *explainer) describeLatency(p *recorder.Part) description {
 }
 
 func (x *explainer) describeDNS(p *recorder.Part) description {
-	f := x.faultOn(p.Node, p.From, p.To, func(e *scenarios.Event) bool { return e.Fail })
+	f := x.faultOn(p.Node, p.From, p.To, func(e *plan.Event) bool { return e.Fail })
 	return say(reports.CauseNetworkFault, "DNS lookups of "+x.name(p.Node), x.faultLength(f), "The DNS lookups of %s got no response", x.name(p.Node))
 }

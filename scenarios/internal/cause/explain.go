@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
@@ -24,7 +24,7 @@ import (
 type Run struct {
 	*simcluster.Cluster
 	// Scenario is as the user wrote it. Of a scale model it has the values that a sweep must change, not the cluster's.
-	Scenario  *scenarios.Scenario
+	Scenario  *plan.Plan
 	Recording *recorder.Recorder
 	Sampler   *metric.Sampler
 	Faults    []*simfault.Fault // those that have begun

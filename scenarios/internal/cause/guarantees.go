@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
@@ -152,7 +153,7 @@ func (x *explainer) disagreement(at lin.Partition) string {
 // damageCause explains a finding by stored bytes that a fault had changed before it.
 func (x *explainer) damageCause(a *reports.Anomaly) (reports.Cause, bool) {
 	for _, f := range x.Faults {
-		if x.Damage != "" && f.Event.Damages() && history.Seconds(f.From) <= a.AtSeconds && len(f.Hosts) > 0 {
+		if x.Damage != "" && f.Event.Has(spec.DamagesData) && history.Seconds(f.From) <= a.AtSeconds && len(f.Hosts) > 0 {
 			return reports.Cause{
 				Kind: reports.CauseDiskDamage, Node: x.name(f.Hosts[0]), FromSeconds: history.Seconds(f.From), ToSeconds: history.Seconds(x.History.Now()),
 				Text: "A fault damaged stored data (" + x.Damage + "). Kafka serves a damaged segment as it is, and does not repair it from another replica.",

@@ -12,8 +12,10 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -153,7 +155,7 @@ func (x *explainer) describeLostTail(l *simcluster.Loss, topic *topic, leader ne
 	name, elected := x.name(leader), l.Election.At
 	alone := len(crash.ISR) == 1 && topic.ReplicationFactor > 1 && topic.Settings.MinInsyncReplicas == 1
 	minISR := topic.setting("min.insync.replicas", 1, 2)
-	if f := x.faultOn(leader, l.Acked.From, elected, func(e *scenarios.Event) bool { return e.ReplacesDisk() || e.Damages() || e.Error > 0 }); f != nil {
+	if f := x.faultOn(leader, l.Acked.From, elected, plan.With(spec.ReplacesDisk|spec.DamagesData|spec.FailsSyncs)); f != nil {
 		s, _ := x.replicationFactor(topic.Name)
 		if alone {
 			s = minISR
@@ -253,7 +255,7 @@ func (x *explainer) describeFullDisk(id netsim.HostID) description {
 	name, full, scale := x.name(id), *x.Recording.Hosts[id].FullDisk, max(int64(x.Scenario.Scale), 1)
 	full.TopicBytes, full.ReplicaBytes, full.ActiveBytes = scale*full.TopicBytes, scale*full.ReplicaBytes, scale*full.ActiveBytes
 	label := "full disk of " + name
-	if f := x.faultOn(id, full.At, full.At, func(e *scenarios.Event) bool { return e.Full }); f != nil {
+	if f := x.faultOn(id, full.At, full.At, func(e *plan.Event) bool { return e.Full }); f != nil {
 		return say(reports.CauseDiskFull, label, x.faultLength(f), "A fault filled the disk of %s at %s, and the node halts whenever a write fails", name, clockText(f.From))
 	}
 	capacity := int64(x.machine(id).Disks.Capacity)

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // trigger is something that makes a group rebalance.
@@ -46,7 +47,7 @@ func (x *explainer) triggers(g *history.Group) (list []trigger) {
 		}
 	}
 	for _, f := range x.Faults {
-		if e := f.Event; e.Operator == "add_partitions" || e.Operator == "recreate_topic" {
+		if e := f.Event; e.Has(spec.ChangesPartitions) {
 			for t := range x.History.Topics {
 				if g.Subscribed[t] && x.History.Topics[t].Name == e.Topic {
 					add(f.From, "the partitions of %s changed", e.Topic)
@@ -67,7 +68,7 @@ func (x *explainer) triggers(g *history.Group) (list []trigger) {
 // cutsOff reports whether a fault of the network hit a client.
 func (x *explainer) cutsOff(f *simfault.Fault, id netsim.HostID) bool {
 	e, host := f.Event, &x.Hosts[id]
-	if e.Fault != "partition" && (e.Fault != "zone_outage" || e.Mode != "network") {
+	if !e.Has(spec.CutsNetwork) {
 		return false
 	}
 	named := func(side []string) bool { return slices.Contains(side, host.Zone) || slices.Contains(side, host.Name) }

@@ -13,9 +13,11 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/recorder"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simfault"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/windtunnel/windtunnel/units"
 )
@@ -65,7 +67,7 @@ func shorter(value int64, waited time.Duration, least int64) int64 {
 
 // machine is the hardware and the settings of a node, as the scenario has them. The nodes are the first hosts.
 func (x *explainer) machine(id netsim.HostID) *scenarios.Machine {
-	return new(x.Scenario.Cluster.Machine(x.Scenario.Cluster.Nodes()[id]))
+	return &x.Scenario.Nodes[id].Machine
 }
 
 // settingsOf is the configuration of a node; that of all brokers for any other host.
@@ -132,7 +134,7 @@ func (x *explainer) topicAt(name string, at clock.Instant) *topic {
 	}
 	t := &topic{Topic: *declared, altered: map[string]string{}}
 	for _, f := range x.Faults {
-		if e := f.Event; e.Operator == "alter_config" && e.Topic == name && f.From <= at {
+		if e, alters := f.Event.Action.(*spec.AlterConfig); alters && e.Topic == name && f.From <= at {
 			t.Settings = e.Settings
 			for _, kv := range e.Config {
 				t.altered[kv.Name] = x.faultPath(f) + "config." + kv.Name
@@ -161,7 +163,7 @@ func (t *topic) uncleanElection() *reports.Setting {
 func (x *explainer) replicationFactor(topic string) (s *reports.Setting, value int64) {
 	settings := x.settingsOf(recorder.NoHost)
 	more := func(n int64) int64 {
-		return max(n, min(max(3, n+1), int64(len(x.Scenario.Cluster.Nodes())-len(x.Controllers))))
+		return max(n, min(max(3, n+1), int64(len(x.Scenario.Nodes)-len(x.Controllers))))
 	}
 	if t := x.Scenario.Topic(topic); t != nil {
 		return newSetting("replication.factor", "topics."+t.Name+".replication.factor", t.ReplicationFactor, more(t.ReplicationFactor), integer), t.ReplicationFactor
@@ -287,7 +289,7 @@ func (x *explainer) fault(index int32) *simfault.Fault {
 }
 
 // faultOn returns the newest event of some kind that had hit a host, and was active within a time.
-func (x *explainer) faultOn(id netsim.HostID, from, to clock.Instant, is func(*scenarios.Event) bool) *simfault.Fault {
+func (x *explainer) faultOn(id netsim.HostID, from, to clock.Instant, is func(*plan.Event) bool) *simfault.Fault {
 	for _, f := range slices.Backward(x.Faults) {
 		if f.From <= to && f.To >= from && slices.Contains(f.Hosts, id) && is(f.Event) {
 			return f

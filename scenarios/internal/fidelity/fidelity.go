@@ -6,7 +6,7 @@ package fidelity
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // Difference is one row of the table.
@@ -37,7 +37,7 @@ const (
 type Scope struct {
 	// Text describes the set.
 	Text     string
-	contains func(*scenarios.Scenario) bool
+	contains func(*plan.Plan) bool
 }
 
 // All returns every row, the modelled ones first.
@@ -46,6 +46,6 @@ func All() []Difference {
 }
 
 // Unmodelled returns the differences that are not modelled and could affect a scenario.
-func Unmodelled(s *scenarios.Scenario) []Difference {
+func Unmodelled(s *plan.Plan) []Difference {
 	return slices.DeleteFunc(All(), func(d Difference) bool { return d.Scope == nil || !d.Scope.contains(s) })
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/windtunnel/windtunnel/broker/log"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // Describe returns what a report of a scenario says about its fidelity.
-func Describe(s *scenarios.Scenario) *reports.Fidelity {
+func Describe(s *plan.Plan) *reports.Fidelity {
 	f := &reports.Fidelity{Behavior: s.Cluster.Brokers.Settings.Behavior.String()}
 	for _, d := range Unmodelled(s) {
 		f.NotModelled = append(f.NotModelled, reports.Difference{Name: d.ID, Kafka: d.Kafka})

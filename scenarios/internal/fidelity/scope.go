@@ -5,14 +5,16 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // A scope errs on the side of naming a difference: it says "could affect", not "did".
 
 type (
-	scenario = scenarios.Scenario
-	event    = scenarios.Event
+	scenario = plan.Plan
+	event    = plan.Event
 	consumer = scenarios.Consumer
 )
 
@@ -23,14 +25,14 @@ var (
 		return anyEvent(s, func(e *event) bool { return disturbsNodes(e) && canHitController(s, e) })
 	}}
 	controllerDataLoss = Scope{"a controller's disk is lost, damaged or restored", func(s *scenario) bool {
-		return anyEvent(s, func(e *event) bool { return (e.ReplacesDisk() || e.Damages()) && canHitController(s, e) })
+		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && canHitController(s, e) })
 	}}
 	addressFaults = Scope{"a DNS fault or a new address", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Fail || e.ChangeIP) && disturbsNodes(e) })
 	}}
 	reassignmentFaults = Scope{"a reassignment or decommission, with a fault", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return e.Fault != "" && disturbsNodes(e) }) &&
-			anyEvent(s, func(e *event) bool { return e.Operator == "reassign" || e.Operator == "decommission" })
+			s.AnyEvent(spec.MovesReplicas)
 	}}
 	timeLookups = Scope{"offsets reset by duration, with a fault", func(s *scenario) bool {
 		return anyEvent(s, disturbsNodes) && (anyEvent(s, func(e *event) bool { return e.ByDuration > 0 }) ||
@@ -93,7 +95,7 @@ func canLoseRecords(s *scenario) bool {
 	unclean := s.Cluster.Brokers.Settings.TopicDefaults.UncleanLeaderElection ||
 		slices.ContainsFunc(s.Topics, func(t scenarios.Topic) bool { return s.UncleanElection(&t) })
 	return anyEvent(s, func(e *event) bool {
-		return e.LosesPower() || e.ReplacesDisk() || e.Damages() || e.Error > 0 || unclean && disturbsNodes(e)
+		return e.Has(spec.LosesPower|spec.ReplacesDisk|spec.DamagesData) || e.Error > 0 || unclean && disturbsNodes(e)
 	})
 }
 
@@ -106,7 +108,7 @@ func canHitController(s *scenario, e *event) bool {
 	case scenarios.TargetNone:
 		return e.Fault != "" || e.Software != ""
 	}
-	for _, n := range s.Cluster.Nodes() {
+	for _, n := range s.Nodes {
 		if n.Controller && (slices.Contains(e.Target.Nodes, n.Name) || e.Target.Kind == scenarios.TargetZone && n.Zone == e.Target.Zone) {
 			return true
 		}
@@ -119,5 +121,5 @@ func disturbsNodes(e *event) bool {
 	if e.Fault != "" {
 		return e.Target.Kind != scenarios.TargetClients && e.Partition == ""
 	}
-	return e.Target.Kind != scenarios.TargetNone || e.Software != "" || e.To.Kind != scenarios.TargetNone || e.Operator == "rolling_restart"
+	return e.Target.Kind != scenarios.TargetNone || e.To.Kind != scenarios.TargetNone || e.Has(spec.ChangesSoftware|spec.OneAtATime)
 }

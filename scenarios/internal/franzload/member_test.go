@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -57,12 +58,12 @@ func oneBroker(t *testing.T, text string) (*scenarios.Scenario, *kfake.Cluster) 
 // newLibrary returns the clients of a scenario whose time begins now.
 func newLibrary(ctx context.Context, t *testing.T, s *scenarios.Scenario, c Cluster) *Library {
 	t.Helper()
-	j, err := journal.New(s, journal.Options{Dir: t.TempDir()})
+	j, err := journal.New(plan.Compile(s), journal.Options{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(j.Close)
-	l := New(load.New(ctx, s, j, 1), c)
+	l := New(load.New(ctx, plan.Compile(s), j, 1), c)
 	t.Cleanup(l.Close)
 	return l
 }
@@ -134,7 +135,7 @@ workload:
 
 // A poll ends before a record that the application cannot deserialize, unless it skips that.
 func TestPoisonPillEndsAPoll(t *testing.T) {
-	l := New(&load.Workload{Scenario: &scenarios.Scenario{Topics: []scenarios.Topic{{Name: "orders"}}}}, Cluster{})
+	l := New(&load.Workload{Scenario: plan.Compile(&scenarios.Scenario{Topics: []scenarios.Topic{{Name: "orders"}}})}, Cluster{})
 	l.Poison(lin.Partition{Index: 1}, 5)
 	for policy, want := range map[string]int{"crash": 2, "skip": 4} {
 		var fetched kgo.FetchPartition

@@ -6,7 +6,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
@@ -22,7 +23,7 @@ type Faults struct {
 // Window is the time in which one event was active. To is Never until its end is known.
 type Window struct {
 	From, To clock.Instant
-	Event    *scenarios.Event
+	Event    *plan.Event
 	outages  []Span
 }
 
@@ -30,14 +31,14 @@ type Window struct {
 func (w *Window) Over(now clock.Instant) bool { return w.To <= now }
 
 // Begin records an event that has just begun. The caller sets the window's end once it is known.
-func (f *Faults) Begin(e *scenarios.Event, now clock.Instant) *Window {
+func (f *Faults) Begin(e *plan.Event, now clock.Instant) *Window {
 	w := &Window{From: now, To: clock.Never, Event: e}
 	f.Windows = append(f.Windows, w)
 	return w
 }
 
 // Any reports whether an event of some kind has begun.
-func (f *Faults) Any(is func(*scenarios.Event) bool) bool {
+func (f *Faults) Any(is func(*plan.Event) bool) bool {
 	return slices.ContainsFunc(f.Windows, func(w *Window) bool { return is(w.Event) })
 }
 
@@ -129,8 +130,8 @@ func (f *Faults) quiet(now clock.Instant) bool {
 // CoordinatorsMayForget reports whether the configuration lets __consumer_offsets lose acknowledged records,
 // and a fault that destroys data has been injected.
 func (h *History) CoordinatorsMayForget() bool {
-	return !h.Guarantees.Made(lin.ClaimSingleOwner) && h.Faults.Any(func(e *scenarios.Event) bool {
-		return e.ReplacesDisk() || e.LosesPower() || e.Damages() || e.Error > 0
+	return !h.Guarantees.Made(lin.ClaimSingleOwner) && h.Faults.Any(func(e *plan.Event) bool {
+		return e.Has(spec.ReplacesDisk|spec.LosesPower|spec.DamagesData) || e.Error > 0
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -37,7 +38,7 @@ type Clock interface {
 
 // Config describes the run that a History records.
 type Config struct {
-	Scenario *scenarios.Scenario
+	Scenario *plan.Plan
 	Clock    Clock
 	// Real is set for a run on real processes. Its clients do not report who owns a partition, and
 	// nothing is known about the inside of the cluster.
@@ -129,7 +130,7 @@ type ClusterEvents struct {
 func New(c Config) *History {
 	s := c.Scenario
 	h := &History{
-		Config: c, Guarantees: s.Claims(c.CleanerSlack), Faults: &Faults{Recovery: s.Expect.Recovery, Planned: clock.Never},
+		Config: c, Guarantees: s.Guarantees(c.CleanerSlack), Faults: &Faults{Recovery: s.Expect.Recovery, Planned: clock.Never},
 		Produce: NewLatency(), EndToEnd: NewLatency(), Counts: Counts{Errors: map[string]int64{}},
 		transactions: newTransactions(), commits: newCommits(s.OffsetsRetention()),
 	}
@@ -149,7 +150,7 @@ func New(c Config) *History {
 			h.Faults.Planned = min(h.Faults.Planned, Origin.Add(s.Timeline[i].At))
 		}
 	}
-	lives := s.Lives()
+	lives := s.Incarnations
 	for i := range lives {
 		h.addTopic(&lives[i])
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // Span is a span of time.
@@ -15,7 +16,7 @@ type Span struct{ From, To clock.Instant }
 type Presence []Span
 
 // NewPresence is the union of the times of all consumers of a group.
-func NewPresence(s *scenarios.Scenario, group string, origin clock.Instant) (p Presence) {
+func NewPresence(s *plan.Plan, group string, origin clock.Instant) (p Presence) {
 	for i := range s.Workload.Consumers {
 		c := &s.Workload.Consumers[i]
 		if c.Group != group {

@@ -14,8 +14,10 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/kafkajvm"
 	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // Config is what the Java clients need.
@@ -63,23 +65,10 @@ func New(w *load.Workload, c Config) (*Library, error) {
 }
 
 // killedClients lists the clients that the timeline kills.
-func killedClients(s *scenarios.Scenario) (names []string) {
-	add := func(group string, count int64) {
-		for i := range count {
-			name := load.ClientName(group, int(i))
-			if slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool {
-				return e.Fault == "kill" && (slices.Contains(e.Target.Clients, group) || slices.Contains(e.Target.Clients, name))
-			}) {
-				names = append(names, name)
-			}
-		}
-	}
-	for i := range s.Workload.Producers {
-		add(s.Workload.Producers[i].Name, s.Workload.Producers[i].Count)
-	}
-	for i := range s.Workload.Consumers {
-		if c := &s.Workload.Consumers[i]; inJava(c) {
-			add(c.Name, c.Count)
+func killedClients(s *plan.Plan) (names []string) {
+	for _, c := range slices.Concat(s.Producers, s.Consumers) {
+		if slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return e.Has(spec.TakesDown) && c.IsIn(&e.Target) }) {
+			names = append(names, c.Name)
 		}
 	}
 	return names
@@ -168,8 +157,8 @@ func (l *Library) properties(name, sharedID string, config []scenarios.KV) []kaf
 }
 
 // SharesClientIDs reports whether clients of one name must share their client id.
-func SharesClientIDs(s *scenarios.Scenario) bool {
-	return len(s.Quotas) > 0 || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Operator == "alter_quota" })
+func SharesClientIDs(s *plan.Plan) bool {
+	return len(s.Quotas) > 0 || s.AnyEvent(spec.ChangesQuotas)
 }
 
 // explained adds the message of a Java exception, where the class alone would not help.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // CleanerPass is how much longer than in the simulation one pass of a log cleaner may take on a shared machine.
@@ -18,7 +18,7 @@ const CleanerPass = 10 * time.Second
 
 // Journal is everything that the clients of one real run have observed.
 type Journal struct {
-	scenario *scenarios.Scenario
+	scenario *plan.Plan
 	origin   time.Time // the scenario's time zero
 	guest    bool      // the user's program runs, so not every record is the workload's
 
@@ -39,7 +39,7 @@ type Options struct {
 }
 
 // New returns an empty journal, which the caller must close.
-func New(s *scenarios.Scenario, o Options) (*Journal, error) {
+func New(s *plan.Plan, o Options) (*Journal, error) {
 	tape, err := newTape(o.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("create a file for what the clients observe: %w", err)
@@ -92,7 +92,7 @@ func (j *Journal) Rebalanced(group string, generation int32) {
 }
 
 // FaultBegins opens the window of an event, and returns what closes it.
-func (j *Journal) FaultBegins(e *scenarios.Event) (ends func()) {
+func (j *Journal) FaultBegins(e *plan.Event) (ends func()) {
 	var w *history.Window
 	j.later(func(r *replay) { w = r.Faults.Begin(e, r.Now()) })
 	return func() {

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/starvation"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -34,7 +35,7 @@ type testJournal struct {
 
 func newTestJournal(t *testing.T, text string) *testJournal {
 	t.Helper()
-	s := scenariotest.Parse(t, "name: checked\nduration: 20s\ncluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 3 } }\n"+text)
+	s := plan.Compile(scenariotest.Parse(t, "name: checked\nduration: 20s\ncluster: { zones: [a], controllers: { count: 1 }, brokers: { count: 3 } }\n"+text))
 	j, err := New(s, Options{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
 
@@ -23,9 +24,6 @@ type producer struct {
 // rateAt is the group's rate at a moment of the load, in records a second.
 func (p *producer) rateAt(t time.Duration) float64 {
 	rate := float64(p.group.Rate.Count) / p.group.Rate.Per.Seconds()
-	if p.group.Executor != "ramping-arrival-rate" {
-		return rate
-	}
 	for _, stage := range p.group.Stages {
 		target := float64(stage.Target.Count) / stage.Target.Per.Seconds()
 		if t < stage.Duration {
@@ -73,11 +71,11 @@ func (p *producer) connect(ctx context.Context) (err error) {
 
 // load is what one process sends. Records that are due before it began are lost with the one before.
 func (p *producer) load(ctx context.Context, from, since, to time.Duration) {
-	switch p.group.Executor {
-	case "constant-vus":
+	switch keys := spec.ExecutorOf(p.group).(type) {
+	case *spec.ConstantVUs:
 		p.closed(ctx, to)
-	case "shared-iterations":
-		share := p.group.Records / p.group.Count
+	case *spec.SharedIterations:
+		share := keys.Records / p.group.Count
 		for p.sent < share && ctx.Err() == nil && p.Journal.Now() < to {
 			p.send(ctx, p.Journal.Now())
 		}

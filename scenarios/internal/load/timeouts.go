@@ -3,11 +3,11 @@ package load
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // TransactionTimeout is how long one may stay open that a producer has left behind.
-func TransactionTimeout(s *scenarios.Scenario) time.Duration {
+func TransactionTimeout(s *plan.Plan) time.Duration {
 	longest := int64(0)
 	for i := range s.Workload.Producers {
 		if p := &s.Workload.Producers[i]; p.Transaction.Every > 0 {
@@ -23,7 +23,7 @@ func TransactionTimeout(s *scenarios.Scenario) time.Duration {
 }
 
 // DeliveryTimeout is how long a producer may take to give a record up.
-func DeliveryTimeout(s *scenarios.Scenario) time.Duration {
+func DeliveryTimeout(s *plan.Plan) time.Duration {
 	longest := int64(0)
 	for i := range s.Workload.Producers {
 		longest = max(longest, s.Workload.Producers[i].Settings.DeliveryTimeoutMillis)

@@ -5,14 +5,13 @@ package load
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // WarmUp is how long before the load consumers start to join their groups.
@@ -20,7 +19,7 @@ const WarmUp = 8 * time.Second
 
 // Workload is the scenario's clients.
 type Workload struct {
-	Scenario *scenarios.Scenario
+	Scenario *plan.Plan
 	Journal  *journal.Journal
 	Seed     uint64
 
@@ -34,7 +33,7 @@ type Workload struct {
 }
 
 // New returns a workload that has not started. Every client ends with ctx.
-func New(ctx context.Context, s *scenarios.Scenario, j *journal.Journal, seed uint64) *Workload {
+func New(ctx context.Context, s *plan.Plan, j *journal.Journal, seed uint64) *Workload {
 	return &Workload{Scenario: s, Journal: j, Seed: seed, lives: newLives(ctx)}
 }
 
@@ -46,9 +45,6 @@ func (w *Workload) Partition(topic string, index int32) lin.Partition {
 	return lin.Partition{Topic: w.Topic(topic), Index: index}
 }
 
-// ClientName is the name of a client by its index within its entry: shop-1 is the first.
-func ClientName(entry string, index int) string { return fmt.Sprintf("%s-%d", entry, index+1) }
-
 // Start starts every client on a library. Consumers read until reading ends. Producers end by themselves, or with loading.
 func (w *Workload) Start(library Library, reading, loading context.Context) error {
 	w.library = library
@@ -56,43 +52,33 @@ func (w *Workload) Start(library Library, reading, loading context.Context) erro
 	return w.startProducers(loading)
 }
 
-func (w *Workload) addClient(entry, zone string, index int) Client {
-	c := Client{Name: ClientName(entry, index), Zone: w.Scenario.Cluster.ClientZone(zone, index)}
+func (w *Workload) addClient(planned plan.Client) Client {
+	c := Client{Name: planned.Name, Zone: planned.Zone}
 	w.clients = append(w.clients, c)
 	return c
 }
 
 func (w *Workload) startConsumers(ctx context.Context) {
-	number := 0
-	for g := range w.Scenario.Workload.Consumers {
-		group := &w.Scenario.Workload.Consumers[g]
-		for i := range int(group.Count) {
-			spec := ConsumerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group, Reader: w.Journal.Member(number)}
-			number++
-			w.consumers = append(w.consumers, spec)
-			consumer := w.library.NewConsumer(spec)
-			w.consuming.Go(func() { w.consume(ctx, spec, consumer) })
-		}
+	for number, c := range w.Scenario.Consumers {
+		spec := ConsumerSpec{Client: w.addClient(c), Group: &w.Scenario.Workload.Consumers[c.Entry], Reader: w.Journal.Member(number)}
+		w.consumers = append(w.consumers, spec)
+		consumer := w.library.NewConsumer(spec)
+		w.consuming.Go(func() { w.consume(ctx, spec, consumer) })
 	}
 }
 
 func (w *Workload) startProducers(ctx context.Context) error {
-	number := 0
-	for g := range w.Scenario.Workload.Producers {
-		group := &w.Scenario.Workload.Producers[g]
-		for i := range int(group.Count) {
-			spec := ProducerSpec{Client: w.addClient(group.Name, group.Zone, i), Group: group}
-			p := &producer{Sender: w.newSender(group, number), Workload: w, spec: spec, index: i}
-			number++
-			if err := p.connect(ctx); err != nil {
-				return err
-			}
-			w.producers = append(w.producers, p)
-			w.producing.Go(func() {
-				p.run(ctx)
-				p.done.Store(true)
-			})
+	for number, c := range w.Scenario.Producers {
+		spec := ProducerSpec{Client: w.addClient(c), Group: &w.Scenario.Workload.Producers[c.Entry]}
+		p := &producer{Sender: w.newSender(spec.Group, number), Workload: w, spec: spec, index: c.Index}
+		if err := p.connect(ctx); err != nil {
+			return err
 		}
+		w.producers = append(w.producers, p)
+		w.producing.Go(func() {
+			p.run(ctx)
+			p.done.Store(true)
+		})
 	}
 	return nil
 }

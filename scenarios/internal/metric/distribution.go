@@ -7,13 +7,14 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
 const perPartition = "per_partition"
 
 // Asserted reports whether a scenario has a threshold on a series of a metric.
-func Asserted(s *scenarios.Scenario, metric, series string) bool {
+func Asserted(s *plan.Plan, metric, series string) bool {
 	is := func(a scenarios.Assertion) bool { return a.Metric == metric && a.Series == series }
 	return slices.ContainsFunc(s.Expect.DuringFault, is) || slices.ContainsFunc(s.Expect.Thresholds, is)
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -152,7 +154,7 @@ func (s *Sampler) baselineLag() int64 {
 
 // usualLag is the lag of groups that keep up: the records that producers with an arrival rate offer in a tenth of a
 // second and, if their topic is read with read_committed, during a transaction.
-func usualLag(s *scenarios.Scenario) (records int64) {
+func usualLag(s *plan.Plan) (records int64) {
 	w := &s.Workload
 	for i := range w.Producers {
 		p := &w.Producers[i]
@@ -162,7 +164,7 @@ func usualLag(s *scenarios.Scenario) (records int64) {
 		}) {
 			wait += p.Transaction.Every
 		}
-		if p.Executor == scenarios.ExecutorReplay {
+		if plan.Executes[*spec.Replay](p) {
 			mean, _ := s.ReplayedThroughput(p)
 			records += int64(mean.Records * wait.Seconds())
 		}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 )
 
@@ -27,9 +27,9 @@ type Cluster struct {
 const clusterID = "d2luZHR1bm5lbC1yZWFsMA"
 
 // NewCluster gives every node of a scenario a port, a proxy and a configuration file in dir. It starts none.
-func NewCluster(s *scenarios.Scenario, program Server, dir string, n *proxy.Network) (*Cluster, error) {
+func NewCluster(s *plan.Plan, program Server, dir string, n *proxy.Network) (*Cluster, error) {
 	c := &Cluster{server: program, dir: dir}
-	for _, info := range s.Cluster.Nodes() {
+	for _, info := range s.Nodes {
 		held, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return nil, fmt.Errorf("find a free port: %w", err)
@@ -52,7 +52,7 @@ func NewCluster(s *scenarios.Scenario, program Server, dir string, n *proxy.Netw
 
 // configure writes the properties of a node: those of the scenario, and where it
 // is.
-func (c *Cluster) configure(s *scenarios.Scenario, one *Node) error {
+func (c *Cluster) configure(s *plan.Plan, one *Node) error {
 	var voters []string
 	for _, n := range c.Nodes {
 		if n.Controller {
@@ -74,7 +74,7 @@ func (c *Cluster) configure(s *scenarios.Scenario, one *Node) error {
 		one.lines = append(one.lines, "advertised.listeners="+name+"://"+one.Address, "broker.rack="+one.Zone)
 	}
 	one.lines = append(one.lines, c.server.properties(s, one)...)
-	for _, kv := range s.Cluster.Machine(one.Node).Config {
+	for _, kv := range one.Machine.Config {
 		if kv.Name != "advertised.listeners" { // the run chooses the names
 			one.lines = append(one.lines, kv.Name+"="+kv.Value)
 		}

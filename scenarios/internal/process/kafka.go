@@ -10,12 +10,13 @@ import (
 
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/kafkajvm"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // Kafka runs the nodes of a cluster as JVMs.
 type Kafka struct{ Installation *kafkajvm.Installation }
 
-func (Kafka) properties(s *scenarios.Scenario, one *Node) (lines []string) {
+func (Kafka) properties(s *plan.Plan, one *Node) (lines []string) {
 	if one.Controller {
 		// The quorum's responses name the leader's endpoint (KIP-853), which must be the proxy.
 		lines = append(lines, "advertised.listeners=CONTROLLER://"+one.Address)

@@ -12,13 +12,13 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // Node is one process of the cluster.
 type Node struct {
-	scenarios.Node
+	plan.Node
 	Address string // of its proxy, which everybody uses
 	Backend string // its own
 	Disk    string // the directory that it writes to

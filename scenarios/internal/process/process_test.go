@@ -3,6 +3,7 @@ package process
 import (
 	"testing"
 
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -10,7 +11,7 @@ import (
 // No two nodes and proxies of a cluster get one address: a node would end when it starts. Method: so many that
 // some would, if a port could be given away again before its node has it.
 func TestAddressesDiffer(t *testing.T) {
-	s := scenariotest.Parse(t, `
+	s := plan.Compile(scenariotest.Parse(t, `
 name: wide
 duration: 1m
 cluster: { zones: [a, b, c], controllers: { count: 1 }, brokers: { per_zone: 100 } }
@@ -18,7 +19,7 @@ topics: { orders: { partitions: 1, replication.factor: 1 } }
 workload:
   producers:
     - { name: shop, topic: orders, executor: constant-arrival-rate, rate: 1/s }
-`)
+`))
 	n := proxy.New(1, nil)
 	defer n.Close()
 	c, err := NewCluster(s, Brokerd{}, t.TempDir(), n)

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // Server is the program that a cluster's nodes run: brokerd or Apache Kafka.
 type Server interface {
 	// properties returns the lines that a node needs besides those that both programs take.
-	properties(s *scenarios.Scenario, one *Node) []string
+	properties(s *plan.Plan, one *Node) []string
 	// escape prepares a line for the properties file.
 	escape(line string) string
 	// format prepares the nodes' log directories, once their files are written.
@@ -37,7 +38,7 @@ type Brokerd struct {
 	Program bool     // the user's program runs
 }
 
-func (b Brokerd) properties(s *scenarios.Scenario, one *Node) (lines []string) {
+func (b Brokerd) properties(s *plan.Plan, one *Node) (lines []string) {
 	if s.BehavesAsKafka() {
 		lines = append(lines, "windtunnel.behavior=apache-kafka")
 	}
@@ -49,8 +50,8 @@ func (b Brokerd) properties(s *scenarios.Scenario, one *Node) (lines []string) {
 
 // internalTopicDefaults fits the internal topics to a cluster of one or two brokers. The loader cannot know that the
 // program has groups or transactions, which would wait forever for three replicas.
-func internalTopicDefaults(s *scenarios.Scenario, one *Node) (lines []string) {
-	brokers := len(slices.DeleteFunc(s.Cluster.Nodes(), func(n scenarios.Node) bool { return n.Controller || n.AddedBy > 0 }))
+func internalTopicDefaults(s *plan.Plan, one *Node) (lines []string) {
+	brokers := len(slices.DeleteFunc(slices.Clone(s.Nodes), func(n plan.Node) bool { return n.Controller || n.AddedBy > 0 }))
 	if brokers >= 3 {
 		return nil
 	}
@@ -60,7 +61,7 @@ func internalTopicDefaults(s *scenarios.Scenario, one *Node) (lines []string) {
 		if strings.HasSuffix(name, "min.isr") {
 			value = 1
 		}
-		if !slices.ContainsFunc(s.Cluster.Machine(one.Node).Config, func(kv scenarios.KV) bool { return kv.Name == name }) {
+		if !slices.ContainsFunc(one.Machine.Config, func(kv scenarios.KV) bool { return kv.Name == name }) {
 			lines = append(lines, fmt.Sprintf("%s=%d", name, value))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -31,11 +31,11 @@ func OwnClients() []string { return []string{ClientID, FinalReadID, ObserverID} 
 // Admin is a client of a scenario's cluster.
 type Admin struct {
 	Client   *kgo.Client
-	scenario *scenarios.Scenario
+	scenario *plan.Plan
 }
 
 // New returns an admin that uses a client.
-func New(s *scenarios.Scenario, client *kgo.Client) *Admin {
+func New(s *plan.Plan, client *kgo.Client) *Admin {
 	return &Admin{Client: client, scenario: s}
 }
 

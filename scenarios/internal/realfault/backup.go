@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
 
 // backUp copies the disks of a target as they are an event's age before it. A process
 // stands still while its disk is copied, so that the copy is of one moment.
-func (f *Injector) backUp(ctx context.Context, e *scenarios.Event, index int) {
+func (f *Injector) backUp(ctx context.Context, e *plan.Event, index int) {
 	if !wait.Sleep(f.Loading, e.At-e.Age-f.Journal.Now()) {
 		return
 	}

@@ -7,12 +7,13 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
 // killClients ends the processes of clients.
-func (f *Injector) killClients(e *scenarios.Event) action {
+func (f *Injector) killClients(e *plan.Event) action {
 	return f.onParties(e, func(names []string, target string) (func() error, error) {
 		start, met := f.Workload.Kill(names)
 		if met == 0 {
@@ -28,7 +29,7 @@ func (f *Injector) killClients(e *scenarios.Event) action {
 }
 
 // hitProgram kills, pauses or restarts instances of the user's program.
-func (f *Injector) hitProgram(e *scenarios.Event) action {
+func (f *Injector) hitProgram(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		target, heal, err := f.Program.Inject(ctx, e)
 		if idle := supervisor.NotRunning(""); errors.As(err, &idle) {
@@ -39,7 +40,7 @@ func (f *Injector) hitProgram(e *scenarios.Event) action {
 }
 
 // poison makes the next record of a partition a poison pill.
-func (f *Injector) poison(e *scenarios.Event) (action, error) {
+func (f *Injector) poison(e *plan.Event) (action, error) {
 	topic, index, _ := scenarios.ParsePartition(e.Partition)
 	for i := range f.Scenario.Workload.Consumers {
 		if c := &f.Scenario.Workload.Consumers[i]; c.CopyTo != "" && slices.Contains(c.Topics, topic) {

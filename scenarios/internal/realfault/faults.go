@@ -18,15 +18,17 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/load"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/realadmin"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
 )
 
 // Config is the run that an Injector acts on.
 type Config struct {
-	Scenario *scenarios.Scenario
+	Scenario *plan.Plan
 	Seed     uint64
 	Cluster  *process.Cluster
 	Network  *proxy.Network
@@ -83,99 +85,29 @@ func (f *Injector) Report() Report {
 // instant, or a fault that lasts.
 type action func(ctx context.Context) (target string, heal func() error, err error)
 
-func (f *Injector) plan(e *scenarios.Event, index int) (action, error) {
-	if f.Scenario.IsProgram(&e.Target) && (e.Fault == "kill" || e.Fault == "pause" || e.Operator != "") {
+func (f *Injector) actionOf(e *plan.Event, index int) (action, error) {
+	if f.Scenario.IsProgram(&e.Target) && e.Has(spec.TakesDown|spec.Freezes|spec.Restarts) {
 		return f.hitProgram(e), nil
 	}
 	if e.Target.Kind == scenarios.TargetClients {
-		switch e.Fault {
-		case "kill":
+		switch {
+		case e.Has(spec.TakesDown):
 			return f.killClients(e), nil
-		case "pause":
+		case e.Has(spec.Freezes):
 			return nil, errors.New("the built-in clients run inside simrun and cannot be paused; use stalls")
 		}
 	}
-	if e.ChangeIP && e.Operator != "" {
+	if e.ChangeIP && e.Has(spec.Restarts) {
 		return nil, errors.New("a real node restarts on the same loopback address; leave out change_ip")
 	}
-	if e.LosesPower() {
+	if e.Has(spec.LosesPower) {
 		return f.onNodes(e, f.cutPower), nil
 	}
-	if e.TakesDown() {
+	if e.Has(spec.TakesDown) {
 		return f.onNodes(e, f.kill), nil
 	}
-	switch e.Verb() {
-	case "pause":
-		return f.onNodes(e, f.pause), nil
-	case "zone_outage":
-		return f.isolate(e), nil
-	case "partition":
-		return f.partition(e)
-	case "link":
-		return f.slowLink(e)
-	case "disk":
-		if e.Full == e.Lose || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 || e.Damages() {
-			return nil, errors.New("a real run supports only a full disk or a lost one, because the nodes write to this machine's file system")
-		}
-		if e.Lose {
-			return f.onNodes(e, loseDisks), nil
-		}
-		f.note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")
-		return f.onNodes(e, f.fill), nil
-	case "poison_pill":
-		return f.poison(e)
-	case "reset_connections":
-		return f.resetConnections(e), nil
-	case "dns":
-		return f.dns(e), nil
-	case "stress":
-		f.note("CPU stress pauses the process for its share of every 20 ms.")
-		return f.onNodes(e, func(_ context.Context, nodes []*process.Node) (func() error, error) {
-			return process.Stress(nodes, e.CPU), nil
-		}), nil
-	case "restore_backup":
-		return f.onNodes(e, func(_ context.Context, nodes []*process.Node) (func() error, error) {
-			return nil, f.restoreBackup(nodes, index)
-		}), nil
-	case "rolling_restart":
-		return f.onNodes(e, func(ctx context.Context, nodes []*process.Node) (func() error, error) {
-			return nil, f.rollingRestart(ctx, e, nodes)
-		}), nil
-	case "restart":
-		return f.onNodes(e, func(ctx context.Context, nodes []*process.Node) (func() error, error) {
-			return nil, f.restartAndServe(ctx, nodes, e.DownFor)
-		}), nil
-	case "hold_rpc":
-		return f.holdRPC(e), nil
-	case "add_partitions":
-		return f.addPartitions(e), nil
-	case "alter_config":
-		return f.alterConfig(e), nil
-	case "alter_quota":
-		return f.alterQuota(e), nil
-	case "reset_offsets":
-		return f.resetOffsets(e), nil
-	case "delete_records":
-		return f.deleteRecords(e), nil
-	case "upgrade", "downgrade":
-		if e.Software != "" {
-			return f.changeSoftware(e), nil
-		}
-		return f.changeLevels(e), nil
-	case "admin_storm":
-		return f.storm(e, index), nil
-	case "add_brokers":
-		return f.addBrokers(index), nil
-	case "decommission":
-		return f.onNodes(e, f.decommission), nil
-	case "reassign":
-		return f.reassign(e), nil
-	case "move_leader":
-		return f.moveLeader(e), nil
-	case "recreate_topic":
-		return nil, ErrRecreated
-	case "clock":
-		return nil, errors.New("a real run cannot change clocks: all processes use this machine's")
+	if effect, supported := effects.Of(e); supported {
+		return effect(f, e, index)
 	}
 	return nil, errors.New("only the simulator supports it")
 }
@@ -192,7 +124,7 @@ func (f *Injector) note(text string) {
 }
 
 // onNodes resolves the target when the event begins.
-func (f *Injector) onNodes(e *scenarios.Event, apply func(context.Context, []*process.Node) (func() error, error)) action {
+func (f *Injector) onNodes(e *plan.Event, apply func(context.Context, []*process.Node) (func() error, error)) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		nodes, err := f.resolve(ctx, &e.Target)
 		if err != nil {
@@ -210,7 +142,7 @@ func (f *Injector) onNodes(e *scenarios.Event, apply func(context.Context, []*pr
 }
 
 // onParties does the same for a fault of those whom the network knows.
-func (f *Injector) onParties(e *scenarios.Event, apply func(parties []string, target string) (func() error, error)) action {
+func (f *Injector) onParties(e *plan.Event, apply func(parties []string, target string) (func() error, error)) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		parties, err := f.hit(ctx, &e.Target)
 		if err != nil {
@@ -224,8 +156,8 @@ func (f *Injector) onParties(e *scenarios.Event, apply func(parties []string, ta
 
 // needsLife tells whether an event means nothing to a process that has ended; a disk
 // is still full when it starts again.
-func needsLife(e *scenarios.Event) bool {
-	return e.Fault != "" && e.Fault != "disk" || e.Operator == "restart"
+func needsLife(e *plan.Event) bool {
+	return e.Fault != "" && !plan.Is[*spec.DiskFault](e) || e.Has(spec.Restarts) && !e.Has(spec.OneAtATime)
 }
 
 func names(nodes []*process.Node) string {

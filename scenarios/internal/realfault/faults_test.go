@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/journal"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -18,7 +19,7 @@ import (
 func TestSuccessor(t *testing.T) {
 	zones := map[int32]string{2: "b", 3: "c", 4: "b", 5: "d", 6: "a"}
 	load := map[int32]int{4: 1, 5: 7, 6: 9}
-	leaving := &process.Node{Node: scenarios.Node{ID: 1, Zone: "a"}}
+	leaving := &process.Node{Node: plan.Node{Node: scenarios.Node{ID: 1, Zone: "a"}}}
 	for _, c := range []struct {
 		replicas, alive []int32
 		want            int32 // 0 is nobody
@@ -43,7 +44,7 @@ func TestSuccessor(t *testing.T) {
 
 // A fault that nothing came near was not injected, whatever it was aimed at.
 func TestFaultsThatMeetNothing(t *testing.T) {
-	s := scenariotest.Parse(t, `
+	s := plan.Compile(scenariotest.Parse(t, `
 name: calm
 duration: 10s
 cluster: { zones: [a, b], controllers: { count: 1 }, brokers: { per_zone: 1 } }
@@ -57,7 +58,7 @@ timeline:
   - { at: 0s, fault: dns, target: { node: broker-2 }, change_ip: true }
   - { at: 0s, fault: reset_connections, target: { node: broker-2 } }
   - { at: 0s, for: 1ms, fault: kill, target: { node: broker-2 } }
-`)
+`))
 	network := proxy.New(1, nil)
 	t.Cleanup(network.Close)
 	cluster, err := process.NewCluster(s, process.Brokerd{Path: "true"}, t.TempDir(), network)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 )
 
@@ -47,7 +47,7 @@ func (f *Injector) cut(directions []proxy.Direction, target string) action {
 }
 
 // isolate cuts a zone off from everybody else.
-func (f *Injector) isolate(e *scenarios.Event) action {
+func (f *Injector) isolate(e *plan.Event) action {
 	inside := f.parties([]string{e.Target.Zone})
 	return f.cut(proxy.Between(inside, f.outside(inside), "both"), e.Target.Zone)
 }
@@ -56,7 +56,7 @@ func (f *Injector) outside(inside []string) []string {
 	return slices.DeleteFunc(f.parties(f.Scenario.Cluster.Zones), func(p string) bool { return slices.Contains(inside, p) })
 }
 
-func (f *Injector) partition(e *scenarios.Event) (action, error) {
+func (f *Injector) partition(e *plan.Event) (action, error) {
 	zones := f.Scenario.Cluster.Zones
 	switch {
 	case len(e.Between) == 2:
@@ -80,7 +80,7 @@ func (f *Injector) partition(e *scenarios.Event) (action, error) {
 	return nil, fmt.Errorf("a real run does not support the shape %s with %d zones", e.Shape, len(zones))
 }
 
-func (f *Injector) slowLink(e *scenarios.Event) (action, error) {
+func (f *Injector) slowLink(e *plan.Event) (action, error) {
 	if e.Duplicate > 0 || e.Reorder > 0 {
 		return nil, errors.New("a TCP proxy cannot duplicate or reorder packets")
 	}

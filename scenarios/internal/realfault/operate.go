@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -45,7 +46,7 @@ func (f *Injector) hit(ctx context.Context, t *scenarios.Target) (out []string, 
 
 // holdRPC keeps one kind of request back between two ends that are found when it
 // begins. A proxy knows it by the API key in the frame's header.
-func (f *Injector) holdRPC(e *scenarios.Event) action {
+func (f *Injector) holdRPC(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		from, err := f.hit(ctx, &e.From)
 		if err != nil {
@@ -62,7 +63,7 @@ func (f *Injector) holdRPC(e *scenarios.Event) action {
 }
 
 // dns lets lookups fail for a while, or gives parties other addresses.
-func (f *Injector) dns(e *scenarios.Event) action {
+func (f *Injector) dns(e *plan.Event) action {
 	return f.onParties(e, func(parties []string, target string) (func() error, error) {
 		if e.ChangeIP {
 			if f.Network.Move(parties) == 0 {
@@ -76,7 +77,7 @@ func (f *Injector) dns(e *scenarios.Event) action {
 }
 
 // resetConnections ends every connection of the parties.
-func (f *Injector) resetConnections(e *scenarios.Event) action {
+func (f *Injector) resetConnections(e *plan.Event) action {
 	return f.onParties(e, func(parties []string, target string) (func() error, error) {
 		met := 0
 		for _, p := range parties {
@@ -93,7 +94,7 @@ func (f *Injector) resetConnections(e *scenarios.Event) action {
 const growLimit = time.Minute
 
 // alterConfig changes a topic's properties.
-func (f *Injector) alterConfig(e *scenarios.Event) action {
+func (f *Injector) alterConfig(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		return e.Change(), nil, f.Admin.SetConfig(ctx, kmsg.ConfigResourceTypeTopic, e.Topic, e.Config)
 	}
@@ -101,7 +102,7 @@ func (f *Injector) alterConfig(e *scenarios.Event) action {
 
 // deleteRecords deletes the oldest records of a partition, until every replica that is
 // alive has followed.
-func (f *Injector) deleteRecords(e *scenarios.Event) action {
+func (f *Injector) deleteRecords(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		topic, index, _ := scenarios.ParsePartition(e.Partition)
 		before := kadm.Offsets{}
@@ -117,7 +118,7 @@ func (f *Injector) deleteRecords(e *scenarios.Event) action {
 }
 
 // addPartitions lets a topic grow, and waits until it has.
-func (f *Injector) addPartitions(e *scenarios.Event) action {
+func (f *Injector) addPartitions(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		ctx, cancel := context.WithTimeout(ctx, growLimit)
 		defer cancel()

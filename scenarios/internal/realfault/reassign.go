@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -47,7 +48,7 @@ func (f *Injector) nodeIDs(t *scenarios.Target) (ids []int32, err error) {
 
 // reassign moves a partition to other replicas, or cancels that, and waits until
 // it has come to pass.
-func (f *Injector) reassign(e *scenarios.Event) action {
+func (f *Injector) reassign(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		to, err := f.nodeIDs(&e.To)
 		if err != nil {
@@ -92,7 +93,7 @@ func (f *Injector) assign(ctx context.Context, topic string, index int32, to []i
 
 // moveLeader lets one of a partition's replicas lead: it is made the preferred one,
 // and that is elected.
-func (f *Injector) moveLeader(e *scenarios.Event) action {
+func (f *Injector) moveLeader(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		topic, index, _ := scenarios.ParsePartition(e.Partition)
 		nodes, err := f.resolve(ctx, &e.To)

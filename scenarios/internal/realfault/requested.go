@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // requestedEvents are those that the program injects itself.
@@ -39,11 +40,11 @@ func (f *Injector) Begin(ctx context.Context, text []byte) (number int, what str
 
 func (f *Injector) beginRequested(ctx context.Context, text []byte) (number int, what string, err error) {
 	r := &f.requested
-	e, err := f.Scenario.EventNow(text)
+	e, err := f.Scenario.LiveEvent(text)
 	if err != nil {
 		return 0, "", err
 	}
-	if e.Operator == "add_brokers" || e.Operator == "restore_backup" {
+	if e.Has(spec.Prepared) {
 		return 0, "", fmt.Errorf("%s must be prepared before the run: put it in the timeline", e.Operator)
 	}
 	if e.When != "" || e.Within > 0 {

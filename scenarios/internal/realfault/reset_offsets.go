@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
 // resetOffsets commits other offsets for a group once nobody is in it.
-func (f *Injector) resetOffsets(e *scenarios.Event) action {
+func (f *Injector) resetOffsets(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		var to kadm.Offsets
 		return e.Change(), nil, f.Admin.Until(ctx, "reset_offsets "+e.Change(), func(ctx context.Context, _ *kadm.Metadata) (done bool, err error) {
@@ -29,7 +29,7 @@ func (f *Injector) resetOffsets(e *scenarios.Event) action {
 }
 
 // newOffsets are where a group is to go on.
-func newOffsets(ctx context.Context, adm *kadm.Client, e *scenarios.Event) (kadm.Offsets, error) {
+func newOffsets(ctx context.Context, adm *kadm.Client, e *plan.Event) (kadm.Offsets, error) {
 	first, err := adm.ListStartOffsets(ctx, e.Topics...)
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -15,7 +16,7 @@ import (
 )
 
 // rollingRestart restarts one node after the other, each when the one before is in sync or ready, as the event says.
-func (f *Injector) rollingRestart(ctx context.Context, e *scenarios.Event, nodes []*process.Node) error {
+func (f *Injector) rollingRestart(ctx context.Context, e *plan.Event, nodes []*process.Node) error {
 	for i, n := range nodes {
 		if i > 0 && !wait.Sleep(ctx, e.Gap) {
 			return ctx.Err()

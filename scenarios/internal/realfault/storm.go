@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -23,7 +24,7 @@ const stormLimit = time.Minute
 type storm struct {
 	admin   *kadm.Client
 	prefix  string
-	event   *scenarios.Event
+	event   *plan.Event
 	configs map[string]*string
 	topics  chan *stormTopic // those of which no request is under way, the longest at rest first
 	copies  int16
@@ -35,7 +36,7 @@ type stormTopic struct {
 }
 
 // storm begins one; when it heals, nothing of it may be left.
-func (f *Injector) storm(e *scenarios.Event, index int) action {
+func (f *Injector) storm(e *plan.Event, index int) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		s := &storm{
 			admin: kadm.NewClient(f.Admin.Client), prefix: fmt.Sprintf("%s%d-", scenarios.StormPrefix, index+1), event: e,

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
 // alterQuota changes what the clients of a client.id may ask for.
-func (f *Injector) alterQuota(e *scenarios.Event) action {
+func (f *Injector) alterQuota(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		return e.Change(), nil, f.Admin.SetQuota(ctx, &e.Quota)
 	}

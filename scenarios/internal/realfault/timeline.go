@@ -11,6 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/supervisor"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
@@ -26,7 +28,7 @@ func (f *Injector) Start(ctx context.Context) *sync.WaitGroup {
 		f.pending.Add(1)
 		all.Go(func() {
 			defer f.pending.Add(-1)
-			if e.Operator == "restore_backup" {
+			if plan.Is[*spec.RestoreBackup](&e) {
 				f.backUp(ctx, &f.Scenario.Timeline[i], i)
 			}
 			err := errProgramEnded
@@ -51,13 +53,14 @@ func (f *Injector) Pending() int { return int(f.pending.Load()) }
 var errProgramEnded = errors.New("the program had already ended")
 
 // pickInstances replaces program-any in an event's targets with one instance.
-func (f *Injector) pickInstances(e *scenarios.Event, random *rand.Rand) {
+func (f *Injector) pickInstances(e *plan.Event, random *rand.Rand) {
 	for _, t := range []*scenarios.Target{&e.Target, &e.From} {
 		if i := slices.Index(t.Clients, scenarios.ProgramAny); i >= 0 && f.Scenario.IsProgram(t) {
 			t.Clients = slices.Clone(t.Clients)
 			t.Clients[i] = supervisor.InstanceName(1 + random.IntN(f.Scenario.ProgramInstances()))
 		}
 	}
+	*e = plan.NewEvent(e.Event)
 }
 
 // noEffect says why a fault made no difference: a run in which nothing happened proves nothing.
@@ -77,7 +80,7 @@ func (f *Injector) miss(verb string, at time.Duration, err error) {
 }
 
 // runEvent injects one event and heals it.
-func (f *Injector) runEvent(ctx context.Context, e *scenarios.Event, index int) error {
+func (f *Injector) runEvent(ctx context.Context, e *plan.Event, index int) error {
 	h, err := f.begin(ctx, e, index)
 	if err != nil {
 		return err
@@ -97,8 +100,8 @@ type activeEvent struct {
 	heal   func() error // nil if there is nothing to heal
 }
 
-func (f *Injector) begin(ctx context.Context, e *scenarios.Event, index int) (*activeEvent, error) {
-	apply, err := f.plan(e, index)
+func (f *Injector) begin(ctx context.Context, e *plan.Event, index int) (*activeEvent, error) {
+	apply, err := f.actionOf(e, index)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +119,7 @@ func (f *Injector) begin(ctx context.Context, e *scenarios.Event, index int) (*a
 }
 
 // endAfter heals the event when its time is up, or the load has ended.
-func (h *activeEvent) endAfter(e *scenarios.Event) error {
+func (h *activeEvent) endAfter(e *plan.Event) error {
 	if h.heal != nil {
 		wait.Sleep(h.f.Loading, max(e.For, e.RestartAfter))
 	}
@@ -142,7 +145,7 @@ func (h *activeEvent) end() error {
 }
 
 // runAtMoment injects an event at its moment, and heals it.
-func (f *Injector) runAtMoment(ctx context.Context, e *scenarios.Event, index int) error {
+func (f *Injector) runAtMoment(ctx context.Context, e *plan.Event, index int) error {
 	for {
 		by, release := f.Program.AwaitMoment(f.Loading, e)
 		if by == "" {

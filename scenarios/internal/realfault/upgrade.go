@@ -7,8 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,7 +17,7 @@ import (
 
 // changeSoftware restarts all nodes one after the other, controllers first, as ones that pass for
 // another release of Kafka. What comes while others are at it waits for them.
-func (f *Injector) changeSoftware(e *scenarios.Event) action {
+func (f *Injector) changeSoftware(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		f.rolls.Lock()
 		defer f.rolls.Unlock()
@@ -48,7 +49,7 @@ func (f *Injector) changeSoftware(e *scenarios.Event) action {
 
 // changeLevels asks for other levels of features until the cluster takes them: it does when every
 // broker can work with them.
-func (f *Injector) changeLevels(e *scenarios.Event) action {
+func (f *Injector) changeLevels(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
 		ctx, cancel := context.WithTimeout(ctx, syncLimit)
 		defer cancel()
@@ -56,7 +57,7 @@ func (f *Injector) changeLevels(e *scenarios.Event) action {
 		for _, level := range e.Levels {
 			u := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
 			u.Feature, u.MaxVersionLevel, u.UpgradeType = level.Name, level.Level, 1
-			if e.Operator == "downgrade" {
+			if plan.Is[*spec.Downgrade](e) {
 				u.AllowDowngrade, u.UpgradeType = true, 2
 			}
 			req.FeatureUpdates = append(req.FeatureUpdates, u)

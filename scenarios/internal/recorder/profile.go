@@ -7,9 +7,9 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
@@ -61,7 +61,7 @@ func bucketOf(age time.Duration) int {
 	return min(bits.Len64(uint64(max(age, 0)/ageUnit)), ageBuckets-1)
 }
 
-func newProfile(s *scenarios.Scenario) Profile {
+func newProfile(s *plan.Plan) Profile {
 	p := Profile{index: map[RowKey]int32{}}
 	for _, name := range []string{"produce_latency", "e2e_latency"} {
 		p.perPartition = p.perPartition || metric.Asserted(s, name, "per_partition")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	runplan "github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/timeouts"
 )
 
@@ -41,7 +42,7 @@ type plan struct {
 }
 
 func newPlan(s *scenarios.Scenario, l Limits) *plan {
-	p := &plan{scenario: s, limits: l, disturbances: disturbancesOf(s), timeouts: append(timeouts.Of(s), durationLimits(&s.Expect)...)}
+	p := &plan{scenario: s, limits: l, disturbances: disturbancesOf(s), timeouts: append(timeouts.Of(runplan.Compile(s).FullSize), durationLimits(&s.Expect)...)}
 	p.findPoints()
 	p.keepTimeouts()
 	p.keepOperators()

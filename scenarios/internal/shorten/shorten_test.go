@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
+	runplan "github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/timeouts"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -92,7 +93,7 @@ timeline:
 			return []time.Duration{s.Workload.Consumers[0].Stalls[0].For, a.For, b.For, a.End() - b.At, b.End() - a.At, b.End() - a.End()}
 		}
 		for i, was := range lengths(s) {
-			for _, timeout := range timeouts.Of(s) {
+			for _, timeout := range timeouts.Of(runplan.Compile(s).FullSize) {
 				if is := lengths(short)[i]; was > timeout.Value && is < min(was, timeout.Latest+time.Second) {
 					t.Errorf("span %d of %v became %v, which does not outlast %+v", i, was, is, timeout)
 				}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // failedLookupCache is a JVM's networkaddress.cache.negative.ttl.
@@ -12,7 +12,7 @@ const failedLookupCache = 10 * time.Second
 
 // setAddressing says how a host looks up names, and whether it is behind a NAT. The simulator's own clients have neither
 // a cache nor a NAT: they are there to check the cluster, not to suffer with its users.
-func setAddressing(host *netsim.Host, role Role, s *scenarios.Scenario) {
+func setAddressing(host *netsim.Host, role Role, s *plan.Plan) {
 	network := &s.Cluster.Network
 	jvm := netsim.Resolver{CacheFor: network.DNSCache, FailureCacheFor: failedLookupCache}
 	switch {

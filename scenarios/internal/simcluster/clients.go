@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -130,21 +131,21 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 		BatchRecords: int32(p.BatchRecords), Keys: keysOf(&p.Keys),
 	}
 	load.Keys.TombstonesPPM = int64(p.Tombstones)
-	switch p.Executor {
-	case "constant-arrival-rate":
+	switch keys := spec.ExecutorOf(p).(type) {
+	case *spec.ConstantRate:
 		load.Kind = client.ConstantRate
-	case "ramping-arrival-rate":
+	case *spec.RampingRate:
 		load.Kind = client.RampingRate
-		for _, stage := range p.Stages {
+		for _, stage := range keys.Stages {
 			load.Stages = append(load.Stages, client.Stage{
 				Duration: stage.Duration, Target: client.Rate{Count: stage.Target.Count, Per: stage.Target.Per},
 			})
 		}
-	case "constant-vus":
+	case *spec.ConstantVUs:
 		load.Kind = client.ConstantVUs
-	case "shared-iterations":
+	case *spec.SharedIterations:
 		load.Kind = client.SharedIterations
-	case scenarios.ExecutorReplay:
+	case *spec.Replay:
 		load.Kind, load.Source = client.Replayed, c.newReplayer(h, load)
 	}
 	if p.Compressibility != nil && c.Scenario.Compresses(p) {

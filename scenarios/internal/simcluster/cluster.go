@@ -18,8 +18,8 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -29,7 +29,7 @@ import (
 // Cluster is a simulated cluster with its clients.
 type Cluster struct {
 	*Layout
-	Scenario   *scenarios.Scenario
+	Scenario   *plan.Plan
 	World      *sim.World
 	History    *history.History
 	Invariants *invariant.Checker
@@ -64,7 +64,7 @@ type Cluster struct {
 }
 
 // New lays out the hosts of a scenario. Start builds the rest.
-func New(s *scenarios.Scenario) *Cluster {
+func New(s *plan.Plan) *Cluster {
 	c := &Cluster{Layout: newLayout(s), Scenario: s, indexOf: map[string]int32{}, metadata: newMetadata()}
 	brokers := &s.Cluster.Brokers.Settings
 	c.minISR = map[string]int{"__transaction_state": int(brokers.TransactionStateMinISR), "__share_group_state": int(brokers.ShareCoordinator.TopicMinISR)}

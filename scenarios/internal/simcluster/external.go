@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -33,9 +33,8 @@ type External struct {
 }
 
 // NewExternal lays out the nodes of a scenario, without its workload and timeline. Start builds the rest.
-func NewExternal(s scenarios.Scenario) *External {
-	s.Workload, s.Timeline, s.Topics = scenarios.Workload{}, nil, slices.Clone(s.Topics)
-	x := &External{Cluster: New(&s)}
+func NewExternal(p *plan.Plan) *External {
+	x := &External{Cluster: New(p.NodesOnly())}
 	x.Hosts = slices.DeleteFunc(x.Hosts, func(h Host) bool { return h.Role.IsTool() })
 	add := func(h Host) netsim.HostID {
 		x.add(h)

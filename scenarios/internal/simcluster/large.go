@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // A small run can afford an auditor that follows every record at once, and a long idle end: both give the
@@ -46,6 +46,5 @@ func (c *Cluster) ReadsInBulk() bool {
 	deletesSoon := func(x Retention) bool {
 		return x.deletes && (x.age >= 0 && (x.age < bulkRetentionAge || x.vague) || x.Bytes >= 0 && x.Bytes < bulkRetentionBytes)
 	}
-	deletesAtOnce := func(e scenarios.Event) bool { return e.Verb() == "delete_records" || e.Verb() == "recreate_topic" }
-	return c.Large() && !slices.ContainsFunc(c.predictor.retention, deletesSoon) && !slices.ContainsFunc(c.Scenario.Timeline, deletesAtOnce)
+	return c.Large() && !slices.ContainsFunc(c.predictor.retention, deletesSoon) && !c.Scenario.AnyEvent(spec.DeletesRecords)
 }

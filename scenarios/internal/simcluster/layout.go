@@ -2,7 +2,6 @@ package simcluster
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker"
@@ -13,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -80,26 +80,22 @@ type Layout struct {
 	voters      []controller.Voter
 }
 
-func newLayout(s *scenarios.Scenario) *Layout {
+func newLayout(s *plan.Plan) *Layout {
 	l := &Layout{}
-	for _, n := range s.Cluster.Nodes() {
-		h := Host{Name: n.Name, Zone: n.Zone, Role: RoleBroker, NodeID: n.ID, Software: s.Cluster.Brokers.Settings.Release, AddedBy: n.AddedBy}
-		if h.machine = new(s.Cluster.Machine(n)); n.Controller {
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		h := Host{Name: n.Name, Zone: n.Zone, Role: RoleBroker, NodeID: n.ID, AddedBy: n.AddedBy, machine: &n.Machine}
+		h.Software = s.Cluster.Brokers.Settings.Release
+		if n.Controller {
 			h.Role = RoleController
 		}
 		l.add(h)
 	}
-	for g := range s.Workload.Producers {
-		p := &s.Workload.Producers[g]
-		for i := range int(p.Count) {
-			l.add(Host{Name: p.Name + "-" + strconv.Itoa(i+1), Zone: s.Cluster.ClientZone(p.Zone, i), Role: RoleProducer, Entry: g, Index: i})
-		}
+	for _, c := range s.Producers {
+		l.add(Host{Name: c.Name, Zone: c.Zone, Role: RoleProducer, Entry: c.Entry, Index: c.Index})
 	}
-	for g := range s.Workload.Consumers {
-		c := &s.Workload.Consumers[g]
-		for i := range int(c.Count) {
-			l.add(Host{Name: c.Name + "-" + strconv.Itoa(i+1), Zone: s.Cluster.ClientZone(c.Zone, i), Role: RoleConsumer, Entry: g, Index: i})
-		}
+	for _, c := range s.Consumers {
+		l.add(Host{Name: c.Name, Zone: c.Zone, Role: RoleConsumer, Entry: c.Entry, Index: c.Index})
 	}
 	l.add(Host{Name: "auditor", Zone: s.Cluster.Zones[0], Role: RoleAuditor})
 	l.add(Host{Name: "admin", Zone: s.Cluster.Zones[0], Role: RoleAdmin})
@@ -136,7 +132,7 @@ func (l *Layout) Broker(id int32) (netsim.HostID, bool) {
 }
 
 // Topology is the network of the scenario.
-func (l *Layout) Topology(s *scenarios.Scenario) netsim.Topology {
+func (l *Layout) Topology(s *plan.Plan) netsim.Topology {
 	t := netsim.Topology{
 		Loopback:  netsim.Link{Latency: netsim.Constant(20 * time.Microsecond)},
 		SameZone:  link(&s.Cluster.Network.SameZone),

@@ -89,7 +89,7 @@ const ackedMax = 1 << 16
 
 func newPredictor(h *history.History) *predictor {
 	p := &predictor{history: h}
-	lives, partitions := h.Scenario.Lives(), 0
+	lives, partitions := h.Scenario.Incarnations, 0
 	for i := range h.Topics {
 		n := len(h.Topics[i].Partitions)
 		p.parts, p.led = append(p.parts, make([]predicted, n)), append(p.led, make([][]int32, n))

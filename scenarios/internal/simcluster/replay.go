@@ -9,6 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/traffic"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -16,7 +18,7 @@ import (
 func (c *Cluster) openTraces() (err error) {
 	c.traces = make([]*traffic.Trace, len(c.Scenario.Workload.Producers))
 	for i := range c.traces {
-		if p := &c.Scenario.Workload.Producers[i]; p.Executor == scenarios.ExecutorReplay && err == nil {
+		if p := &c.Scenario.Workload.Producers[i]; plan.Executes[*spec.Replay](p) && err == nil {
 			c.traces[i], err = c.Scenario.OpenTrace(p)
 		}
 	}

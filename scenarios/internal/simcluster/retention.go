@@ -2,7 +2,6 @@ package simcluster
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
@@ -11,6 +10,8 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // Retention is what may delete the oldest records of a topic.
@@ -27,7 +28,7 @@ type Retention struct {
 	vague bool
 }
 
-func retentionOf(s *scenarios.Scenario, t *scenarios.Topic) Retention {
+func retentionOf(s *plan.Plan, t *scenarios.Topic) Retention {
 	least := func(a, b int64) int64 { // negative is no limit
 		if a < 0 || b < 0 {
 			return max(a, b)
@@ -45,7 +46,7 @@ func retentionOf(s *scenarios.Scenario, t *scenarios.Topic) Retention {
 	return Retention{
 		deletes: t.Settings.CleanupPolicy.Has(config.CleanupDelete), age: clock.Span(millis, time.Millisecond), Longest: clock.Span(longest, time.Millisecond),
 		Bytes: bytes, compacted: t.Compacted(),
-		vague: slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.SetsClock() || e.Damages() }),
+		vague: s.AnyEvent(spec.SetsClock | spec.DamagesData),
 	}
 }
 

@@ -5,9 +5,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
-func init() { define("add_brokers", verb{operate: addBrokers}) }
+func init() { verbs.Define(&spec.AddBrokers{}, verb{operate: addBrokers}) }
 
 // addBrokers starts brokers for the first time. It lasts until all of them serve.
 func addBrokers(in *Injector, f *Fault) {

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
-func init() { define("admin_storm", verb{operate: startStorm}) }
+func init() { verbs.Define(&spec.AdminStorm{}, verb{operate: startStorm}) }
 
 // storm creates and deletes topics over and over. It must leave nothing behind, neither in the metadata nor on the disk
 // of a running broker.

@@ -8,13 +8,14 @@ import (
 	"github.com/windtunnel/windtunnel/broker/quota"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 func init() {
-	define("add_partitions", verb{operate: addPartitions})
-	define("alter_config", verb{operate: alterConfig})
-	define("alter_quota", verb{operate: alterQuota})
+	verbs.Define(&spec.AddPartitions{}, verb{operate: addPartitions})
+	verbs.Define(&spec.AlterConfig{}, verb{operate: alterConfig})
+	verbs.Define(&spec.AlterQuota{}, verb{operate: alterQuota})
 }
 
 // addPartitions lasts until the new partitions have leaders.

@@ -7,25 +7,26 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
 func init() {
-	define("clock", verb{
+	verbs.Define(&spec.ClockFault{}, verb{
 		inject: setClocks,
 		heal: func(in *Injector, f *Fault) {
 			for _, h := range f.Hosts {
 				if f.Event.Drift != 0 {
 					in.setDrift(h)
-				} else if in.heldByOther(f, h, func(other *scenarios.Event) bool { return other.Strobe != 0 }) {
+				} else if in.heldByOther(f, h, func(other *plan.Event) bool { return other.Strobe != 0 }) {
 					in.setStrobe(h)
 				}
 			}
 		},
 		// A node that is down sees the clock when it starts again.
-		counter: perHost(func(w *sim.World, h netsim.HostID, _ *scenarios.Event) int64 { return int64(w.Boots(h)) }),
-		details: func(e *scenarios.Event) []string {
+		counter: perHost(func(w *sim.World, h netsim.HostID, _ *plan.Event) int64 { return int64(w.Boots(h)) }),
+		details: func(e *plan.Event) []string {
 			return options{}.add(e.Bump != 0, fmt.Sprintf("bump %+v", e.Bump)).
 				add(e.Strobe != 0, fmt.Sprintf("strobe %v every %v", e.Strobe, e.Period)).add(e.Drift != 0, fmt.Sprintf("drift %v/s", e.Drift))
 		},

@@ -8,11 +8,12 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
-func init() { define("decommission", verb{operate: decommission}) }
+func init() { verbs.Define(&spec.Decommission{}, verb{operate: decommission}) }
 
 func decommission(in *Injector, f *Fault) {
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))

@@ -6,10 +6,11 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
-func init() { define("delete_records", verb{operate: deleteRecords}) }
+func init() { verbs.Define(&spec.DeleteRecords{}, verb{operate: deleteRecords}) }
 
 func recordsSubject(topic string, index int32) string {
 	return fmt.Sprintf("records of %s/%d", topic, index)

@@ -9,16 +9,18 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 func init() {
-	define("disk", verb{
+	verbs.Define(&spec.DiskFault{}, verb{
 		inject: disturbDisks,
 		heal: func(in *Injector, f *Fault) {
 			for _, h := range f.Hosts {
-				if in.setDisk(h); !in.heldByOther(f, h, (*scenarios.Event).TakesDown) {
+				if in.setDisk(h); !in.heldByOther(f, h, plan.With(spec.TakesDown)) {
 					in.start(h) // a broker that its disk has halted
 				}
 			}
@@ -26,7 +28,7 @@ func init() {
 		counter: perHost(disturbedOperations),
 		whyNoEffect: func(in *Injector, f *Fault) string {
 			switch hosts := in.listed(f.Hosts); {
-			case f.Event.Damages():
+			case f.Event.Has(spec.DamagesData):
 				return "no segment of " + hosts + " contained data"
 			case f.Event.Lose:
 				return "there was no data on the disk of " + hosts
@@ -34,7 +36,7 @@ func init() {
 				return "the disk of " + hosts + " did no I/O that the fault could affect"
 			}
 		},
-		details: func(e *scenarios.Event) []string {
+		details: func(e *plan.Event) []string {
 			return options{}.delay("latency", e.Latency).add(e.Bandwidth > 0, fmt.Sprintf("%g MB/s", float64(e.Bandwidth)/8e6)).
 				add(e.IOPS > 0, fmt.Sprintf("%d IOPS", e.IOPS)).share("EIO", e.Error).add(e.Full, "full").add(e.Lose, "lost")
 		},
@@ -115,7 +117,7 @@ func (in *Injector) damaged(f *Fault, h netsim.HostID) {
 }
 
 // disturbedOperations counts the operations of a disk that an event has delayed or failed.
-func disturbedOperations(w *sim.World, h netsim.HostID, e *scenarios.Event) (n int64) {
+func disturbedOperations(w *sim.World, h netsim.HostID, e *plan.Event) (n int64) {
 	stats := w.Disk(h).Stats()
 	if e.Latency > 0 {
 		n += int64(stats.Slowed)
@@ -136,7 +138,7 @@ func disturbedOperations(w *sim.World, h netsim.HostID, e *scenarios.Event) (n i
 func (in *Injector) Damage() string {
 	var all []string
 	for _, f := range in.Begun {
-		if f.Event.Damages() && len(f.Notes) > 0 {
+		if f.Event.Has(spec.DamagesData) && len(f.Notes) > 0 {
 			all = append(all, fmt.Sprintf("at %s, %s", f.From.Sub(history.Origin), strings.Join(f.Notes, ", ")))
 		}
 	}

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
 func init() {
-	define("dns", verb{
+	verbs.Define(&spec.DNSFault{}, verb{
 		inject: func(in *Injector, f *Fault) {
 			if f.Event.ChangeIP {
 				changeAddresses(in, f)
@@ -21,12 +22,12 @@ func init() {
 		},
 		heal: func(in *Injector, f *Fault) {
 			for _, h := range f.Hosts {
-				if !in.heldByOther(f, h, func(other *scenarios.Event) bool { return other.Fail }) {
+				if !in.heldByOther(f, h, func(other *plan.Event) bool { return other.Fail }) {
 					in.World.Network().SetLookups(h, true)
 				}
 			}
 		},
-		counter: perHost(func(w *sim.World, h netsim.HostID, e *scenarios.Event) int64 {
+		counter: perHost(func(w *sim.World, h netsim.HostID, e *plan.Event) int64 {
 			if e.ChangeIP {
 				return 0
 			}
@@ -38,7 +39,7 @@ func init() {
 			}
 			return in.listed(f.Hosts) + " made no DNS lookup"
 		},
-		details: func(e *scenarios.Event) []string {
+		details: func(e *plan.Event) []string {
 			return options{}.add(e.ChangeIP, "new address").add(e.Fail, "lookups get no response")
 		},
 	})

@@ -5,8 +5,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -28,7 +28,7 @@ func (in *Injector) counter(f *Fault) int64 {
 }
 
 // perHost makes a counter of the sum over a fault's hosts.
-func perHost(count func(w *sim.World, h netsim.HostID, e *scenarios.Event) int64) func(*Injector, *Fault) int64 {
+func perHost(count func(w *sim.World, h netsim.HostID, e *plan.Event) int64) func(*Injector, *Fault) int64 {
 	return func(in *Injector, f *Fault) (sum int64) {
 		for _, h := range f.Hosts {
 			sum += count(in.World, h, f.Event)

@@ -6,10 +6,11 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("hold_rpc", verb{
+	verbs.Define(&spec.HoldRPC{}, verb{
 		inject: hold,
 		heal: func(in *Injector, f *Fault) {
 			in.World.Network().Release(in.now(), netsim.HoldID(f.index))

@@ -1,8 +1,8 @@
 // Package simfault runs the timeline of a scenario against a simulated cluster. It is the only code that disturbs
 // the simulated world.
 //
-// Each verb is defined in one place, by a call of define: how it is injected and healed, how its effect is counted,
-// and how a report describes it. Its keys and traits are in the verb table of package scenarios.
+// Each verb is defined in one place, by a call of verbs.Define: how it is injected and healed, how its effect is counted,
+// and how a report describes it. Its keys and traits are in its file in package spec.
 package simfault
 
 import (
@@ -17,7 +17,9 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -43,17 +45,15 @@ type verb struct {
 	// subject is what a report names as hit; "" falls back on the event's change or its target.
 	subject func(in *Injector, f *Fault) string
 	// details are the event's options, for a report.
-	details func(e *scenarios.Event) []string
+	details func(e *plan.Event) []string
 }
 
-var verbs = map[string]verb{}
-
-func define(name string, v verb) { verbs[name] = v }
+var verbs = plan.Effects[verb]{}
 
 // Fault is one event of the timeline.
 type Fault struct {
 	*history.Window // nil until it has begun
-	Event           *scenarios.Event
+	Event           *plan.Event
 	Hosts           []netsim.HostID
 	Notes           []string // what it did beyond what its options say, for the report
 
@@ -65,6 +65,14 @@ type Fault struct {
 	noEffect bool  // and that has been reported
 	backups  []backup
 	pill     *simcluster.Pill
+}
+
+func newFault(e *plan.Event, index int) *Fault {
+	v, defined := verbs.Of(e)
+	if !defined {
+		panic("simfault: " + e.Verb() + " has no effect in the simulator; define it")
+	}
+	return &Fault{Event: e, index: index, verb: v}
 }
 
 // Injector runs a timeline. It implements sim.Timeline and simcluster.Operator.
@@ -97,7 +105,7 @@ func New(c *simcluster.Cluster, seed uint64) *Injector {
 	in.startups = in.newStartups()
 	for i := range c.Scenario.Timeline {
 		e := &c.Scenario.Timeline[i]
-		f := &Fault{Event: e, index: i, verb: verbs[e.Verb()]}
+		f := newFault(e, i)
 		in.actions = append(in.actions, action{history.Origin.Add(e.At), f, (*Injector).begin})
 		if e.End() > e.At {
 			in.actions = append(in.actions, action{history.Origin.Add(e.End()), f, (*Injector).end})
@@ -150,7 +158,7 @@ func (in *Injector) now() clock.Instant { return max(in.World.Now(), in.actedAt)
 
 func (in *Injector) begin(f *Fault) {
 	e := f.Event
-	if f.Hosts = in.resolve(&e.Target, e.HitsClients()); len(f.Hosts) == 0 && e.Target.Kind != scenarios.TargetNone {
+	if f.Hosts = in.resolve(&e.Target, e.Has(spec.HitsClients)); len(f.Hosts) == 0 && e.Target.Kind != scenarios.TargetNone {
 		in.skip(f, reports.TargetMissing, "the target "+e.Target.Text+" matched no node")
 		return
 	}
@@ -162,7 +170,7 @@ func (in *Injector) begin(f *Fault) {
 	in.open(f)
 	if e.End() > e.At || !e.Lasts() {
 		f.To = max(f.From, history.Origin.Add(e.End()))
-	} else if e.TakesDown() {
+	} else if e.Has(spec.TakesDown) {
 		in.DownForGood = append(in.DownForGood, f.Hosts...)
 	}
 	f.baseline = in.counter(f)
@@ -213,7 +221,7 @@ func (in *Injector) active(h netsim.HostID) iter.Seq[*Fault] {
 
 // heldByOther reports whether another active event of some kind hits a host. Healing f must not undo that event, which
 // thereby has an effect.
-func (in *Injector) heldByOther(f *Fault, h netsim.HostID, kind func(*scenarios.Event) bool) (held bool) {
+func (in *Injector) heldByOther(f *Fault, h netsim.HostID, kind func(*plan.Event) bool) (held bool) {
 	for other := range in.active(h) {
 		if other != f && kind(other.Event) {
 			other.effects++

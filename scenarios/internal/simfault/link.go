@@ -4,11 +4,12 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("link", verb{
+	verbs.Define(&spec.LinkFault{}, verb{
 		inject: degrade,
 		heal: func(in *Injector, f *Fault) {
 			for _, way := range directions(f) {
@@ -25,7 +26,7 @@ func init() {
 		},
 		whyNoEffect: noPackets,
 		subject:     sides,
-		details: func(e *scenarios.Event) []string {
+		details: func(e *plan.Event) []string {
 			return options{}.delay("latency", e.Latency).delay("jitter", e.Jitter).
 				share("loss", e.Loss).share("duplicate", e.Duplicate).share("reorder", e.Reorder).share("corrupt", e.Corrupt).
 				add(e.Bandwidth > 0, fmt.Sprintf("%g Mbit/s", float64(e.Bandwidth)/1e6))

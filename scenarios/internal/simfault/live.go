@@ -7,16 +7,17 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // The methods of this file serve a cluster without a timeline, whose owner decides what happens as time passes. It
 // calls them between two steps of the world.
 
 // Inject begins an event now. The error says why it did nothing.
-func (in *Injector) Inject(e *scenarios.Event) (*Fault, error) {
+func (in *Injector) Inject(e *plan.Event) (*Fault, error) {
 	defer in.World.Reschedule()
 	e.At = in.now().Sub(history.Origin)
-	f, missed := &Fault{Event: e, index: len(in.Begun), verb: verbs[e.Verb()]}, len(in.Missed)
+	f, missed := newFault(e, len(in.Begun)), len(in.Missed)
 	if in.begin(f); f.Window == nil {
 		why := in.Missed[missed].Text
 		in.Missed = in.Missed[:missed]

@@ -6,17 +6,18 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("partition", verb{
+	verbs.Define(&spec.Partition{}, verb{
 		inject:      func(in *Injector, f *Fault) { in.World.Network().CutPairs(netsim.CutID(f.index), in.cutPairs(f)) },
 		heal:        healCut,
 		counter:     packetsCut,
 		whyNoEffect: noPackets,
 		subject:     sides,
-		details: func(e *scenarios.Event) []string {
+		details: func(e *plan.Event) []string {
 			return options{}.add(e.Shape != "", e.Shape).add(e.Shape == "isolate" && e.Direction != "both", "packets "+e.Direction+" it")
 		},
 	})
@@ -86,7 +87,7 @@ func (in *Injector) shapePairs(name string) (out []netsim.Pair) {
 }
 
 // ends are the two sets of hosts that an event lies between.
-func (in *Injector) ends(e *scenarios.Event) (a, b []netsim.HostID) {
+func (in *Injector) ends(e *plan.Event) (a, b []netsim.HostID) {
 	if len(e.Between) == 2 {
 		return in.named(e.Between[0], true), in.named(e.Between[1], true)
 	}

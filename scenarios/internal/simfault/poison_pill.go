@@ -5,10 +5,11 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("poison_pill", verb{
+	verbs.Define(&spec.PoisonPill{}, verb{
 		inject: poison,
 		counter: func(_ *Injector, f *Fault) int64 {
 			if f.pill != nil && f.pill.Reached {

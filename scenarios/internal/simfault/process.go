@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("kill", verb{inject: kill, heal: startAgain})
-	define("power_loss", verb{inject: cutPower, heal: startAgain})
-	define("pause", verb{inject: func(in *Injector, f *Fault) { in.strike(f, in.World.Pause) }, heal: resume})
+	verbs.Define(&spec.Kill{}, verb{inject: kill, heal: startAgain})
+	verbs.Define(&spec.PowerLoss{}, verb{inject: cutPower, heal: startAgain})
+	verbs.Define(&spec.Pause{}, verb{inject: func(in *Injector, f *Fault) { in.strike(f, in.World.Pause) }, heal: resume})
 }
 
 func kill(in *Injector, f *Fault) { in.strike(f, in.Kill) }
@@ -30,9 +31,9 @@ func (in *Injector) strike(f *Fault, do func(netsim.HostID)) {
 
 func startAgain(in *Injector, f *Fault) {
 	for _, h := range f.Hosts {
-		if !in.heldByOther(f, h, (*scenarios.Event).TakesDown) {
+		if !in.heldByOther(f, h, plan.With(spec.TakesDown)) {
 			in.start(h)
-		} else if !in.heldByOther(f, h, (*scenarios.Event).LosesPower) {
+		} else if !in.heldByOther(f, h, plan.With(spec.LosesPower)) {
 			in.World.PowerOn(h)
 		}
 	}
@@ -50,7 +51,7 @@ func (in *Injector) startAfter(h netsim.HostID, wait time.Duration) {
 
 func resume(in *Injector, f *Fault) {
 	for _, h := range f.Hosts {
-		if !in.heldByOther(f, h, func(other *scenarios.Event) bool { return other.Fault == f.Event.Fault }) {
+		if !in.heldByOther(f, h, plan.With(spec.Freezes)) {
 			in.World.Resume(h)
 		}
 	}

@@ -8,17 +8,19 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/windtunnel/windtunnel/units"
 )
 
 func init() {
-	define("move_leader", verb{operate: func(in *Injector, f *Fault) { in.reassign(f, true) }, subject: moveSubject})
-	define("reassign", verb{
+	verbs.Define(&spec.MoveLeader{}, verb{operate: func(in *Injector, f *Fault) { in.reassign(f, true) }, subject: moveSubject})
+	verbs.Define(&spec.Reassign{}, verb{
 		operate: func(in *Injector, f *Fault) { in.reassign(f, false) },
 		subject: moveSubject,
-		details: func(e *scenarios.Event) []string {
+		details: func(e *plan.Event) []string {
 			return options{}.add(e.Throttle > 0, units.Format(int64(e.Throttle), units.Sizes)+"/s")
 		},
 	})

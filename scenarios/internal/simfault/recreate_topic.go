@@ -7,10 +7,11 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
-func init() { define("recreate_topic", verb{operate: recreateTopic}) }
+func init() { verbs.Define(&spec.RecreateTopic{}, verb{operate: recreateTopic}) }
 
 // recreation is a topic that an operator deletes and creates again. It lasts until every new partition has a leader.
 type recreation struct {

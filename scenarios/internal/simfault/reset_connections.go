@@ -1,7 +1,9 @@
 package simfault
 
+import "github.com/windtunnel/windtunnel/scenarios/internal/spec"
+
 func init() {
-	define("reset_connections", verb{
+	verbs.Define(&spec.ResetConnections{}, verb{
 		inject: func(in *Injector, f *Fault) {
 			f.effects = int64(in.World.Network().ResetConnections(in.now(), f.Hosts, in.allHosts()))
 		},

@@ -4,10 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
-func init() { define("reset_offsets", verb{operate: resetOffsets}) }
+func init() { verbs.Define(&spec.ResetOffsets{}, verb{operate: resetOffsets}) }
 
 func offsetsSubject(group string) string { return "offsets of " + group }
 

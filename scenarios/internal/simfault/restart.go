@@ -12,12 +12,14 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	define("restart", verb{operate: restartTogether, details: restartDetails})
-	define("rolling_restart", verb{details: restartDetails, operate: func(in *Injector, f *Fault) {
+	verbs.Define(&spec.Restart{}, verb{operate: restartTogether, details: restartDetails})
+	verbs.Define(&spec.RollingRestart{}, verb{details: restartDetails, operate: func(in *Injector, f *Fault) {
 		if f.Event.Target.Kind == scenarios.TargetNone {
 			f.Hosts = in.memberBrokers()
 		}
@@ -25,7 +27,7 @@ func init() {
 	}})
 }
 
-func restartDetails(e *scenarios.Event) []string {
+func restartDetails(e *plan.Event) []string {
 	return options{}.add(e.DownFor > 0, "down for "+e.DownFor.String()).
 		add(e.WaitFor == scenarios.WaitForReady, "next when ready").add(e.ChangeIP, "new address")
 }
@@ -42,12 +44,12 @@ type restart struct {
 	host    netsim.HostID
 	boots   int   // before the restart
 	applied int64 // what the active controller had applied then
-	event   *scenarios.Event
+	event   *plan.Event
 	exited  clock.Instant // when its process was found to have ended; 0 before
 }
 
 // beginRestart shuts a node down. It stays down for the event's down_for, or else for the usual time.
-func (in *Injector) beginRestart(h netsim.HostID, e *scenarios.Event, usual time.Duration) restart {
+func (in *Injector) beginRestart(h netsim.HostID, e *plan.Event, usual time.Duration) restart {
 	r, down := restart{host: h, boots: in.World.Boots(h), event: e}, cmp.Or(e.DownFor, usual)
 	if e.ChangeIP {
 		down = max(down, 2*pollEvery) // so that a poll finds it down, and changes its address

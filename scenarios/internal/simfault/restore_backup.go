@@ -6,15 +6,16 @@ import (
 
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 func init() {
-	define("restore_backup", verb{
+	verbs.Define(&spec.RestoreBackup{}, verb{
 		prepare: takeBackups,
 		inject:  restoreBackups,
-		details: func(e *scenarios.Event) []string { return []string{fmt.Sprintf("%v old", e.Age)} },
+		details: func(e *plan.Event) []string { return []string{fmt.Sprintf("%v old", e.Age)} },
 	})
 }
 

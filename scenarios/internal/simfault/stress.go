@@ -3,15 +3,17 @@ package simfault
 import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
 func init() {
-	define("stress", verb{
+	verbs.Define(&spec.Stress{}, verb{
 		inject:  setStress,
 		heal:    setStress,
-		counter: perHost(func(w *sim.World, h netsim.HostID, _ *scenarios.Event) int64 { return w.Stressed(h) }),
-		details: func(e *scenarios.Event) []string { return options{}.share("cpu", e.CPU) },
+		counter: perHost(func(w *sim.World, h netsim.HostID, _ *plan.Event) int64 { return w.Stressed(h) }),
+		details: func(e *plan.Event) []string { return options{}.share("cpu", e.Action.(*spec.Stress).CPU) },
 	})
 }
 
@@ -20,7 +22,9 @@ func setStress(in *Injector, f *Fault) {
 	for _, h := range f.Hosts {
 		share := scenarios.PPM(0)
 		for active := range in.active(h) {
-			share = max(share, active.Event.CPU)
+			if keys, ok := active.Event.Action.(*spec.Stress); ok {
+				share = max(share, keys.CPU)
+			}
 		}
 		in.World.SetStress(h, int64(share))
 	}

@@ -6,14 +6,15 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 func init() {
-	details := func(e *scenarios.Event) []string { return options{}.add(e.Software != "", "Kafka "+e.Software) }
-	define("upgrade", verb{operate: func(in *Injector, f *Fault) { in.changeRelease(f, false) }, details: details})
-	define("downgrade", verb{operate: func(in *Injector, f *Fault) { in.changeRelease(f, true) }, details: details})
+	details := func(e *plan.Event) []string { return options{}.add(e.Software != "", "Kafka "+e.Software) }
+	verbs.Define(&spec.Upgrade{}, verb{operate: func(in *Injector, f *Fault) { in.changeRelease(f, false) }, details: details})
+	verbs.Define(&spec.Downgrade{}, verb{operate: func(in *Injector, f *Fault) { in.changeRelease(f, true) }, details: details})
 }
 
 // changeRelease rolls out other software, or changes the levels of features.

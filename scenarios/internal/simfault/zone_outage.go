@@ -2,17 +2,18 @@ package simfault
 
 import (
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 func init() {
-	cutsOff := func(f *Fault) bool { return !f.Event.TakesDown() }
-	define("zone_outage", verb{
+	cutsOff := func(f *Fault) bool { return !f.Event.Has(spec.TakesDown) }
+	verbs.Define(&spec.ZoneOutage{}, verb{
 		inject: func(in *Injector, f *Fault) {
 			switch {
 			case cutsOff(f):
 				in.World.Network().CutPairs(netsim.CutID(f.index), bothWays(f.Hosts, in.others(f.Hosts)))
-			case f.Event.LosesPower():
+			case f.Event.Has(spec.LosesPower):
 				cutPower(in, f)
 			default:
 				kill(in, f)
@@ -32,6 +33,6 @@ func init() {
 			}
 			return in.didNotRun(f)
 		},
-		details: func(e *scenarios.Event) []string { return []string{e.Mode} },
+		details: func(e *plan.Event) []string { return []string{e.Mode} },
 	})
 }

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
 
-func checkerConfig(s *scenarios.Scenario, start time.Time) (program.Config, error) {
+func checkerConfig(s *plan.Plan, start time.Time) (program.Config, error) {
 	x := &s.Expect.Program
 	config := program.Config{
 		Start:  start,

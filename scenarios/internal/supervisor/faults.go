@@ -8,8 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/wait"
 )
 
@@ -19,7 +20,7 @@ type NotRunning string
 func (e NotRunning) Error() string { return string(e) }
 
 // Inject kills, pauses or restarts instances of the program. It returns which, and what heals the fault, if anything.
-func (s *Supervisor) Inject(ctx context.Context, e *scenarios.Event) (target string, heal func() error, err error) {
+func (s *Supervisor) Inject(ctx context.Context, e *plan.Event) (target string, heal func() error, err error) {
 	var names []string
 	var hit []*Process
 	for _, i := range s.instances {
@@ -37,7 +38,7 @@ func (s *Supervisor) Inject(ctx context.Context, e *scenarios.Event) (target str
 	if slices.ContainsFunc(hit, func(p *Process) bool { return !p.awaitControl() }) {
 		return "", nil, errors.New("the program is not a process of its own")
 	}
-	if e.Fault == "pause" {
+	if e.Has(spec.Freezes) {
 		return target, s.pause(hit), nil
 	}
 	heal, err = s.kill(e, hit)
@@ -56,7 +57,7 @@ func (p *Process) awaitControl() bool {
 	}
 }
 
-func (s *Supervisor) kill(e *scenarios.Event, hit []*Process) (heal func() error, err error) {
+func (s *Supervisor) kill(e *plan.Event, hit []*Process) (heal func() error, err error) {
 	hit = slices.DeleteFunc(hit, func(p *Process) bool { return s.order(p.instance, program.Killed) != p })
 	if len(hit) == 0 {
 		return nil, NotRunning("it had just ended")
@@ -118,10 +119,10 @@ func (s *Supervisor) awaitResumed(p *Process) {
 }
 
 // restart shuts processes down and starts their instances again: together, or one by one for a rolling restart.
-func (s *Supervisor) restart(ctx context.Context, e *scenarios.Event, hit []*Process) error {
+func (s *Supervisor) restart(ctx context.Context, e *plan.Event, hit []*Process) error {
 	var all sync.WaitGroup
 	for n, p := range hit {
-		if e.Operator == "rolling_restart" && n > 0 {
+		if e.Has(spec.OneAtATime) && n > 0 {
 			all.Wait()
 			wait.Sleep(s.Loading, e.Gap)
 		}

@@ -6,13 +6,14 @@ import (
 	"sync"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
 )
 
 // A trigger is an event that waits for a moment on one of the program's connections. The proxy holds that frame until
 // the fault is in place, so the fault hits however narrow the window is.
 type trigger struct {
-	event    *scenarios.Event
+	event    *plan.Event
 	fired    chan *instance
 	injected chan struct{}
 }
@@ -25,7 +26,7 @@ type triggers struct {
 
 // matches reports whether a moment is the trigger's. An event that is aimed at instances waits for one of those, and
 // one that is aimed at a partition's leader for a produce or fetch of that partition.
-func (t *trigger) matches(s *scenarios.Scenario, m program.Moment, by *instance) bool {
+func (t *trigger) matches(s *plan.Plan, m program.Moment, by *instance) bool {
 	target := &t.event.Target
 	switch {
 	case string(m.Kind) != t.event.When:
@@ -73,7 +74,7 @@ func (ts *triggers) count() int {
 
 // AwaitMoment returns the instance that has reached an event's moment, and what releases its frame. The name is empty
 // if the context has ended first.
-func (s *Supervisor) AwaitMoment(ctx context.Context, e *scenarios.Event) (name string, release func()) {
+func (s *Supervisor) AwaitMoment(ctx context.Context, e *plan.Event) (name string, release func()) {
 	t := &trigger{event: e, fired: make(chan *instance, 1), injected: make(chan struct{})}
 	s.triggers.mu.Lock()
 	s.triggers.waiting = append(s.triggers.waiting, t)

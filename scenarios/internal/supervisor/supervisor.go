@@ -13,6 +13,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
@@ -22,7 +23,7 @@ import (
 
 // Config is the run in which a program takes part.
 type Config struct {
-	Scenario *scenarios.Scenario
+	Scenario *plan.Plan
 	Origin   time.Time // the scenario's time zero
 	Dir      string
 	Network  *proxy.Network

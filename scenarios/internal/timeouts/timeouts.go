@@ -11,6 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -25,11 +26,12 @@ type Timeout struct {
 }
 
 // Of lists the timeouts of a scenario's nodes, topics, groups and clients, the shortest first.
-func Of(s *scenarios.Scenario) []Timeout {
+func Of(s *plan.Plan) []Timeout {
 	var t table
 	controllers := 0
-	for _, n := range s.Cluster.Nodes() {
-		t.addNode(new(s.Cluster.Machine(n).Settings))
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		t.addNode(&n.Machine.Settings)
 		if n.Controller {
 			controllers++
 		}
@@ -58,7 +60,7 @@ func Of(s *scenarios.Scenario) []Timeout {
 }
 
 // Strictest is the timeout that tolerates the shortest standstill.
-func Strictest(s *scenarios.Scenario) (strictest Timeout) {
+func Strictest(s *plan.Plan) (strictest Timeout) {
 	for _, t := range Of(s) {
 		if t.Tolerates > 0 && (strictest.Tolerates == 0 || t.Tolerates < strictest.Tolerates) {
 			strictest = t
@@ -128,7 +130,7 @@ func (t *table) addQuorum(b *config.Broker) {
 	)
 }
 
-func (t *table) addTopic(s *scenarios.Scenario, name string, c *config.Topic) {
+func (t *table) addTopic(s *plan.Plan, name string, c *config.Topic) {
 	b := &s.Cluster.Brokers.Settings
 	check := max(b.LogRetentionCheckIntervalMillis, b.LogInitialTaskDelayMillis)
 	t.add(row{property: "retention.ms", value: c.RetentionMillis, checked: min(c.SegmentMillis, valueMax) + check})
@@ -179,7 +181,7 @@ func (t *table) addClient(c *clientconfig.Common) {
 	)
 }
 
-func (t *table) addProducer(s *scenarios.Scenario, p *clientconfig.Producer, transactional bool) {
+func (t *table) addProducer(s *plan.Plan, p *clientconfig.Producer, transactional bool) {
 	t.addClient(&p.Common)
 	t.add(
 		row{property: "max.block.ms", value: p.MaxBlockMillis},
@@ -202,7 +204,7 @@ func (t *table) addBuffer(p *scenarios.Producer) {
 	}
 }
 
-func (t *table) addConsumer(s *scenarios.Scenario, c *scenarios.Consumer) {
+func (t *table) addConsumer(s *plan.Plan, c *scenarios.Consumer) {
 	k, groups := &c.Settings, s.Cluster.Brokers.Settings.Groups
 	if i := slices.IndexFunc(s.Groups, func(g scenarios.Group) bool { return g.Name == c.Group }); i >= 0 {
 		groups = groups.Single(s.Groups[i].Config)

@@ -8,6 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // checkLoss compares the loss that the elections explain with the loss that the final read has found.
@@ -73,7 +75,7 @@ func (d *decision) explainLoss() string {
 		return ""
 	}
 	text := ". " + permitted.Why
-	if !d.History.Real && s.Cluster.Disks.Flush.Mode != scenarios.FlushBeforeAck && d.History.Faults.Any((*scenarios.Event).LosesPower) {
+	if !d.History.Real && s.Cluster.Disks.Flush.Mode != scenarios.FlushBeforeAck && d.History.Faults.Any(plan.With(spec.LosesPower)) {
 		text += " Kafka does not fsync before it acknowledges, so a power loss drops unsynced writes: disks.flush: before_ack (flush.messages=1) prevents that."
 	}
 	return text + " To accept the loss, set expect.loss: predicted."

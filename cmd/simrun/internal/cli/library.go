@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"text/tabwriter"
 
-	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/spf13/cobra"
 )
 
@@ -32,7 +32,7 @@ func (a *App) validateCommand() *cobra.Command {
 				}
 				a.warnOfOverloads(one)
 				if a.warnOfMemory(one, 0); !quiet {
-					a.print("%s: valid\n  %s\n", name, costText(estimate.Of(one.scenario)))
+					a.print("%s: valid\n  %s\n", name, costText(runner.Estimate(one.scenario)))
 				}
 			}
 			return nil

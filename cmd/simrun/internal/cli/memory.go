@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/simrun/internal/estimate"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/units"
 	"github.com/spf13/pflag"
 )
@@ -47,7 +47,7 @@ func (m *memoryFlag) Set(text string) error {
 // warnOfMemory says before a run that it will probably be stopped at its limit.
 func (a *App) warnOfMemory(one loaded, flag memoryFlag) {
 	limit := (&pool.Pool{MaxMemory: int64(flag)}).MemoryEach(1)
-	cost := estimate.Of(one.scenario)
+	cost := runner.Estimate(one.scenario)
 	if limit == 0 || cost.Memory <= limit {
 		return
 	}
@@ -60,7 +60,7 @@ func (a *App) warnOfMemory(one loaded, flag memoryFlag) {
 }
 
 // costText is the line that validate prints about a scenario.
-func costText(c estimate.Cost) string {
+func costText(c runner.Cost) string {
 	text := fmt.Sprintf("one run needs about %s of CPU time and %s of memory", roughTime(c.CPU), roughBytes(c.Memory))
 	if c.TempBytes >= 50e6 {
 		text += fmt.Sprintf(", and %s in a temporary file", roughBytes(c.TempBytes))

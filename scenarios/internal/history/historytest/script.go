@@ -10,6 +10,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
 // base has one producer, one group and two partitions.
@@ -61,7 +62,7 @@ func New(tb testing.TB, changes ...string) *Script {
 		tb.Fatal(err)
 	}
 	s := &Script{time: scriptClock{now: history.Origin}}
-	s.History = history.New(history.Config{Scenario: scenario, Clock: &s.time})
+	s.History = history.New(history.Config{Scenario: plan.Compile(scenario), Clock: &s.time})
 	return s
 }
 

@@ -1,4 +1,4 @@
-// Package estimate predicts from a scenario alone what one run of it costs. The figures are meant to tell seconds from
+// Package estimate predicts from a plan alone what one run of it costs. The figures are meant to tell seconds from
 // hours and megabytes from gigabytes, and no more.
 package estimate
 
@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -65,20 +67,16 @@ type totals struct {
 }
 
 // Of estimates a run.
-func Of(s *scenarios.Scenario) Cost {
-	s = s.Model()
+func Of(s *plan.Plan) Cost {
 	var load totals
 	for i := range s.Workload.Producers {
 		load.add(s, &s.Workload.Producers[i])
 	}
-	brokers, replicas := float64(len(s.Cluster.Nodes())), 0.0
+	brokers, replicas := float64(len(s.Nodes)), 0.0
 	for i := range s.Topics {
 		replicas += float64(s.Topics[i].Partitions * s.Topics[i].ReplicationFactor)
 	}
-	clients, connections := 0.0, min(brokers*brokers*2/3, replicas+100)+brokers
-	for i := range s.Workload.Producers {
-		clients += float64(s.Workload.Producers[i].Count)
-	}
+	clients, connections := float64(len(s.Producers)+len(s.Consumers)), min(brokers*brokers*2/3, replicas+100)+brokers
 	for i := range s.Workload.Consumers {
 		c, partitions := &s.Workload.Consumers[i], 0.0
 		for _, name := range c.Topics {
@@ -87,7 +85,7 @@ func Of(s *scenarios.Scenario) Cost {
 			}
 		}
 		count := float64(c.Count)
-		clients, connections = clients+count, connections+count*brokers*(1-math.Exp(-partitions/count/brokers))
+		connections += count * brokers * (1 - math.Exp(-partitions/count/brokers))
 	}
 	seconds := (scenarios.WarmUp + s.Settle/2).Seconds() + load.seconds
 	events := load.events + seconds*(connections*idleEvents+(brokers+clients/10)*nodeEvents)
@@ -105,7 +103,7 @@ func Of(s *scenarios.Scenario) Cost {
 func whole(x float64) int64 { return int64(min(x, math.MaxInt64/2)) }
 
 // add sums up one entry of producers.
-func (t *totals) add(s *scenarios.Scenario, p *scenarios.Producer) {
+func (t *totals) add(s *plan.Plan, p *scenarios.Producer) {
 	topic := s.Topic(p.Topic) // it stands for all of the producers' topics
 	if topic == nil {
 		return
@@ -117,13 +115,13 @@ func (t *totals) add(s *scenarios.Scenario, p *scenarios.Producer) {
 	}
 	var records, held float64 // held by each producer
 	perBatch, share := fullBatch, saturatedShare
-	switch p.Executor {
-	case "shared-iterations":
-		records, held = float64(p.Records), float64(p.Records)*size/count
+	switch keys := spec.ExecutorOf(p).(type) {
+	case *spec.SharedIterations:
+		records, held = float64(keys.Records), float64(keys.Records)*size/count
 		seconds = min(seconds, records*size/count/connectionSpeed)
-	case "constant-vus":
-		perBatch, held = min(fullBatch, float64(p.VUs)), float64(p.VUs)*size
-		records = count * seconds * min(float64(p.VUs)/(p.ThinkTime+roundTrip).Seconds(), connectionSpeed/size)
+	case *spec.ConstantVUs:
+		perBatch, held = min(fullBatch, float64(keys.VUs)), float64(keys.VUs)*size
+		records = count * seconds * min(float64(keys.VUs)/(keys.ThinkTime+roundTrip).Seconds(), connectionSpeed/size)
 	default:
 		records, size = offered(s, p)
 		rate := records / max(seconds, 1e-9) / count
@@ -143,14 +141,12 @@ func (t *totals) add(s *scenarios.Scenario, p *scenarios.Producer) {
 }
 
 // offered is how many records an open model sends, and their mean size.
-func offered(s *scenarios.Scenario, p *scenarios.Producer) (records, size float64) {
-	if p.Executor == scenarios.ExecutorReplay {
+func offered(s *plan.Plan, p *scenarios.Producer) (records, size float64) {
+	if plan.Executes[*spec.Replay](p) {
 		mean, _ := s.ReplayedThroughput(p)
 		return mean.Records * (s.LoadEnd(p) - p.StartAt).Seconds(), max(1, mean.Bytes/max(mean.Records, 1e-9))
 	}
-	alone := *s
-	alone.Workload.Producers = []scenarios.Producer{*p}
-	return alone.OffersMost(), float64(p.MessageSize)
+	return spec.ExecutorOf(p).OffersMost(s.LoadEnd(p) - p.StartAt), float64(p.MessageSize)
 }
 
 // volume is what one entry of producers writes.
@@ -187,7 +183,7 @@ func partitionsOf(p *scenarios.Producer, topic *scenarios.Topic) float64 {
 }
 
 // readersOf counts the groups that read a topic.
-func readersOf(s *scenarios.Scenario, topic string) float64 {
+func readersOf(s *plan.Plan, topic string) float64 {
 	groups := map[string]bool{}
 	for i := range s.Workload.Consumers {
 		if c := &s.Workload.Consumers[i]; slices.Contains(c.Topics, topic) {

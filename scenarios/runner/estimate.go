@@ -1,0 +1,14 @@
+package runner
+
+import (
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/estimate"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+)
+
+// Cost is what a run takes on one core of a 2 GHz server.
+type Cost = estimate.Cost
+
+// Estimate predicts what one run of a scenario costs, without running it. The figures tell seconds from hours and
+// megabytes from gigabytes, and no more.
+func Estimate(s *scenarios.Scenario) Cost { return estimate.Of(plan.Compile(s)) }
