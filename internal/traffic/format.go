@@ -229,7 +229,7 @@ func decode(file io.ReaderAt, size int64) (*Trace, error) {
 			if count, _ := r.number(math.MaxInt64); kind != blockEnd || count != t.Records || r.offset != size {
 				return nil, r.fail("the trace is malformed: it does not end with the number of its records")
 			}
-			t.runs = []run{{first, r.start}}
+			t.blocks = run{first, r.start}
 			return t, nil
 		}
 		for len(r.rest) > 0 {

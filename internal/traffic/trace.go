@@ -1,14 +1,13 @@
 package traffic
 
 import (
-	"bufio"
 	"cmp"
-	"container/heap"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/extsort"
 )
 
 // Trace is a checked trace whose records can be read in the order of time, by any number of cursors.
@@ -19,10 +18,10 @@ type Trace struct {
 	// Assumption says what had to be assumed to read a text; mostly empty.
 	Assumption string
 
-	// The records are in sorted runs of a file, and in memory.
+	// The records are in the blocks of a file in the binary format, or else in a sorter.
 	file   io.ReaderAt
-	runs   []run
-	memory []Record
+	blocks run
+	sorter *extsort.Sorter[Record]
 	close  func() error
 }
 
@@ -89,6 +88,9 @@ func read(file io.ReaderAt, size int64) (t *Trace, err error) {
 
 // Close releases the trace's file.
 func (t *Trace) Close() error {
+	if t.sorter != nil {
+		t.sorter.Close()
+	}
 	if t.close == nil {
 		return nil
 	}
@@ -102,9 +104,7 @@ const memoryRecordsMax = 1 << 20
 type Builder struct {
 	trace       Trace
 	topics      map[string]uint16
-	spill       blockWriter
 	first, last int64
-	spilledUpTo int64
 	memoryMax   int // 0 is memoryRecordsMax
 }
 
@@ -123,51 +123,31 @@ func (b *Builder) Add(topic string, r Record) error {
 	}
 	r.Topic, b.first, b.last = index, min(b.first, r.Millis), max(b.last, r.Millis)
 	t.count(r)
-	if t.memory = append(t.memory, r); len(t.memory) < cmp.Or(b.memoryMax, memoryRecordsMax) {
-		return nil
-	}
-	if err := b.spillRun(); err != nil {
+	b.sorter().Add(r)
+	if err := t.sorter.Err(); err != nil {
 		return fmt.Errorf("sort the trace in a temporary file: %w", err)
 	}
 	return nil
 }
 
+// sorter keeps records of the same millisecond in the order in which they were added.
+func (b *Builder) sorter() *extsort.Sorter[Record] {
+	t := &b.trace
+	if t.sorter == nil {
+		byTime := func(a, b Record) int { return cmp.Compare(a.Millis, b.Millis) }
+		t.sorter = extsort.New(byTime, extsort.Options{Capacity: cmp.Or(b.memoryMax, memoryRecordsMax), Stable: true})
+	}
+	return t.sorter
+}
+
 // Records is how many have been added.
 func (b *Builder) Records() int64 { return b.trace.Records }
-
-func sortByTime(records []Record) {
-	slices.SortStableFunc(records, func(a, b Record) int { return cmp.Compare(a.Millis, b.Millis) })
-}
-
-func (b *Builder) spillRun() error {
-	t := &b.trace
-	if t.file == nil {
-		file, err := os.CreateTemp("", "windtunnel-trace-")
-		if err != nil {
-			return err
-		}
-		t.file, t.close, b.spill.out = file, file.Close, bufio.NewWriter(file)
-		if os.Remove(file.Name()) != nil { // Windows removes no open file
-			t.close = func() error { return errors.Join(file.Close(), os.Remove(file.Name())) }
-		}
-	}
-	sortByTime(t.memory)
-	if len(t.runs) == 0 || t.memory[0].Millis < b.spilledUpTo { // sorted input stays one run
-		t.runs = append(t.runs, run{from: b.spill.written})
-	}
-	for _, r := range t.memory {
-		b.spill.add(r)
-	}
-	b.spill.endRecords()
-	t.runs[len(t.runs)-1].to, b.spilledUpTo, t.memory = b.spill.written, t.memory[len(t.memory)-1].Millis, t.memory[:0]
-	return b.spill.out.Flush()
-}
 
 // Trace returns the trace, which the caller must close. It starts at its first record, and ends
 // one mean gap after its last, so that a loop keeps its rate.
 func (b *Builder) Trace() *Trace {
 	t := &b.trace
-	sortByTime(t.memory)
+	b.sorter().Sort()
 	span := b.last - b.first
 	t.StartMillis, t.LengthMillis = b.first, min(MillisMax, span+max(1, span/max(1, t.Records-1)))
 	return t
@@ -175,80 +155,40 @@ func (b *Builder) Trace() *Trace {
 
 // Cursor reads the records of a Trace in the order of time.
 type Cursor struct {
-	sources sources
-	err     error
-}
-
-// source is one sorted run and its next record.
-type source struct {
-	head   Record
-	order  int
+	sorted *extsort.Cursor[Record] // nil for a file in the binary format
 	blocks blockReader
-	memory []Record
+	err    error
 }
 
 // Cursor returns a cursor at the trace's first record.
 func (t *Trace) Cursor() *Cursor {
-	c := &Cursor{}
-	for i, r := range append(slices.Clip(t.runs), run{}) {
-		s := &source{order: i, blocks: blockReader{file: t.file, offset: r.from, end: r.to}}
-		if i == len(t.runs) {
-			s.memory = t.memory
-		}
-		if c.advance(s) {
-			heap.Push(&c.sources, s)
-		}
+	if t.sorter != nil {
+		return &Cursor{sorted: t.sorter.Cursor()}
 	}
-	return c
+	return &Cursor{blocks: blockReader{file: t.file, offset: t.blocks.from, end: t.blocks.to}}
 }
 
 // Next returns the next record, or false at the end and after an error.
-func (c *Cursor) Next() (Record, bool) {
-	if len(c.sources) == 0 || c.err != nil {
-		return Record{}, false
+func (c *Cursor) Next() (r Record, ok bool) {
+	if c.sorted != nil {
+		return c.sorted.Next()
 	}
-	r := c.sources[0].head
-	if c.advance(c.sources[0]) {
-		heap.Fix(&c.sources, 0)
-	} else {
-		heap.Pop(&c.sources)
+	for c.err == nil && len(c.blocks.rest) == 0 {
+		if c.blocks.offset == c.blocks.end {
+			return Record{}, false
+		}
+		_, c.err = c.blocks.nextBlock()
 	}
-	return r, true
+	if c.err == nil {
+		r, c.err = c.blocks.record()
+	}
+	return r, c.err == nil
 }
 
 // Err is why the cursor ended early, or nil.
-func (c *Cursor) Err() error { return c.err }
-
-func (c *Cursor) advance(s *source) bool {
-	if len(s.memory) > 0 {
-		s.head, s.memory = s.memory[0], s.memory[1:]
-		return true
+func (c *Cursor) Err() error {
+	if c.sorted != nil {
+		return c.sorted.Err()
 	}
-	for c.err == nil && len(s.blocks.rest) == 0 {
-		if s.blocks.offset == s.blocks.end {
-			return false
-		}
-		_, c.err = s.blocks.nextBlock()
-	}
-	if c.err == nil {
-		s.head, c.err = s.blocks.record()
-	}
-	return c.err == nil
-}
-
-// sources is a heap. Records of the same millisecond keep the order in which they were added.
-type sources []*source
-
-func (h sources) Len() int      { return len(h) }
-func (h sources) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *sources) Push(s any)   { *h = append(*h, s.(*source)) }
-
-func (h sources) Less(i, j int) bool {
-	return cmp.Or(cmp.Compare(h[i].head.Millis, h[j].head.Millis), h[i].order-h[j].order) < 0
-}
-
-func (h *sources) Pop() any {
-	last := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return last
+	return c.err
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -81,12 +82,12 @@ const (
 
 func (r *report) checkContents(lost *tally) {
 	topics := make([]topicCopies, len(r.topics.all))
-	order := newSorter(compareOrders)
-	defer order.close()
+	order := extsort.New(compareOrders, extsort.Options{})
+	defer order.Close()
 	r.out.Failed = new(int64)
 	var g copies
 	var key contentEntry
-	for e := range r.contents.sorted() {
+	for e := range r.contents.Sorted() {
 		if e.content != key.content || e.topic != key.topic {
 			r.countCopies(&g, topics, lost, order)
 			g, key = copies{places: g.places[:0]}, e
@@ -103,7 +104,7 @@ func (r *report) checkContents(lost *tally) {
 	}
 	r.countCopies(&g, topics, lost, order)
 	r.checkOrder(order, topics)
-	r.contents.err = cmp.Or(r.contents.err, order.err)
+	r.sortErr = cmp.Or(r.sortErr, order.Err())
 	r.reportCopies(topics)
 }
 
@@ -161,7 +162,7 @@ func (r *report) timedOut(earlier, later *contentEntry) bool {
 	return sentWhileWaiting || createdWhileWaiting || reconnected
 }
 
-func (r *report) countCopies(g *copies, topics []topicCopies, lost *tally, order *sorter[orderEntry]) {
+func (r *report) countCopies(g *copies, topics []topicCopies, lost *tally, order *extsort.Sorter[orderEntry]) {
 	if g.sends == 0 {
 		return // another client's record
 	}
@@ -197,7 +198,7 @@ func (r *report) countCopies(g *copies, topics []topicCopies, lost *tally, order
 	topic.likelyResent.add(resent, example)
 	topic.identical += max(0, min(stored, intended)-1)
 	if intended == 1 && stored > 0 && g.first.transaction == 0 && g.places[0].partition == p.index {
-		order.add(orderEntry{partition: p.index, offset: int64(g.places[0].order), sequence: g.first.order, firstConn: g.first.conn, lastConn: g.last.conn,
+		order.Add(orderEntry{partition: p.index, offset: int64(g.places[0].order), sequence: g.first.order, firstConn: g.first.conn, lastConn: g.last.conn,
 			retried: g.certain+g.likely > 0, preview: g.first.preview})
 	}
 }
@@ -218,10 +219,10 @@ func compareOrders(a, b orderEntry) int {
 
 // checkOrder finds retries that landed behind a later record. Only records that shared a connection are compared:
 // different producers have no order among them.
-func (r *report) checkOrder(order *sorter[orderEntry], topics []topicCopies) {
+func (r *report) checkOrder(order *extsort.Sorter[orderEntry], topics []topicCopies) {
 	latest := map[uint64]uint64{} // the highest sequence that is stored so far, by connection
 	var current *partition
-	for e := range order.sorted() {
+	for e := range order.Sorted() {
 		p := r.topics.partitions[e.partition]
 		if p != current {
 			current = p

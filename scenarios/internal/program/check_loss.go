@@ -42,7 +42,7 @@ func compareBools(a, b bool) int {
 func (r *report) checkPositions(lost *tally) []*groupRead {
 	reads, sweeps := r.newGroupReads()
 	last := positionEntry{offset: -1} // the last stored record
-	for e := range r.positions.sorted() {
+	for e := range r.positions.Sorted() {
 		p := r.topics.partitions[e.partition]
 		if !e.acked {
 			if last = e; p.log.read && r.stateOf(p, e.producer, e.offset) == transactionCommitted {

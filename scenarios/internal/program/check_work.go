@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -61,10 +62,10 @@ func (r *report) checkWork() {
 		counts[i] = &workCount{workCheck: w, lastDone: map[*partition]int64{}}
 	}
 	consumers := r.consumers()
-	unmatched := newSorter(compareUnmatched)
-	defer unmatched.close()
+	unmatched := extsort.New(compareUnmatched, extsort.Options{})
+	defer unmatched.Close()
 	var g sameID
-	for e := range r.results.sorted() {
+	for e := range r.results.Sorted() {
 		if e.work != g.key.work || e.id != g.key.id {
 			r.closeID(&g, counts, unmatched)
 			g = sameID{key: e, first: e}
@@ -83,10 +84,10 @@ func (r *report) checkWork() {
 		}
 	}
 	r.closeID(&g, counts, unmatched)
-	for e := range unmatched.sorted() {
+	for e := range unmatched.Sorted() {
 		r.countUnmatched(&e, counts[e.work], consumers)
 	}
-	r.results.err = cmp.Or(r.results.err, unmatched.err)
+	r.sortErr = cmp.Or(r.sortErr, unmatched.Err())
 	for _, w := range counts {
 		r.reportWork(w)
 	}
@@ -122,7 +123,7 @@ func committedBy(groups []*group, p *partition) (offset int64) {
 
 // addSource gives a source record one of its id's results. Where there are too few, a committed record takes the result
 // of an uncommitted one: nothing says whose it is, and only so is a missing result certain.
-func (g *sameID) addSource(e workEntry, w *workCount, p *partition, committed bool, unmatched *sorter[unmatchedEntry]) {
+func (g *sameID) addSource(e workEntry, w *workCount, p *partition, committed bool, unmatched *extsort.Sorter[unmatchedEntry]) {
 	if g.sources++; g.sources == 1 {
 		g.first = e
 	} else {
@@ -135,14 +136,14 @@ func (g *sameID) addSource(e workEntry, w *workCount, p *partition, committed bo
 			g.spare = append(g.spare, e)
 		}
 	case committed && len(g.spare) > 0:
-		unmatched.add(unmatchedEntry{workEntry: g.spare[0]})
+		unmatched.Add(unmatchedEntry{workEntry: g.spare[0]})
 		g.spare = g.spare[1:]
 	default:
-		unmatched.add(unmatchedEntry{workEntry: e})
+		unmatched.Add(unmatchedEntry{workEntry: e})
 	}
 }
 
-func (r *report) closeID(g *sameID, counts []*workCount, unmatched *sorter[unmatchedEntry]) {
+func (r *report) closeID(g *sameID, counts []*workCount, unmatched *extsort.Sorter[unmatchedEntry]) {
 	extra := g.results - g.sources
 	if extra <= 0 {
 		return
@@ -151,7 +152,7 @@ func (r *report) closeID(g *sameID, counts []*workCount, unmatched *sorter[unmat
 		w.unmatched, w.strayID = w.unmatched+extra, cmp.Or(w.strayID, g.first.preview.String())
 		return
 	}
-	unmatched.add(unmatchedEntry{workEntry: g.first, extra: extra, aborted: g.aborted > 0})
+	unmatched.Add(unmatchedEntry{workEntry: g.first, extra: extra, aborted: g.aborted > 0})
 }
 
 func (r *report) countUnmatched(e *unmatchedEntry, w *workCount, consumers map[*partition][]*group) {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program/selector"
 )
@@ -73,9 +74,9 @@ type Checker struct {
 	transactions transactions
 	work         []*workCheck
 
-	positions *sorter[positionEntry]
-	contents  *sorter[contentEntry]
-	results   *sorter[workEntry]
+	positions *extsort.Sorter[positionEntry]
+	contents  *extsort.Sorter[contentEntry]
+	results   *extsort.Sorter[workEntry]
 
 	scratch record.Scratch
 	records record.Reader
@@ -100,7 +101,7 @@ type observed struct {
 // New returns a checker, which must be closed.
 func New(config Config) *Checker {
 	c := &Checker{config: config, topics: newTopics(), groups: map[string]*group{}, transactions: newTransactions(), latency: newLatencies(),
-		positions: newSorter(comparePositions), contents: newSorter(compareContents), results: newSorter(compareWork), finalReadErr: errNoFinalRead}
+		positions: extsort.New(comparePositions, extsort.Options{}), contents: extsort.New(compareContents, extsort.Options{}), results: extsort.New(compareWork, extsort.Options{}), finalReadErr: errNoFinalRead}
 	for _, w := range config.Work {
 		c.work = append(c.work, newWorkCheck(w))
 	}
@@ -111,9 +112,9 @@ func New(config Config) *Checker {
 func (c *Checker) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.positions.close()
-	c.contents.close()
-	c.results.close()
+	c.positions.Close()
+	c.contents.Close()
+	c.results.Close()
 }
 
 // Progress returns a number that changes whenever the program gets further: it stores, fetches or processes a record,

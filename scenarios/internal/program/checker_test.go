@@ -1,7 +1,6 @@
 package program
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
@@ -385,7 +385,8 @@ func TestCountsAreTrue(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		p := newPlay(t, Config{})
 		defer p.Close()
-		p.positions.capacity, p.contents.capacity = 16, 16
+		small := extsort.Options{Capacity: 16}
+		p.positions, p.contents = extsort.New(comparePositions, small), extsort.New(compareContents, small)
 		process := p.Process("program-1")
 		c := p.connect(process)
 		var lost, duplicated int64
@@ -417,23 +418,6 @@ func TestCountsAreTrue(t *testing.T) {
 		}
 		if r := p.finish(); *r.Lost != lost || *r.Duplicated != duplicated || *r.Reordered != 0 {
 			rt.Fatalf("want %d lost and %d duplicated:\n%s", lost, duplicated, reports.ProgramText(r))
-		}
-	})
-}
-
-// Goal: the sorter sorts whatever its buffer holds, and keeps no more than that in memory.
-func TestSorter(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
-		s, all := newSorter(cmp.Compare[int64]), rapid.SliceOf(rapid.Int64()).Draw(rt, "entries")
-		defer s.close()
-		s.capacity = rapid.IntRange(1, 8).Draw(rt, "capacity")
-		for _, n := range all {
-			if s.add(n); len(s.buffer) >= s.capacity {
-				rt.Fatalf("%d entries in memory", len(s.buffer))
-			}
-		}
-		if got := slices.Collect(s.sorted()); s.err != nil || !slices.Equal(got, slices.Sorted(slices.Values(all))) {
-			rt.Fatalf("%v, %v", got, s.err)
 		}
 	})
 }

@@ -171,11 +171,11 @@ func (c *Checker) conclude(k *call, at time.Time) {
 			}
 		}
 		for i, r := range b.records {
-			c.contents.add(contentEntry{topic: b.partition.topic.index, content: r.content, partition: b.partition.index, order: b.sequence + uint64(i),
+			c.contents.Add(contentEntry{topic: b.partition.topic.index, content: r.content, partition: b.partition.index, order: b.sequence + uint64(i),
 				preview: r.preview, send: send{process: k.client.process.index, rewinds: k.client.process.rewinds, conn: b.conn, concluded: concluded, transaction: b.transaction,
 					outcome: b.outcome, idempotent: b.idempotent, createdMillis: r.timestamp, sentMillis: k.sentAt.UnixMilli(), concludedMillis: at.UnixMilli()}})
 			if b.outcome == acknowledged {
-				c.positions.add(positionEntry{partition: b.partition.index, offset: b.baseOffset + int64(i), acked: true, content: r.content,
+				c.positions.Add(positionEntry{partition: b.partition.index, offset: b.baseOffset + int64(i), acked: true, content: r.content,
 					transaction: b.transaction, preview: r.preview})
 			}
 		}

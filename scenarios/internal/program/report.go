@@ -19,6 +19,7 @@ type report struct {
 	out *reports.Program
 
 	lostWithAcks0, lostWithAcks1 bool
+	sortErr                      error // of the sorts that the report makes itself
 }
 
 // Finish checks everything that the checker was fed. It is called once, after ReadCluster.
@@ -42,7 +43,7 @@ func (c *Checker) Finish() *reports.Program {
 // reportGaps says what could not be checked, and withdraws the counts that depend on it.
 func (r *report) reportGaps() {
 	out := r.out
-	if err := cmp.Or(r.positions.err, r.contents.err, r.results.err); err != nil {
+	if err := cmp.Or(r.positions.Err(), r.contents.Err(), r.results.Err(), r.sortErr); err != nil {
 		out.Findings = nil // entries are missing, so that any of them may be wrong
 		r.undecided("the program could not be checked: %v", err)
 	} else if r.finalReadErr != nil {

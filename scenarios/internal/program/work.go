@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/scenarios/internal/program/selector"
 	"github.com/zeebo/xxh3"
 )
@@ -66,20 +67,20 @@ func (p *Process) Processed(topic string, partition int32, offset int64) {
 	part := c.topics.partition(topic, [16]byte{}, partition)
 	for i, w := range c.work {
 		if lists(w) {
-			c.results.add(workEntry{work: uint32(i), id: positionID(part, offset), partition: part.index, at: stored{offset: offset, producer: record.EmptyProducerID}})
+			c.results.Add(workEntry{work: uint32(i), id: positionID(part, offset), partition: part.index, at: stored{offset: offset, producer: record.EmptyProducerID}})
 		}
 	}
 	c.seen.progress++
 }
 
 // read takes a record of the final read.
-func (w *workCheck) read(into *sorter[workEntry], index uint32, p *partition, r *record.Record, at stored) {
+func (w *workCheck) read(into *extsort.Sorter[workEntry], index uint32, p *partition, r *record.Record, at stored) {
 	e := workEntry{work: index, partition: p.index, at: at, source: p.topic.name == w.From}
 	by, without := w.In, &w.resultsWithoutID
 	switch {
 	case e.source && w.To == "":
 		e.id = positionID(p, at.offset)
-		into.add(e)
+		into.Add(e)
 		return
 	case e.source:
 		by, without = w.Match, &w.sourcesWithoutID
@@ -92,5 +93,5 @@ func (w *workCheck) read(into *sorter[workEntry], index uint32, p *partition, r 
 		return
 	}
 	e.id, e.preview = xxh3.Hash(id), previewOf(id)
-	into.add(e)
+	into.Add(e)
 }
