@@ -13,6 +13,9 @@ package client
 import (
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -219,6 +222,16 @@ type ConsumerConfig struct {
 	Earliest func(p TopicPartition) int64
 	// Share has a meaning with ProtocolShare only.
 	Share ShareApplication
+	// CrossCheck, if set, is shown what the consumer decodes.
+	CrossCheck CrossChecker
+}
+
+// CrossChecker compares what a consumer decodes with another decoder. It must change and keep nothing that it is shown.
+type CrossChecker interface {
+	// Response gets a Fetch response, and the frame in which its body begins at an offset.
+	Response(decoded *wire.FetchResponse, frame *edge.Buffer, bodyAt int)
+	// Batch gets a batch whose checksum is right.
+	Batch(b record.Batch)
 }
 
 // AdminConfig describes an administrator.

@@ -354,6 +354,9 @@ func (c *Consumer) fetched(from *peer, r *call, body []byte, frame *edge.Buffer)
 		n.epoch = 0
 		return false
 	}
+	if c.cfg.CrossCheck != nil {
+		c.cfg.CrossCheck.Response(resp, frame, len(head)-len(body))
+	}
 	c.observer.Fetched(Exchange{Client: c.cfg.Index, Bytes: frame.Len(), Throttled: millis(int64(resp.ThrottleMillis)), Now: c.net.now})
 	for i := range resp.NodeEndpoints {
 		e := &resp.NodeEndpoints[i]

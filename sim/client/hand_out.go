@@ -62,6 +62,8 @@ func (c *Consumer) handOut(p *readPartition, f *completedFetch, limit int) (reco
 		}
 		if err := b.CheckCRC(); err != nil {
 			c.observer.Corrupt(c.cfg.Index, c.public(p), b.BaseOffset(), err.Error())
+		} else if c.cfg.CrossCheck != nil {
+			c.cfg.CrossCheck.Batch(b)
 		}
 		var n int
 		done := true

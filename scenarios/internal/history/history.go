@@ -286,11 +286,12 @@ func PartitionName(topic string, index int32) string { return topic + "-" + strc
 
 // The kinds of findings that no checker makes.
 const (
-	CorruptRecord   = "corrupt-record"
-	SkippedByGroup  = "skipped-by-group"
-	ConsumerStopped = "consumer-stopped"
-	StaleOffset     = "offset-of-a-deleted-topic"
-	WrongTimeOffset = "wrong-offset-for-a-time"
+	CorruptRecord    = "corrupt-record"
+	DecodersDisagree = "decoders-disagree"
+	SkippedByGroup   = "skipped-by-group"
+	ConsumerStopped  = "consumer-stopped"
+	StaleOffset      = "offset-of-a-deleted-topic"
+	WrongTimeOffset  = "wrong-offset-for-a-time"
 )
 
 // findingsMax bounds the findings that are kept; the rest are counted.

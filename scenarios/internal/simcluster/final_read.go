@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/crosscheck"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -66,6 +67,7 @@ func (c *Cluster) auditorConfig(identity client.Identity) client.ConsumerConfig 
 		Identity: identity, Index: c.FinalRead.Auditor, Settings: settings, Assign: true, Start: history.Origin, Stop: clock.Never,
 		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, Observer: c.FinalRead,
 	}
+	out.CrossCheck = crosscheck.New(func(text string) { c.History.Found(history.DecodersDisagree, history.At(-1, -1), -1, text) })
 	out.Earliest = func(p client.TopicPartition) int64 { return c.History.Partition(at(p)).Preloaded.End }
 	if c.ReadsInBulk() {
 		out.BulkPause, out.Settings.MaxPollRecords = bulkPause, math.MaxInt32
