@@ -62,9 +62,7 @@ func (s *Scenario) activeUntil(e *Event) time.Duration {
 	return e.At + e.DownFor
 }
 
-func (s *Scenario) weakens(e *Event) bool { return len(s.brokersLost(e)) > 0 || slows(e) }
-
-func slows(e *Event) bool { return e.CPU > 0 || e.Bandwidth > 0 || e.IOPS > 0 }
+func (s *Scenario) weakens(e *Event) bool { return len(s.brokersLost(e)) > 0 || e.has(LimitsCapacity) }
 
 // remainsAt is what is left when an event begins. Of other events only faults count, because the end of a restart is
 // not known before the run.
@@ -81,7 +79,7 @@ func (s *Scenario) remainsAt(e *Event) remains {
 		if o.has(Isolates) {
 			r.cutZone = o.Target.Zone
 		}
-		if slows(o) {
+		if o.has(LimitsCapacity) {
 			r.slowed = append(r.slowed, o)
 		}
 	}

@@ -5,13 +5,13 @@ type Trait uint64
 
 // What an event does to processes.
 const (
-	TakesDown  Trait = 1 << iota // they end for as long as it lasts
-	LosesPower                   // and their unsynced data is gone
-	Freezes                      // they are paused
-	Restarts                     // they are shut down cleanly and launched again
-	OneAtATime                   // and each only when the one before it is back
-	SetsClock                    // timestamps and ages can be wrong
-	ChangesSoftware
+	TakesDown       Trait = 1 << iota // they end for as long as it lasts
+	LosesPower                        // and their unsynced data is gone
+	Freezes                           // they are paused
+	Restarts                          // they are shut down cleanly and launched again
+	OneAtATime                        // and each only when the one before it is back
+	SetsClock                         // timestamps and ages can be wrong
+	ChangesSoftware                   // nodes return as another Kafka release
 
 	// To disks.
 
@@ -38,7 +38,8 @@ const (
 	ChangesPartitions // a topic gets other partitions, which groups must assign
 	DeletesRecords    // whether or not they have been read
 	SkipsRecords      // a group may never receive some
-	ChangesQuotas
+	ChangesQuotas     // of a client.id
+	LimitsCapacity    // of a processor, a disk or a link
 
 	// When it has an effect, and for how long.
 

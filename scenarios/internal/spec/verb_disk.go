@@ -26,7 +26,7 @@ func init() {
 func (d *DiskFault) traits(e *Event) Trait {
 	return when(e.For > 0, NeedsProcess) |
 		when(d.Latency > 0, DelaysDisk) |
-		when(d.Bandwidth > 0 || d.IOPS > 0, ThrottlesDisk|SlowsCleaners) |
+		when(d.Bandwidth > 0 || d.IOPS > 0, ThrottlesDisk|SlowsCleaners|LimitsCapacity) |
 		when(d.Full, HaltsBroker) |
 		when(d.Error > 0, HaltsBroker|FailsSyncs) |
 		when(d.BitFlip > 0 || d.Truncate > 0, DamagesData) |

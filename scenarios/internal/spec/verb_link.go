@@ -28,7 +28,7 @@ func init() {
 	})
 }
 
-func (*LinkFault) traits(*Event) Trait { return HitsClients }
+func (k *LinkFault) traits(*Event) Trait { return HitsClients | when(k.Bandwidth > 0, LimitsCapacity) }
 
 // LostPackets is the share of a link's packets that do not arrive: those that are
 // lost, and those that TCP's checksum drops.

@@ -14,7 +14,7 @@ func init() {
 	})
 }
 
-func (*Stress) traits(*Event) Trait { return NeedsProcess | SlowsCleaners }
+func (*Stress) traits(*Event) Trait { return NeedsProcess | SlowsCleaners | LimitsCapacity }
 
 func (s *Stress) draw(g *Generator, _ *Event) bool {
 	s.CPU = harsh[PPM](g, "cpu", 10_000, 900_000, 990_000, 999_000)
