@@ -188,8 +188,18 @@ func (one *Node) Running() bool {
 	return one.cmd != nil
 }
 
-// LoseDisk replaces the disk of a node that is down by an empty one. The node does not start meanwhile.
+// LoseDisk replaces the disk of a node that is down by an empty one.
 func (one *Node) LoseDisk(ctx context.Context) error {
+	return one.replaceDisk(func() error { return one.server.format(ctx, []*Node{one}) })
+}
+
+// RestoreDisk moves a directory into the place of the disk of a node that is down.
+func (one *Node) RestoreDisk(backup string) error {
+	return one.replaceDisk(func() error { return os.Rename(backup, one.Disk) })
+}
+
+// replaceDisk removes the disk and fills its place. The node does not start meanwhile, however long that takes.
+func (one *Node) replaceDisk(fill func() error) error {
 	one.mu.Lock()
 	defer one.mu.Unlock()
 	if one.cmd != nil {
@@ -198,7 +208,7 @@ func (one *Node) LoseDisk(ctx context.Context) error {
 	if err := os.RemoveAll(one.Disk); err != nil {
 		return fmt.Errorf("empty the disk of %s: %w", one.Name, err)
 	}
-	return one.server.format(ctx, []*Node{one})
+	return fill()
 }
 
 // Boots is how many processes the node has had.

@@ -37,14 +37,7 @@ func (f *Injector) backUp(ctx context.Context, e *plan.Event, index int) {
 // restoreBackup puts the copies in the place of the disks of nodes that are down.
 func (f *Injector) restoreBackup(nodes []*process.Node, index int) error {
 	for _, n := range nodes {
-		if n.Running() {
-			return fmt.Errorf("%s is not down", n.Name)
-		}
-		err := os.RemoveAll(n.Disk)
-		if err == nil {
-			err = os.Rename(backupOf(n, index), n.Disk)
-		}
-		if err != nil {
+		if err := n.RestoreDisk(backupOf(n, index)); err != nil {
 			return fmt.Errorf("restore the disk of %s: %w", n.Name, err)
 		}
 	}
