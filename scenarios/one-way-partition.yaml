@@ -39,7 +39,9 @@ workload:
       count: 3
       topic: orders
       processing_time: 200us
-      config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000 }
+      # A consumer that rejoins after the heal can get stale metadata from a broker of zone c. Java's consumer then leaves the
+      # partition unread until its next periodic refresh, which by default is five minutes away.
+      config: { auto.offset.reset: earliest, enable.auto.commit: false, request.timeout.ms: 5000, metadata.max.age.ms: 30000 }
 
 timeline:
   - { at: 30s, for: 60s, fault: partition, between: [[c], [a, b]], direction: to }
