@@ -23,10 +23,10 @@ var update = flag.Bool("update", false, "write docs/museum.md again")
 const page = "../../docs/museum.md"
 
 // exhibit reads the scenario of a switch.
-func exhibit(t *testing.T, name string) *scenarios.Scenario {
+func exhibit(t *testing.T, name string, settings ...scenarios.Setting) *scenarios.Scenario {
 	t.Helper()
 	file := name + ".yaml"
-	s := scenariotest.Open(t, file)
+	s := scenariotest.OpenWith(t, file, settings...)
 	if s.Name != name || len(s.KnownBugs) != 1 || s.KnownBugs[0] != name {
 		t.Fatalf("%s is named %q and turns on %v", file, s.Name, s.KnownBugs)
 	}
@@ -43,9 +43,8 @@ func run(t *testing.T, s *scenarios.Scenario, seed uint64) *reports.Result {
 }
 
 // find runs the exhibit's seeds until one fails, by a finding or by a threshold.
-func find(t *testing.T, name string) (seed uint64) {
+func find(t *testing.T, s *scenarios.Scenario) (seed uint64) {
 	t.Helper()
-	s := exhibit(t, name)
 	first := uint64(s.Seed)
 	for seed = first; seed < first+uint64(s.Runs); seed++ {
 		if res := run(t, s, seed); res.Verdict == reports.Fail {
@@ -63,16 +62,36 @@ func find(t *testing.T, name string) (seed uint64) {
 // the exhibit's seeds fails; with the switch off the same seed passes;
 // and the switch alone does no harm where it takes a fault, so that it is the
 // protocol under failure that is tested. Invariants may see the danger before.
+// findAndSwitchOff returns the first seed that fails, which must pass without the bug.
+func findAndSwitchOff(t *testing.T, name string, settings ...scenarios.Setting) (seed uint64) {
+	t.Helper()
+	seed = find(t, exhibit(t, name, settings...))
+	off := exhibit(t, name, settings...)
+	off.Cluster.Brokers.Settings.Bugs = 0
+	if res := run(t, off, seed); res.Verdict != reports.Pass {
+		t.Errorf("seed %d with the switch off: %s: %v", seed, res.Verdict, res.Reasons)
+	}
+	return seed
+}
+
+// Goal: the bugs are also found under the behavior that users get.
+func TestEveryBugIsFoundAsKafka(t *testing.T) {
+	for _, e := range bugs.Exhibits() {
+		t.Run(e.Name, func(t *testing.T) {
+			t.Parallel()
+			if e.Name == "isr-ignore-broker-epoch" {
+				t.Skip("its timeline produces the race only with the windtunnel behavior")
+			}
+			findAndSwitchOff(t, e.Name, scenarios.Setting{Path: "cluster.behavior", Value: "apache-kafka"})
+		})
+	}
+}
+
 func TestEveryBugIsFound(t *testing.T) {
 	for _, e := range bugs.Exhibits() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
-			seed := find(t, e.Name)
-			off := exhibit(t, e.Name)
-			off.Cluster.Brokers.Settings.Bugs = 0
-			if res := run(t, off, seed); res.Verdict != reports.Pass {
-				t.Errorf("seed %d with the switch off: %s: %v", seed, res.Verdict, res.Reasons)
-			}
+			seed := findAndSwitchOff(t, e.Name)
 			calm := exhibit(t, e.Name)
 			if len(calm.Timeline) == 0 {
 				return // it takes no fault
@@ -103,7 +122,8 @@ that the simulator detects the result. Only a scenario can turn a switch on, wit
 
 ` + "`simrun scenarios/museum/NAME.yaml --runs all`" + ` reproduces a bug. ` + "`go test ./scenarios/museum`" + ` checks that one of
 the scenario's seeds fails with the switch on, that the same seed passes with it off, and that clients notice nothing
-without the faults.
+without the faults. The scenarios use the windtunnel behavior. The first two checks are repeated under apache-kafka, except for
+isr-ignore-broker-epoch, whose timeline does not produce its race there.
 
 ## The bugs
 

@@ -21,6 +21,16 @@ func Open(tb testing.TB, path string) *scenarios.Scenario {
 	return load(tb, text, path, err)
 }
 
+// OpenWith is Open with changes, as --set makes them.
+func OpenWith(tb testing.TB, path string, settings ...scenarios.Setting) *scenarios.Scenario {
+	tb.Helper()
+	text, err := os.ReadFile(path)
+	if err == nil {
+		text, err = scenarios.Apply(text, path, settings)
+	}
+	return load(tb, text, path, err)
+}
+
 // Shipped loads one that comes with the program.
 func Shipped(tb testing.TB, name string) *scenarios.Scenario {
 	tb.Helper()
