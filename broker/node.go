@@ -33,6 +33,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/txn"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Config is what a node needs to know before it boots.
@@ -436,7 +437,7 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 		c.Halt("%w: the controllers have started a new metadata log", meta.ErrLost)
 		return
 	}
-	if !n.started || n.epoch < 0 || image.Offset < n.epoch || image.Offset <= n.image.Offset {
+	if !n.started || n.epoch < 0 || mark.If(image.Offset < n.epoch, "stale-metadata-before-registration") || image.Offset <= n.image.Offset {
 		return
 	}
 	old := n.image

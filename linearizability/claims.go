@@ -3,6 +3,8 @@ package linearizability
 import (
 	"fmt"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Names of the claims, as scenario files and reports spell them.
@@ -275,6 +277,7 @@ func claimNoDuplicates(c *Configuration) Claim {
 	case len(c.Producers) > 0 && !c.EpochValidation:
 		return not("Producer epochs are not validated, so a batch of an old session can still be appended.")
 	case c.Faults.ProducerStateExpires:
+		mark.Hit("producers-expire")
 		return not("A producer's state can expire while it is idle, so the broker may not recognize its retry.")
 	}
 	return newClaim(ClaimNoBrokerDuplicates, true, "Every producer is idempotent and keeps its session or has a "+
@@ -288,6 +291,7 @@ func claimNoReorder(c *Configuration) Claim {
 			late = "; a batch that a non-idempotent producer has abandoned can still arrive late"
 		}
 		if p.Acks == 0 {
+			mark.Hit("orphan-of-a-closed-connection")
 			return newClaim(ClaimNoReorder, false, "A producer uses acks=0, so after a reconnect its new batches can overtake "+
 				"those still in flight on the old connection.")
 		}
@@ -299,6 +303,7 @@ func claimNoReorder(c *Configuration) Claim {
 	if c.Faults.ProducerStateExpires {
 		for _, p := range c.Producers {
 			if (p.Idempotent || p.Transactional) && p.MaxInFlight != 1 {
+				mark.Hit("retry-of-the-forgotten")
 				return newClaim(ClaimNoReorder, false, fmt.Sprintf("A producer's state can expire while it has %d requests in "+
 					"flight, so a retry can land behind later batches.", p.MaxInFlight))
 			}
@@ -432,6 +437,7 @@ func claimDeadLetters(c *Configuration) Claim {
 		return newClaim(ClaimDeadLetters, false, why)
 	}
 	if c.NoLettersYet {
+		mark.Hit("letters-before-there-were-any")
 		return newClaim(ClaimDeadLetters, false, "share.version is below 2 for at least part of the run, and dead-letter "+
 			"queues need version 2 (KIP-1191).")
 	}
@@ -504,6 +510,7 @@ func forgets(c *Configuration, g *GroupTraits, topic string) (why string) {
 	case losing > 0 && g.MinInsyncReplicas < 2:
 		return fmt.Sprintf("The faults can destroy data on %s of %s, and its min.insync.replicas=%d guarantees no second copy", replicas(losing), topic, g.MinInsyncReplicas)
 	case losing > 0 && losing >= g.MinInsyncReplicas:
+		mark.If(losing > c.Faults.DiskLosingReplicas, "offsets-of-a-single-copy")
 		return fmt.Sprintf("The faults can destroy data on %s of %s at once, and its min.insync.replicas=%d guarantees only %d copies", replicas(losing), topic, g.MinInsyncReplicas, g.MinInsyncReplicas)
 	}
 	return ""

@@ -3,6 +3,8 @@ package linearizability
 import (
 	"fmt"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Compaction is what the configuration lets the cleaners of a topic's replicas do.
@@ -176,7 +178,7 @@ func (c *Checker) convict(p *partitionState, s *suspicion) {
 	if s.finding.Offset < p.logStart {
 		return // retention has taken it
 	}
-	if c.mayBeLater(p, s) || c.mayHaveCommitted(p, s) {
+	if mark.If(c.mayBeLater(p, s), "unread-weak-records") || c.mayHaveCommitted(p, s) {
 		return
 	}
 	if s.finding.Kind == NewestRemoved && p.asserted.NewestKept {
@@ -322,6 +324,7 @@ func (c *Checker) foundOther(p *partitionState, n *newestRecord, at placed) {
 func (c *Checker) shadowed(p *partitionState, b *pendingBatch) bool {
 	return c.superseded(p, b, func(n *newestRecord, index int) bool {
 		if b.told >= 0 {
+			mark.If(n.offset > b.told+int64(index) != (n.tick > b.tick), "compacted-in-another-order")
 			return n.offset > b.told+int64(index)
 		}
 		return n.tick > b.tick

@@ -3,6 +3,8 @@ package linearizability
 import (
 	"fmt"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // LetterChecker holds share groups to their dead-letter queues (KIP-1191): there is a letter about each
@@ -64,7 +66,7 @@ func (c *LetterChecker) Finish(event uint64) (findings Findings, inconclusive []
 			continue
 		}
 		for _, x := range p.due.list {
-			if missing := x.to - x.from - p.letters.covered(x.from, x.to); missing > 0 && !p.waits {
+			if missing := x.to - x.from - p.letters.covered(x.from, x.to); missing > 0 && !mark.If(p.waits, "letters-that-wait") {
 				c.findings.add(Finding{Kind: NoLetter, Partition: p.key.Partition, Offset: x.from, Records: missing,
 					First: Witness{event, 0, x.from, fmt.Sprintf("of the records %d to %d, which the group rejected or failed to "+
 						"process, %d are not in the dead-letter queue", x.from, x.to-1, missing)}})

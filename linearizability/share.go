@@ -3,6 +3,8 @@ package linearizability
 import (
 	"fmt"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Acquisition says that a member of a share group (KIP-932) has been given records, which nobody
@@ -141,7 +143,7 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 	}
 	// A broker that was cut off may not know that it leads no more, nor what others are done with since.
 	deposed := a.Term < 0
-	if again := p.done.covered(a.First, a.Last+1) - p.doneSince(a.First, a.Last, a.Asked); again > 0 && !deposed {
+	if again := p.done.covered(a.First, a.Last+1) - p.doneSince(a.First, a.Last, a.Asked); again > 0 && !mark.If(deposed, "given-by-a-deposed-leader") {
 		c.findings.add(found(DeliveredAgain, a.First, shareRun{}, "of which %d had been acknowledged before its request", again))
 	}
 	if a.Count < 1 || a.Count > rules.Limit {
@@ -287,6 +289,18 @@ func (c *ShareChecker) Confirmed(key OffsetKey, reader int32, first, last int64,
 		}
 		p.late = append(p.late, shareDone{first, last, now})
 	}
+}
+
+// Archived reports whether all of some records had reached their delivery limit by an instant. A leader confirms an
+// acknowledgement of such records, which does nothing.
+func (c *ShareChecker) Archived(key OffsetKey, first, last, now int64) bool {
+	p, rules, left := c.of(key), c.groups[key.Group], last+1-first
+	for i := range p.open {
+		if r := &p.open[i]; r.First <= last && r.Last >= first && rules.exhausted(r, now) {
+			left -= min(r.Last, last) + 1 - max(r.First, first)
+		}
+	}
+	return left <= 0
 }
 
 // Held calls do with the runs of [first, last] that a member has, and of which its leader will take its word.

@@ -1,6 +1,10 @@
 package linearizability
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
+)
 
 // Invoke says that a producer first sends a batch of count records (>= 1). Call it
 // once per batch, not per attempt.
@@ -77,7 +81,7 @@ func (c *Checker) Acked(name Partition, id BatchID, base int64, event uint64) {
 		p.ackedUnplaced = append(p.ackedUnplaced, i)
 	case !b.acksAll:
 		// DeleteRecords or retention may have passed it while its response was in flight.
-		b.told, b.expired = base, b.expired || base >= 0 && base+int64(b.count) <= p.logStart
+		b.told, b.expired = base, b.expired || mark.If(base >= 0 && base+int64(b.count) <= p.logStart, "deleted-before-its-ack")
 	}
 }
 

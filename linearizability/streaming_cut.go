@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // What a log loses at its beginning, by retention or DeleteRecords, and at its end, to faults.
@@ -96,6 +98,7 @@ func (c *Checker) Truncated(name Partition, from int64, cause Cause, event uint6
 			Second: Witness{event, 0, from, fmt.Sprintf("%d acknowledged records from %d on were lost", lost, from)}})
 	}
 	p.floor, p.watermarkMax = min(p.floor, from), min(p.watermarkMax, from)
+	mark.If(from < p.logStart, "new-disk-below-the-log-start")
 	p.logStart = min(p.logStart, from) // no log begins behind its end
 	p.delivered.remove(from, maxOffset)
 	if p.keys != nil {
@@ -211,6 +214,7 @@ func (c *Checker) remember(p *partitionState, id BatchID, b cutBatch) {
 // nobody can tell them apart. The acknowledged one stays lost.
 func (c *Checker) AnotherAttempt(name Partition, id BatchID) {
 	if b, known := c.cut[id]; known && b.partition == c.partition(name).index {
+		mark.Hit("another-attempt-at-its-offset")
 		b.base = -1
 		c.cut[id] = b
 	}

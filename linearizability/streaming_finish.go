@@ -1,6 +1,10 @@
 package linearizability
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
+)
 
 // Drained says that, after the last fault healed, a reader was reset to the log
 // start and has read to end, which a strict read returned. Every partition that
@@ -101,7 +105,7 @@ func (c *Checker) finishPending() {
 				continue
 			}
 			// Unseen; or the later record of its key, for which it went, is lost.
-			if p.keys != nil && !p.asserted.NewestKept || c.shadowed(p, b) {
+			if mark.If(p.keys != nil && !p.asserted.NewestKept, "compacted-for-a-record-that-was-lost") || c.shadowed(p, b) {
 				c.report.Compacted += int64(b.count)
 				continue
 			}

@@ -3,6 +3,8 @@ package linearizability
 import (
 	"fmt"
 	"sort"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // place puts a run into slots that must be free (C1). It reports whether they were.
@@ -146,6 +148,7 @@ func (c *Checker) checkOrder(r *run, p *partitionState, o *orderState, generatio
 	}
 	if r.id < o.id {
 		if _, late := c.late[r.id]; late {
+			mark.Hit("given-up-and-late")
 			return
 		}
 		c.report.Reordered += int64(r.count)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // TransactionChecker holds transactions to being seen as a whole or not at all. Its
@@ -345,6 +347,7 @@ func (c *TransactionChecker) Finish(partial bool) *TransactionReport {
 			break
 		}
 		if c.partitions[name].closed {
+			mark.Hit("transaction-without-replicas")
 			continue
 		}
 		for _, open := range c.partitions[name].batches {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // WindowResult is what porcupine and the preparation before it have to say.
@@ -71,6 +73,7 @@ func (r *Recorder) resolve() []*operation {
 	for i := range recorded {
 		o := &recorded[i]
 		if o.kind != appendOperation {
+			mark.If(o.end > r.limit, "window-keeps-truncated-reads")
 			if o.end <= r.limit { // what was seen above it before the truncation is gone with its append
 				operations = append(operations, o)
 			}

@@ -1,6 +1,10 @@
 package linearizability
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
+)
 
 // WindowConfig bounds a recorder.
 type WindowConfig struct {
@@ -179,8 +183,10 @@ func (r *Recorder) copy(i int32, base int64, event uint64) {
 	original := r.operations.at(i)
 	switch {
 	case r.cut && base >= r.limit:
+		mark.Hit("earlier-attempt-in-a-window")
 		return // this place is lost: another attempt, earlier or later, has the other
 	case r.cut && original.base >= r.limit:
+		mark.Hit("earlier-attempt-in-a-window")
 		// That one is lost, with its acknowledgement: the batch stands here now.
 		o := r.operations.edit(i)
 		if o.copied {

@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Sender is what a component needs to send requests to other nodes.
@@ -327,6 +328,7 @@ func (k *Caller) HangUp(c *step.Context, to NodeID, channel Channel) {
 func (k *Caller) hangUpIdle(c *step.Context, to NodeID) {
 	for _, l := range k.links {
 		if l.to == to && l.conn != 0 && len(l.sent) == 0 {
+			mark.Hit("moved-controllers")
 			c.Out.Close = append(c.Out.Close, l.conn)
 			k.lost(c, l, Disconnected)
 			l.backoff, l.retryAt = 0, 0

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
@@ -232,6 +233,8 @@ const tokenSnapshot uint8 = 1
 // only has to know when a snapshot is no longer under way, since it sends the follower
 // nothing else until then, and no second one.
 func (k *Controller) Reply(c *step.Context, r *caller.Reply) {
+	mark.If(r.Status == caller.TimedOut, "leader-speaks-into-the-void")
+	mark.If(r.Status == caller.TimedOut, "quorum-at-old-addresses")
 	if r.Token.Kind != tokenSnapshot || k.halted || r.Token.B != k.quorum.term {
 		return
 	}

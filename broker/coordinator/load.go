@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // loadBytesMax is how much of the log is replayed at a time; Kafka's
@@ -102,6 +103,7 @@ func (r *Runtime[W]) replayAll(c *step.Context, s *shard[W], b []byte) error {
 		}
 		// A disk may have changed it: a group would go on at an offset that nobody has committed.
 		if err := batch.CheckCRC(); err != nil {
+			mark.Hit("replayed-as-the-disk-has-it")
 			return err
 		}
 		if batch.BaseOffset() < s.replayed { // which the CRC does not cover

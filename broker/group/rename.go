@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -42,6 +43,7 @@ func (m *Manager) renameReturned(c *step.Context, g *group) (waits bool) {
 		}
 		out.MemberID = mb.id
 	}
+	mark.Hit("fenced-by-its-former-id")
 	g.renaming = true
 	m.records.Reset()
 	m.records.putGroup(g.id, &v)

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // A share coordinator can lose what it was told, as any log can whose replicas have all lost their
@@ -90,6 +91,7 @@ func (survey) answer(m *Manager, c *step.Context, e *errand, err *modern.Error) 
 		}
 	}
 	if len(lost) > 0 {
+		mark.Hit("share-state-that-was-lost")
 		c.Logf(edge.Warn, "group %s: the share coordinators lost the state of %d partitions; reinitializing them", e.id, len(lost))
 		m.ask(c, &errand{id: e.id, group: e.group, partitions: lost, task: restoration{epoch: known.StateEpoch()}})
 	}

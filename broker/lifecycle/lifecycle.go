@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -254,7 +255,7 @@ func (m *Manager) communicate(c *step.Context) {
 func (m *Manager) Reply(c *step.Context, r *caller.Reply) {
 	// Overtaken by a newer request, or come when the broker is on its way out: an
 	// answer then must not make it one that runs again.
-	if r.Token.B != m.seq || m.state == ShuttingDown {
+	if r.Token.B != m.seq || mark.If(m.state == ShuttingDown, "ended-while-it-registers") {
 		return
 	}
 	if r.Status != caller.OK {

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 const (
@@ -200,6 +201,7 @@ func (l *Log) useLoad(c *step.Context, s *segment, d *load, data *edge.Buffer) {
 		if d.pool == fetchPool && need > d.room && !d.minOneBatch && s.holdsAt(at, d.wanted) {
 			// The response has no room for the batch. The cursor is one for this offset only: what
 			// locate took from the index names the segment's base, whose readers it would send here.
+			mark.If(at.offset != d.wanted, "cursor-of-another-offset")
 			at.offset = d.wanted
 			l.moveCursor(-1, at)
 			l.m.changed(l, Loaded)

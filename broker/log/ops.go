@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // The tokens' kinds: what a result of a log's operation is for.
@@ -76,6 +77,7 @@ func (l *Log) replace(c *step.Context, of *segment, path string, data []byte) {
 		return
 	}
 	file := l.m.nextFile()
+	mark.Hit("writes-at-a-roll")
 	of.files = append(of.files, file)
 	l.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: path}, tokenPlain)
 	l.op(c, edge.DiskOp{Kind: edge.OpOpen, File: file, Path: path}, tokenPlain)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 const (
@@ -176,6 +177,7 @@ func (s *producerState) checkSequence(e *producerEntry, h *head, whole bool) (Ap
 	first, last := h.sequence, h.lastSequence()
 	if e == nil {
 		if whole && s.expired == nil && first != 0 {
+			mark.Hit("overtaken-by-an-unknown-producer")
 			return AppendInfo{}, fmt.Errorf("%w: producer %d starts at %d in a log that it has never written to", errFirstSequence, id, first)
 		}
 		return AppendInfo{}, nil
@@ -195,6 +197,7 @@ func (s *producerState) checkSequence(e *producerEntry, h *head, whole bool) (Ap
 		}
 	}
 	if e.holds(first, last) {
+		mark.Hit("producer-ahead-of-broker-memory")
 		oldest := e.batch(0)
 		return AppendInfo{
 			BaseOffset: UndefinedOffset, LastOffset: oldest.lastOffset - int64(oldest.offsetDelta) - 1, LogAppendTime: record.NoTimestamp,

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // recoveryPhase is how far the recovery of a log has come. From recoverScan it
@@ -288,6 +289,7 @@ func (l *Log) forgetsEpochs() bool {
 // compaction has left a gap there, the checkpoint may know better than the batch.
 func (x *recovery) epochStart(b record.Batch, next int64) int64 {
 	if start, known := x.epochs.start(b.LeaderEpoch()); known && next <= start {
+		mark.If(start < b.BaseOffset(), "epoch-behind-a-gap")
 		return min(start, b.BaseOffset())
 	}
 	return b.BaseOffset()

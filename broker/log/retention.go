@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // AdvanceStart moves the log start up to offset, bounded by EndOffset: what
@@ -40,7 +41,7 @@ func (m *Manager) Retention(c *step.Context) {
 // if its time has come, so that an idle log empties. They go when the log start that it
 // has moved is written down.
 func (l *Log) retention(c *step.Context) (deletes bool) {
-	if l.state != usable || l.m.stopping || !l.configured {
+	if l.state != usable || l.m.stopping || mark.If(!l.configured, "retention-of-nobodys-topic") {
 		return false
 	}
 	del := l.cfg.CleanupPolicy.Has(config.CleanupDelete)

@@ -3,6 +3,7 @@ package log
 import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // shutdownPhase is how far a controlled shutdown has come: all logs flushed,
@@ -79,11 +80,13 @@ func (m *Manager) shutdownStep(c *step.Context) {
 		}
 		s.phase = stopMarker
 		s.waiting++
+		mark.If(m.boot.clean && m.brokerEpoch == m.boot.previousEpoch, "stopped-before-it-registered")
 		m.op(c, replaceOp(c, cleanShutdownFile, encodeCleanShutdown(m.brokerEpoch)), tokenShutdown, 0)
 	case s.phase == stopMarker:
 		// Followers have gone on fetching. What they have committed since is told to
 		// clients, who must not see the high watermark go back; it ends with the log.
 		m.writeCheckpoint(c, checkpointHighWatermark)
+		mark.If(m.checkpointing(), "committed-while-it-stopped")
 		m.stopped = !m.checkpointing()
 	}
 }

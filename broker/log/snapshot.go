@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // The layout of Kafka's producer snapshot: version, crc (of all that follows
@@ -42,6 +43,7 @@ func (s *producerState) encodeSnapshot(out []byte) []byte {
 	}
 	count := len(s.transactions.ended)
 	for _, e := range order {
+		mark.If(e.count > 1, "snapshot-of-one-batch")
 		count += max(1, int(e.count)+min(1, int(e.before)))
 	}
 	slices.SortFunc(order, func(a, b *producerEntry) int { return cmp.Compare(a.id, b.id) })

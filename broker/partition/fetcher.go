@@ -15,6 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
@@ -115,6 +116,7 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 		// more, and when it leads again its followers would wait for replica.socket.timeout.ms.
 		f.inFlight = false
 		f.resetSession()
+		mark.Hit("silent-since-the-power-loss")
 		m.sender.HangUp(c, f.leader, f.channel())
 	}
 	if f.inFlight || f.writing > 0 || f.backoff != 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // fetchState is where a follower stands with its leader. The zero value is a
@@ -91,6 +92,7 @@ func (m *Manager) assignFetcher(c *step.Context, p *Partition) {
 	// What it has appended as a leader may still be on its way to the disk; a
 	// fetch from before its end would bring what does not continue the log. What
 	// an earlier follower was writing says nothing: a leader may have seen its end.
+	mark.If(p.fetch.writing && p.log.EndOffset() == p.log.AppendEnd(), "fetcher-waits-for-a-leaders-write")
 	p.fetch.writing = p.log.EndOffset() < p.log.AppendEnd()
 	if p.fetch.writing {
 		f.writing++

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Options are the header fields that a Builder cannot work out by itself. The
@@ -192,6 +194,7 @@ func appendRecord(dst []byte, offsetDelta int32, timestampDelta int64, key, valu
 	n := recordBodyBytes(offsetDelta, timestampDelta, key, value, headers)
 	// Exactly what is needed: a destination that was sized with RecordBytes must
 	// not be left behind for a larger one.
+	mark.If(cap(dst)-len(dst) == varint32Bytes(int32(n))+n, "coordinator-batch-left-its-buffer")
 	dst = slices.Grow(dst, varint32Bytes(int32(n))+n)
 	dst = appendVarint32(dst, int32(n))
 	dst = append(dst, 0)

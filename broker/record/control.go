@@ -3,6 +3,8 @@ package record
 import (
 	"encoding/binary"
 	"fmt"
+
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // ControlType is the kind of a control record, the second field of its key.
@@ -61,6 +63,7 @@ func (b *Builder) AppendMarker(dst []byte, m Marker) Batch {
 func (b Batch) Marker() (Marker, error) {
 	m := Marker{ProducerID: b.ProducerID(), ProducerEpoch: b.ProducerEpoch(), TimestampMs: b.MaxTimestamp()}
 	if codec := b.Attributes().Codec(); codec != None {
+		mark.Hit("a-marker-said-to-be-compressed")
 		return m, fmt.Errorf("%w: control batch at %d is said to be compressed with %v", ErrInvalid, b.BaseOffset(), codec)
 	}
 	var r Reader

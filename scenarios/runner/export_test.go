@@ -12,7 +12,7 @@ func RunWatched(s *scenarios.Scenario, seed uint64, watch func(*simcluster.Clust
 	if err != nil {
 		return nil, err
 	}
-	defer r.resources.temp.Close()
+	defer func() { _ = r.resources.temp.Close() }()
 	watch(r.Cluster)
 	r.drive()
 	return r.outcome().Result, nil

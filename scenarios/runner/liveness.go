@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -104,6 +105,7 @@ func (r *run) position(g *history.Group, p lin.Partition) int64 {
 		at = r.membersPosition(g, p)
 	}
 	if leader := r.Leader(p); leader != nil {
+		mark.If(at < leader.Log().StartOffset(), "nothing-left-to-read")
 		at = max(at, leader.Log().StartOffset())
 	}
 	return at

@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -32,6 +33,8 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 	}
 	switch {
 	case r.lostBootstrap(g):
+		mark.Hit("known-brokers-all-gone")
+		mark.Hit("bootstraps-again-from-nobody")
 		return bootstrapLost
 	case r.Observer.AllRefused(g):
 		return obstacle(reports.ObstacleMembersStopped, "all of its consumers have stopped because of their configuration")
@@ -44,8 +47,10 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 	case r.hasStaticMembers(g) && int64(at.Index) >= r.Scenario.Incarnations[at.Topic].Partitions:
 		return obstacle(reports.ObstacleUnassigned, "a static group leader that returns does not assign added partitions (KIP-814)")
 	case r.permanentlyHurt() && r.Coordinator(g.Name) < 0:
+		mark.Hit("no-coordinator-to-be-had")
 		return obstacle(reports.ObstacleUnavailable, "every broker that could coordinate it stays down")
 	case h.CoordinatorsMayForget() && (g.Copies || g.ReadCommitted && r.transactionHangs(at)):
+		mark.Hit("transaction-that-was-forgotten")
 		return obstacle(reports.ObstacleHangingTransaction, "a coordinator has lost the state of a transaction, which can therefore never end")
 	}
 	return r.unavailable(at)
@@ -61,6 +66,7 @@ func (r *run) unavailable(at lin.Partition) liveness.Obstacle {
 	case r.quorumLost():
 		o.Text = "a majority of the controllers stays down"
 	case at.Index >= 0 && r.Leader(at) == nil:
+		mark.Hit("late-to-a-dead-partition")
 		o.Text = r.History.Name(at) + " has no leader"
 	case at.Index >= 0 && r.UnderMinISR(at):
 		o.Text = r.History.Name(at) + " stays below min.insync.replicas"

@@ -5,11 +5,14 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
@@ -107,7 +110,40 @@ func Try(s *scenarios.Scenario, seed uint64) (j Judgement) {
 	if storm {
 		return Judgement{Failed: true, Kind: "storm", Text: fmt.Sprintf("more than %d events", eventsPerRunMax), Result: outcome.Result}
 	}
-	return Judge(s, outcome.Result)
+	if j = Judge(s, outcome.Result); j.Failed && endsTooSoon(s, outcome.Result) {
+		return tryLonger(s, seed)
+	}
+	return j
+}
+
+// endsTooSoon reports whether a run has only failed because a producer had not recovered when a short load ended.
+func endsTooSoon(s *scenarios.Scenario, res *reports.Result) bool {
+	others := *res
+	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool { return x.Role != reports.StuckGroup })
+	return s.Duration < longEnough(s) && !Judge(s, &others).Failed
+}
+
+// longEnough is a duration in which every timeout that follows from the timeline can elapse.
+func longEnough(s *scenarios.Scenario) (duration time.Duration) {
+	for _, e := range s.Timeline {
+		duration = max(duration, e.End()+liveness.PatienceMin)
+	}
+	return duration
+}
+
+// tryLonger runs a scenario again with that duration.
+func tryLonger(s *scenarios.Scenario, seed uint64) Judgement {
+	duration := longEnough(s).String()
+	text, err := scenarios.Apply(scenarios.Marshal(s), s.Name, []scenarios.Setting{{Path: "duration", Value: duration}})
+	if err == nil {
+		s, err = scenarios.Load(text, s.Name)
+	}
+	if err != nil {
+		return Judgement{Failed: true, Kind: "cannot be built", Text: err.Error()}
+	}
+	j := Try(s, seed)
+	j.Text += "with --set duration=" + duration + "\n"
+	return j
 }
 
 // Judge sorts a result.
@@ -146,7 +182,7 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 			fail("stuck: "+shrink.Kind(stuck.Text), stuck.Text)
 		}
 	}
-	if l := res.PermittedLoss; l != nil && l.Predicted != l.Observed && !(l.Predicted < l.Observed && l.Unpredictable) && !damaged(s) {
+	if l := res.PermittedLoss; l != nil && l.Predicted != l.Observed && !mark.If(l.Predicted < l.Observed && l.Unpredictable, "loss-that-nobody-predicts") && !damaged(s) {
 		fail("loss is not the predicted one", fmt.Sprintf("%d acknowledged records must have been lost and %d were", l.Predicted, l.Observed))
 	}
 	if res.Verdict != reports.Inconclusive || j.Failed {

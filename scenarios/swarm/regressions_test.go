@@ -1,27 +1,74 @@
 package swarm
 
 import (
+	"flag"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
-// Goal: what has been found once is not found again.
-// Method: the smallest scenario of every finding, with its seed, judged as the
-// random ones are.
-func TestRegressions(t *testing.T) {
+var markSeeds = flag.Uint64("mark-seeds", 1, "how many seeds of a regression to try until one reaches its mark")
+
+// unreached lists the regressions for which no seed is known that reaches their mark. They need new scenarios.
+var unreached = []string{
+	"asked-again-before-the-answer", "committed-while-it-stopped", "compacted-in-another-order", "coordinator-batch-left-its-buffer",
+	"expired-while-it-believed-itself-a-member", "fenced-by-its-own-past", "fetcher-waits-for-a-leaders-write", "known-brokers-all-gone",
+	"lost-below-a-later-log-start", "producer-ahead-of-broker-memory", "served-by-a-deposed-leader", "unread-weak-records",
+}
+
+func eachRegression(t *testing.T, test func(t *testing.T, name, file string)) {
+	t.Helper()
 	files, err := filepath.Glob("../testdata/regressions/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no regressions: %v", err)
 	}
 	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
-			s := scenariotest.Open(t, file)
-			if j := Try(s, uint64(s.Seed)); j.Failed {
-				t.Errorf("%s\n%s\nsimrun %s --seed 0x%x", j.Kind, j.Text, file, uint64(s.Seed))
-			}
-		})
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		t.Run(name, func(t *testing.T) { test(t, name, file) })
 	}
+}
+
+func tryRegression(t *testing.T, s *scenarios.Scenario, file string, seed uint64) {
+	t.Helper()
+	if j := Try(s, seed); j.Failed {
+		t.Errorf("%s\n%s\nsimrun %s --set cluster.behavior=%s --seed %d", j.Kind, j.Text, file, s.Cluster.Behavior, seed)
+	}
+}
+
+// Goal: what has been found once is not found again, and its scenario still reaches the code that it is about.
+// Method: the smallest scenario of every finding, with its seed, judged as the random ones are. Marks are global, so
+// nothing runs in parallel.
+func TestRegressions(t *testing.T) {
+	eachRegression(t, func(t *testing.T, name, file string) {
+		s := scenariotest.Open(t, file)
+		first := uint64(s.Seed)
+		for seed := first; seed < first+*markSeeds; seed++ {
+			if !mark.Record(func() { tryRegression(t, s, file, seed) })[name] {
+				continue
+			}
+			if seed != first || slices.Contains(unreached, name) {
+				t.Errorf("%s reaches its mark with seed %d: put that in the file, and do not list it as unreached", file, seed)
+			}
+			return
+		}
+		if slices.Contains(unreached, name) {
+			t.Skip("it passes, but does not reach its mark")
+		}
+		t.Errorf("the run does not reach the mark %q; look for a seed that does with -mark-seeds 200", name)
+	})
+}
+
+// Goal: the regressions also hold under the behavior that users get.
+func TestRegressionsAsKafka(t *testing.T) {
+	t.Parallel()
+	eachRegression(t, func(t *testing.T, _, file string) {
+		t.Parallel()
+		s := scenariotest.OpenWith(t, file, scenarios.Setting{Path: "cluster.behavior", Value: "apache-kafka"})
+		tryRegression(t, s, file, uint64(s.Seed))
+	})
 }

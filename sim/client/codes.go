@@ -27,6 +27,7 @@ const (
 	codeOutOfOrderSequence       int16 = 45
 	codeDuplicateSequence        int16 = 46
 	codeInvalidReplicationFactor int16 = 38
+	codeInvalidReplicaAssignment int16 = 39
 	codeInvalidProducerEpoch     int16 = 47
 	codeConcurrentTransactions   int16 = 51
 	codeInvalidUpdateVersion     int16 = 95

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -132,6 +133,7 @@ func (c *Consumer) sendCommit() {
 		return
 	}
 	if !c.cfg.Assign && !c.inConsumerGroup() && c.group.state != stable {
+		mark.Hit("commit-without-a-membership")
 		s.offsets = s.offsets[:0] // no attempt is under way of which to tell
 		c.commitOutcome(false, codeRebalanceInProgress)
 		return

@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -431,6 +432,7 @@ func (c *Consumer) fetchedPartition(n *fetchNode, p *readPartition, a *wire.Fetc
 	}
 	c.observer.HighWatermark(c.cfg.Index, c.public(p), a.HighWatermark, epoch)
 	if a.PreferredReadReplica >= 0 {
+		mark.Hit("follower-behind-its-leader")
 		p.replica, p.replicaUntil = a.PreferredReadReplica, c.net.now.Add(millis(c.net.common.MetadataMaxAgeMillis))
 		c.placedAs = neverPlaced
 	}

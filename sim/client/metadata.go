@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -360,6 +361,7 @@ func (m *metadata) takeTopic(r *kmsg.MetadataResponseTopic) (changed bool) {
 		return changed
 	}
 	if m.deleted != nil && m.deleted(r.TopicID) {
+		mark.Hit("back-to-the-deleted-topic")
 		m.wanted = true
 		return changed
 	}
@@ -437,6 +439,7 @@ func (m *metadata) epochSeen(topic int, partition, epoch int32) {
 	if int(partition) >= len(t.partitions) || t.partitions[partition].epoch < 0 || epoch <= t.partitions[partition].epoch {
 		return
 	}
+	mark.Hit("told-by-a-deposed-leader")
 	t.partitions[partition] = partitionMeta{leader: -1, epoch: epoch}
 	m.version++
 	m.request()

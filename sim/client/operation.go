@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -328,6 +329,9 @@ func (a *Admin) operationEnded(code int16) {
 	o := &a.cfg.Operations[a.operation]
 	kind := o.Kind
 	unplaced := code == codeInvalidReplicationFactor && (kind == AddPartitions || kind == CreateTopic)
+	mark.If(kind == Reassign && code == codeUnknownTopicPartition, "moving-what-is-recreated")
+	mark.If(code == codeInvalidReplicaAssignment, "cancelled-without-an-heir")
+	mark.If(unplaced, "partitions-added-without-brokers")
 	if o.tries > 0 && (code == codeUnknownTopicID && kind == DeleteTopic || code == codeTopicExists && kind == CreateTopic) {
 		code = codeNone // an attempt whose answer was lost has done it
 	}

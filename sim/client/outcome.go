@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -194,6 +195,7 @@ func (p *Producer) giveUp(b *batch) {
 // with ids between its own and the next batch's; with idempotence they take over its
 // sequences.
 func (p *Producer) splitBatch(q *partitionQueue, b *batch) {
+	mark.Hit("parts-of-a-large-batch")
 	limit := int(p.settings.BatchSizeBytes)
 	if b.split || b.size <= limit {
 		limit = b.size / 2

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -325,6 +326,7 @@ func (c *Consumer) validated(r *call, body []byte) bool {
 				continue
 			}
 			if m := c.meta.partition(topic, a.Partition); m.leader >= 0 && m.epoch > p.leaderEpoch {
+				mark.Hit("validated-by-an-old-leader")
 				p.leaderEpoch, p.replica = m.epoch, -1
 				continue // the leader has changed once more meanwhile: ask the new one
 			}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -146,6 +147,7 @@ func (a *Admin) resetRequest(p *peer, o *Operation) kmsg.Request {
 			Token: resetToken | a.resets, Now: a.net.now}
 		if o.Ago > 0 {
 			q.commit.Since = q.asked.Add(-o.Ago)
+			mark.If(q.listed[2] < 0, "acked-and-not-yet-listed")
 			if q.listed[2] >= 0 { // else it is the high watermark, at which a record of any age may come to stand
 				q.commit.Asked = q.asked
 			}

@@ -6,6 +6,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 const (
@@ -303,6 +304,7 @@ func (c *Checker) uncleanly(old, reg *meta.Partition) bool {
 	case !old.Recovering:
 		return true
 	}
+	mark.Hit("unclean-leader-in-between")
 	return reg.Leader != meta.NoLeader && !slices.Contains(old.ISR, reg.Leader) && !slices.Contains(old.ELR, reg.Leader)
 }
 
@@ -321,7 +323,7 @@ func (c *Checker) forget(l *ledger, reg *meta.Partition) {
 // lastLostTail tells whether the only replica in sync may lack committed records, which it
 // then leads without all the same.
 func (c *Checker) lastLostTail(reg *meta.Partition) bool {
-	return c.cfg.LastMayLead && len(reg.ISR) == 1 && c.anyTailLost(reg.ISR)
+	return c.cfg.LastMayLead && len(reg.ISR) == 1 && mark.If(c.anyTailLost(reg.ISR), "last-in-sync-without-its-tail")
 }
 
 func (c *Checker) anyTailLost(ids []int32) bool {

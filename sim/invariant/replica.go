@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // ledgerKey outlives a topic's name: a recreated topic has a new id (KIP-516).
@@ -251,6 +252,7 @@ func (c *Checker) look(n *nodeState, m *partition.Manager, p *partition.Partitio
 // remove forgets a replica that its broker has given up, but for what it had held: an
 // acknowledgement of that may still be on its way.
 func (r *replica) remove() {
+	mark.Hit("acknowledged-by-one-who-left")
 	*r = replica{ledger: r.ledger, node: r.node, removed: true,
 		written: reach{highest: r.written.highest}, flushed: reach{highest: r.flushed.highest}}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/group/assignor"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
@@ -31,7 +32,7 @@ const FirstEpoch = 1
 // from the future is from before the clock was set back, or another broker's: Kafka waits until then.
 func (e *Epochs) AssignmentDue(now, intervalMillis int64) bool {
 	since := now - e.TargetTime
-	return e.Epoch > e.TargetEpoch && (since < 0 || since >= intervalMillis)
+	return e.Epoch > e.TargetEpoch && (mark.If(since < 0, "assigned-in-the-future") || since >= intervalMillis)
 }
 
 // Error is what a member hears that is refused.

@@ -8,6 +8,7 @@ import (
 	"sort"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // State is how far a group has got with a record, in the numbers of the share coordinators'.
@@ -215,6 +216,7 @@ func (r *Records) Forget(below int64) {
 		return
 	}
 	r.visit(r.start, below-1, true, func(d *record, first, last int64) {
+		mark.If(d.state == Archiving, "letters-behind-retention")
 		if d.over() || d.state == Archiving || d.changing && d.next == Archiving {
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -86,9 +87,10 @@ func (h *History) Account(g *Group, log *lin.Report) (sum reports.Account, misma
 		surplus := a.Outcomes() - a.Acked
 		// A lost batch may be in the log all the same, from another attempt.
 		possible := p.sent.possible - p.sent.acked + log.Duplicated + checked.Lost
-		unseen, claims := t.Compacted || t.Deleted > 0 || p.LogStart > p.Preloaded.End, h.Guarantees.Asserted(t.Name)
+		unseen, claims := t.Compacted || t.Deleted > 0 || p.expired, h.Guarantees.Asserted(t.Name)
 		switch markers := h.Scenario.Transactional(t.Name); {
 		case surplus < 0 && (!checked.Drained || !claims.NoLostAcks && (unseen || p.Preloaded.Records > 0)):
+			mark.If(p.expired && p.LogStart == 0, "expired-and-then-lost")
 			a.Unverified, surplus = -surplus, 0 // no reader could tell a lost record from a deleted one
 		case surplus > possible && (markers && (unseen || h.Real || !checked.Drained) || h.Real && (unseen || p.markers)):
 			surplus -= withoutMarkers(&a, surplus-possible)

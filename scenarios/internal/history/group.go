@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 )
 
@@ -112,9 +113,15 @@ func (h *History) Assigned(reader, generation int32, partitions []lin.Partition)
 	if since := h.emptySince(g); since >= 0 {
 		if now.Sub(since) >= h.commits.retention {
 			g.expiredBefore = since
+			mark.Hit("expired-while-it-believed-itself-a-member")
+			mark.Hit("a-week-in-a-second")
 		}
 		if before := g.generation; generation <= before && h.mayBeForgotten(g) {
 			h.Checkers.Owners.Forgotten(g.Number) // it may have reached the same generation again
+			mark.If(g.renewed, "reset-of-a-forgotten-group")
+			mark.If(generation < before, "group-begins-anew")
+			mark.If(generation < before, "a-group-that-keeps-nothing")
+			mark.If(generation == before, "as-far-as-before")
 			if generation < before {
 				g.newest = 0
 			}
@@ -180,7 +187,7 @@ func (h *History) mayBeForgotten(g *Group) bool {
 	speaks := func(consumerProtocol bool) bool {
 		return slices.ContainsFunc(g.Members, func(reader int32) bool { return h.Readers[reader].consumerProtocol() == consumerProtocol })
 	}
-	if speaks(true) && speaks(false) || g.renewed {
+	if mark.If(speaks(true) && speaks(false), "empty-and-of-another-kind") || g.renewed {
 		return true
 	}
 	for t := range g.Partitions {
@@ -291,6 +298,7 @@ func (g *Group) excludeAbsence(s *Stall, now clock.Instant, f *Faults) {
 		return
 	}
 	from, running := g.Presence.Since(now)
+	mark.If(!running || from > s.since, "paused-as-it-begins")
 	if !running {
 		from = now
 	}

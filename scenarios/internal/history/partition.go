@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
@@ -12,6 +13,7 @@ import (
 // Partition is what the clients have observed of one partition.
 type Partition struct {
 	LogStart int64 // of its leader
+	expired  bool  // the log start has passed records of the run, even if a loss has taken it back since
 	Deleted  int64 // operators have deleted no record at or above this offset
 	AckedEnd int64 // the end of the acknowledged records whose offsets are known
 	SeenEnd  int64 // the end of what any reader has received
@@ -89,6 +91,7 @@ func (h *History) EndListed(e ListedEnd) {
 	part := h.Partition(e.Partition)
 	strict := part.strict == endRequest{open: true, reader: e.Reader, at: e.Requested} && h.Faults.quiet(h.Now()) && e.Newest
 	part.reported(e.Offset, e.Requested)
+	mark.If(part.strict.open && e.Requested < part.strict.at, "asked-again-before-the-answer")
 	if e.Requested >= part.strict.at {
 		part.strict.open = false // answered, or overtaken because its response was lost or an error
 	}
@@ -99,6 +102,7 @@ func (h *History) EndListed(e ListedEnd) {
 func (h *History) LogStarts(p lin.Partition, offset int64, reason lin.LogStartReason) {
 	if part := h.Partition(p); offset > part.LogStart {
 		if part.LogStart = offset; offset > part.Preloaded.End {
+			part.expired = true
 			h.Checkers.Log.LogStart(p, offset, reason, h.Event())
 		} else if reason == 0 {
 			h.Found(HistoryDeletedEarly, p, offset, "the leader has deleted history that retention must keep")
@@ -121,6 +125,8 @@ func (h *History) Diverged(at lin.Partition, offset int64) {
 	if offset >= max(p.AckedEnd, p.SeenEnd, p.LogStart) {
 		return
 	}
+	mark.If(offset >= max(p.AckedEnd, p.SeenEnd), "log-start-behind-a-lost-marker")
+	mark.If(p.markers && offset >= p.AckedEnd, "marker-that-was-lost")
 	h.Checkers.Log.Truncated(at, offset, 0, h.Event())
 	p.Truncation = Truncation{At: h.Now(), From: offset, End: max(p.Truncation.End, p.AckedEnd, p.SeenEnd)}
 	p.SeenEnd, p.AckedEnd, p.LogStart, p.reportedEnd = min(p.SeenEnd, offset), min(p.AckedEnd, offset), min(p.LogStart, offset), min(p.reportedEnd, offset)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // StallMin is how long a wait must last to count towards the recovery time. A shorter one is a slow request.
@@ -79,6 +80,7 @@ func (s *Stall) Close(now, back clock.Instant, f *Faults) {
 
 func (s *Stall) cause(from, to clock.Instant, f *Faults) *Window {
 	if from == s.startedAt && f.Overlap(from, to) == 0 {
+		mark.Hit("group-that-begins-after-the-heal")
 		return nil
 	}
 	return f.cause(from, to)

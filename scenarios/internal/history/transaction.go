@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -114,6 +115,8 @@ func (h *History) EpochGranted(producer int32, g Grant) {
 		h.Checkers.ProducerIDs.Granted(producer, g.ID, g.Epoch, t.of(producer).lastEvent, h.Event())
 	} else if known && g.Epoch <= last {
 		t.reissued[g] = true
+		mark.If(g.Epoch == last, "epoch-of-a-forgotten-transaction")
+		mark.Hit("epochs-that-were-forgotten")
 	}
 	t.epochs[g.ID] = max(last, g.Epoch)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -163,6 +164,7 @@ func usualLag(s *plan.Plan) (records int64) {
 			return slices.ContainsFunc(c.Topics, p.Writes) && c.Settings.Isolation == clientconfig.ReadCommitted
 		}) {
 			wait += p.Transaction.Every
+			mark.If(p.Transaction.Every > 0, "lag-of-a-transaction")
 		}
 		if plan.Executes[*spec.Replay](p) {
 			mean, _ := s.ReplayedThroughput(p)

@@ -7,6 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -95,6 +96,7 @@ func (c *Cluster) bootstrap(h *Host) (out []client.Address) {
 		for _, id := range c.Brokers {
 			b := &c.Hosts[id]
 			there := b.AddedBy == 0 || c.World.Boots(id) > 0
+			mark.If(h.Role.IsTool() && !there, "first-brokers-decommissioned")
 			if (h.Role.IsTool() || there && !slices.Contains(c.Decommissioned, id)) && (b.Zone == h.Zone) == near {
 				out = append(out, client.Address{Host: b.Name, Port: clientPort})
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/internal/traffic"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -68,6 +69,7 @@ func New(s *plan.Plan) *Cluster {
 	c := &Cluster{Layout: newLayout(s), Scenario: s, indexOf: map[string]int32{}, metadata: newMetadata()}
 	brokers := &s.Cluster.Brokers.Settings
 	c.minISR = map[string]int{"__transaction_state": int(brokers.TransactionStateMinISR), "__share_group_state": int(brokers.ShareCoordinator.TopicMinISR)}
+	mark.If(brokers.ShareCoordinator.TopicMinISR < brokers.TopicDefaults.MinInsyncReplicas, "fewer-in-sync-than-the-default")
 	c.minISR[offsetsTopic] = int(brokers.TopicDefaults.MinInsyncReplicas)
 	for i := range s.Topics {
 		c.minISR[s.Topics[i].Name] = s.MinInsyncReplicas(&s.Topics[i])

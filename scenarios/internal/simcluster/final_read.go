@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/crosscheck"
@@ -180,6 +181,8 @@ func (f *FinalRead) endRead(p lin.Partition, since clock.Instant) int64 {
 	if read.requested <= since || read.Position < read.End {
 		return -1
 	}
+	mark.If(read.requested < f.history.Partition(p).ReportedAt, "appended-after-the-end-was-asked-for")
+	mark.If(read.requested < f.history.Partition(p).ReportedAt, "appended-after-everything-was-read")
 	if read.requested >= f.history.Partition(p).ReportedAt && !f.aboveHighWatermark(p) {
 		return read.End
 	}
@@ -199,7 +202,7 @@ func (f *FinalRead) aboveHighWatermark(p lin.Partition) bool {
 		return false
 	}
 	leader := f.cluster.Leader(p)
-	return leader != nil && leader.Log().HighWatermark() < leader.Log().AppendEnd()
+	return leader != nil && mark.If(leader.Log().HighWatermark() < leader.Log().AppendEnd(), "acked-above-the-high-watermark")
 }
 
 // Finish gives the checker the end of each partition that has been read, and returns why the others have not.

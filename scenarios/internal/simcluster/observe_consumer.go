@@ -20,8 +20,8 @@ func (o *Observer) deliveryOf(d *client.Delivery) history.Delivery {
 		ProducerID: d.ProducerID, Fetched: d.Fetched, FinalRead: d.Reader == o.cluster.FinalRead.Auditor,
 		Replaces: o.cluster.predictor.of(p).replaced(d.BatchID, d.BaseOffset-int64(d.FirstIndex), d.LeaderEpoch),
 	}
-	if o.cluster.predictor.of(p).overtook(d) {
-		out.Fetched = d.Asked // the records were fetched before they were lost, like those that wait in a consumer
+	if asked, overtaken := o.cluster.predictor.of(p).overtook(d); overtaken {
+		out.Fetched = asked // the records were fetched before they were lost, like those that wait in a consumer
 	}
 	if number, preloaded := client.HistoryNumber(d.BatchID); preloaded { // and too old to have a latency
 		out.Preloaded, out.WrittenAt = true, number*int64(d.BatchCount)+int64(d.FirstIndex)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -65,11 +66,15 @@ func (o *Observer) Stopped(reader int32, code int16, reason string) {
 	case kerr.UnreleasedInstanceID.Code:
 		return
 	case kerr.GroupIDNotFound.Code:
+		mark.If(!h.CoordinatorsMayForget(), "back-in-a-classic-group")
+		mark.If(h.CoordinatorsMayForget(), "group-that-was-forgotten")
 		if h.CoordinatorsMayForget() || o.keptUntil(reader) <= h.Now() {
 			return
 		}
 	case kerr.FencedInstanceID.Code:
 		if h.CoordinatorsMayForget() || o.cluster.Consumer(reader).MayFenceItself() {
+			mark.If(h.CoordinatorsMayForget(), "fenced-after-a-power-loss")
+			mark.If(!h.CoordinatorsMayForget(), "fenced-by-its-own-past")
 			h.Counts.FencedMembers++
 			h.GroupOf(reader).Fenced = true
 			return

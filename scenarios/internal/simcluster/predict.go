@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/preload"
@@ -67,6 +68,8 @@ type epochBegin struct {
 
 	leader int32
 	at     clock.Instant // when it was first seen to lead
+	// overtaken has the readers whose fetch of lost records was in flight then, with the time of its request.
+	overtaken map[int32]clock.Instant
 }
 
 type ackedBatch struct {
@@ -138,6 +141,8 @@ func (p *predictor) leads(r *partition.Partition) {
 		h.Diverged(at, part.divergence())
 	}
 	if back := part.resort(&p.storage); len(back) > 0 {
+		mark.Hit("brought-back-by-another-election")
+		mark.Hit("acknowledged-by-both-leaders")
 		h.Returned(at, back)
 	}
 }
@@ -150,6 +155,7 @@ func (p *predicted) begin(r *partition.Partition, now clock.Instant) {
 			break
 		}
 	}
+	mark.If(newest.before < len(p.epochs)-1, "acknowledged-after-an-empty-epoch")
 	p.epochs = append(p.epochs, newest)
 }
 
@@ -193,6 +199,7 @@ func (p *predicted) holds(b *ackedBatch, before bool) bool {
 		return false
 	}
 	wrote := p.wrote(newest.before, b.base)
+	mark.If(!before && (b.wrote == noEpoch || wrote == noEpoch), "lost-below-a-later-log-start")
 	if b.wrote == noEpoch || wrote == noEpoch {
 		return before
 	}
@@ -217,6 +224,7 @@ func (p *predicted) divergence() int64 {
 	start := p.epochs[len(p.epochs)-1].begin
 	for b := range p.acked.all() {
 		if !p.holds(&b, true) {
+			mark.If(b.base < start, "survivor-of-unclean-election")
 			start = min(start, b.base)
 		}
 	}
@@ -253,7 +261,7 @@ func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32) (held bool
 	}
 	a := ackedBatch{id: b.ID, base: base, count: b.Count, bytes: int32(b.Bytes), at: b.Now, epoch: epoch, wrote: part.wrote(leader, base)}
 	// A broker may take a batch of a reissued epoch for a duplicate of an older one.
-	if !p.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) {
+	if !mark.If(p.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}), "older-than-it-was-due") {
 		for _, due := range b.Intended {
 			a.due = max(a.due, due.At)
 		}
@@ -262,6 +270,7 @@ func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32) (held bool
 		part.acked.add(a, &p.storage)
 		return true
 	}
+	mark.Hit("acked-and-truncated")
 	if len(part.missing) >= ackedMax {
 		for i := range part.missing[:ackedMax/2] {
 			part.more += int64(part.missing[i].count)
@@ -280,13 +289,25 @@ func (p *predicted) replaced(id uint64, base int64, epoch int32) bool {
 	})
 }
 
-// overtook reports whether the newest leader was elected while the fetch of a delivery was in flight, and lacks its records.
-func (p *predicted) overtook(d *client.Delivery) bool {
+// overtook reports whether the newest leader was elected while the fetch of a delivery was in flight, and lacks its
+// records, and returns when that fetch was sent. The same goes for what the reader then gets from the deposed leader.
+func (p *predicted) overtook(d *client.Delivery) (asked clock.Instant, overtaken bool) {
 	if len(p.epochs) == 0 {
-		return false
+		return 0, false
 	}
 	newest := &p.epochs[len(p.epochs)-1]
-	return d.Asked < newest.at && d.LeaderEpoch < newest.epoch && d.BaseOffset >= newest.begin
+	if d.LeaderEpoch >= newest.epoch || d.BaseOffset < newest.begin {
+		return 0, false
+	}
+	if mark.If(d.Asked < newest.at, "fetch-in-flight-across-election") {
+		if newest.overtaken == nil {
+			newest.overtaken = map[int32]clock.Instant{}
+		}
+		newest.overtaken[d.Reader] = d.Asked
+		return d.Asked, true
+	}
+	asked, overtaken = newest.overtaken[d.Reader]
+	return asked, mark.If(overtaken, "second-fetch-across-election")
 }
 
 // lost counts the records of a partition that must be lost.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
@@ -20,6 +21,7 @@ func addBrokers(in *Injector, f *Fault) {
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
 	for _, h := range f.Hosts {
 		if outage := in.outageOf(in.Hosts[h].Zone); outage != nil {
+			mark.Hit("added-during-a-zone-outage")
 			outage.Hosts = append(slices.Clip(outage.Hosts), h) // it starts with the rest of its zone
 			continue
 		}

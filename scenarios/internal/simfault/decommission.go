@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
@@ -83,6 +84,7 @@ func (d *departure) advance(in *Injector) bool {
 			d.stop(w)
 		case b != nil && !b.Fenced:
 		case d.needed(in.Image()):
+			mark.Hit("given-to-one-who-had-stopped")
 			// Without a controlled shutdown it counted as alive for a session more, and was
 			// given a new topic in that time: it comes back to move that away.
 			d.phase = moving
@@ -130,6 +132,7 @@ func (d *departure) evacuate(in *Injector) bool {
 			if !found {
 				continue // until a broker can take it
 			}
+			mark.If(d.phase != moving, "replica-for-one-who-leaves")
 			d.moved[name] = true
 			load[successor]++
 			replicas := slices.Clone(p.Replicas)

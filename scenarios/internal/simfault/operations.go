@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -57,7 +58,9 @@ func (in *Injector) noteChange(f *Fault) { in.World.Note(f.Event.Verb() + " " + 
 
 // supersede ends the older requests with a subject: a newer one replaces what they were to reach.
 func (in *Injector) supersede(subject string) {
-	in.operations.requests = slices.DeleteFunc(in.operations.requests, func(r *request) bool { return in.closeIf(r.subject == subject, r.fault) })
+	in.operations.requests = slices.DeleteFunc(in.operations.requests, func(r *request) bool {
+		return in.closeIf(mark.If(r.subject == subject, "moved-to-one-who-leaves"), r.fault)
+	})
 }
 
 // answer records the response to the oldest open request with a subject.

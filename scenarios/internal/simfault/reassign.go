@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
@@ -88,6 +89,7 @@ func (in *Injector) planMove(f *Fault, leaderOnly bool) *move {
 	}
 	if leaderOnly {
 		stay := without(p.Replicas, p.RemovingReplicas)
+		mark.If(len(p.RemovingReplicas) > 0, "led-back-to-one-who-leaves")
 		if !slices.Contains(stay, m.to[0]) {
 			in.skip(f, reports.NoEffect, fmt.Sprintf("%s was not a replica of %s", in.World.Name(f.Hosts[0]), e.Partition))
 			return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -185,7 +186,7 @@ func (r *rollingRestart) advance(in *Injector) bool {
 	r.next = in.now().Add(pollEvery)
 	if r.restarting {
 		in.pollExit(&r.current)
-		if !in.decommissioned(r.current.host) && !r.recovered(in) {
+		if !mark.If(in.decommissioned(r.current.host), "decommissioned-in-an-upgrade") && !r.recovered(in) {
 			return false
 		}
 		r.restarting, r.next = false, in.now().Add(max(pollEvery, r.fault.Event.Gap))
@@ -194,10 +195,12 @@ func (r *rollingRestart) advance(in *Injector) bool {
 	r.index++
 	h := hosts[r.index]
 	if in.decommissioned(h) {
+		mark.Hit("decommissioned-in-an-upgrade")
 		return r.index+1 == len(hosts)
 	}
 	in.World.Note("rolling restart of " + in.World.Name(h))
 	if r.software != nil {
+		mark.Hit("follower-of-a-newer-release")
 		in.Hosts[h].Software = *r.software
 	}
 	r.restarting, r.current = true, in.beginRestart(h, r.fault.Event, rollDownFor)

@@ -1,7 +1,7 @@
 # Rule: The checker derives a batch's leader epoch only from the leaders whose logs contain the batch.
 name: acknowledged-after-an-empty-epoch
 description: "A batch is acknowledged as a duplicate by a leader whose log knows nothing of an epoch in between."
-seed: 29426
+seed: 29427
 duration: 26s
 settle: 75s
 cluster:

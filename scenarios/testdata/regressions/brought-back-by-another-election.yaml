@@ -1,7 +1,7 @@
 # Rule: A record is lost only if the newest leader's log lacks it, by offset and epoch.
 name: brought-back-by-another-election
 description: "An unclean election cuts off what the next one brings back."
-seed: 4294967296
+seed: 4294967338
 duration: 26s
 settle: 75s
 cluster:

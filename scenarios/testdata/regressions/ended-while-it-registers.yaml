@@ -1,7 +1,8 @@
 # Rule: A registration response must not restart a broker that is already shutting down.
 name: ended-while-it-registers
+seed: 14
 description: "A broker that was killed is told to stop just as the controller answers its registration."
-seed: 1
+seed: 14
 duration: 30s
 settle: 75s
 cluster:

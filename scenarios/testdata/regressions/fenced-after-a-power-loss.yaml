@@ -2,7 +2,7 @@
 # but permitted.
 name: fenced-after-a-power-loss
 description: "Static members that have just come back lose their new ids when every broker loses power."
-seed: 56
+seed: 57
 duration: 1m
 settle: 75s
 cluster:

@@ -1,7 +1,7 @@
 # Rule: Without idempotence, a batch that its producer has abandoned can still arrive, so it is exempt from no_reorder.
 name: given-up-and-late
 description: "A producer without idempotence gives a batch up, goes on, and the network delivers the batch after all."
-seed: 467420723
+seed: 467420729
 duration: 32s
 settle: 75s
 cluster:

@@ -1,7 +1,7 @@
 # Rule: When the only disk with a log is lost, the log restarts at offset 0 and the checker resets its log start offset.
 name: new-disk-below-the-log-start
 description: "A disk is lost after retention had emptied a log, which begins at offset 0 again."
-seed: 2577042
+seed: 2577043
 duration: 22s
 settle: 75s
 cluster:

@@ -2,7 +2,7 @@
 # (first-sequence in docs/fidelity.md).
 name: overtaken-by-an-unknown-producer
 description: "A producer's first batches hang at a leader that stands still; the next ones go to its successor, which has never heard of it."
-seed: 1
+seed: 2
 duration: 40s
 settle: 75s
 cluster:

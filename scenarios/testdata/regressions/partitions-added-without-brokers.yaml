@@ -1,7 +1,7 @@
 # Rule: The simulated operator retries INVALID_REPLICATION_FACTOR while brokers are fenced.
 name: partitions-added-without-brokers
 description: "Partitions are added while too few brokers are alive to place them."
-seed: 144753
+seed: 144757
 duration: 23s
 settle: 75s
 cluster:

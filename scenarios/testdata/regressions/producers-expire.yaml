@@ -27,7 +27,6 @@ cluster:
       controller.quorum.election.timeout.ms: 300
       controller.quorum.fetch.timeout.ms: 5000
       broker.heartbeat.interval.ms: 500
-      replica.fetch.min.bytes: 2000
       replica.fetch.response.max.bytes: 30000
       replica.fetch.backoff.ms: 100
       replica.socket.timeout.ms: 4000

@@ -1,7 +1,7 @@
 # Rule: The group coordinator reinitializes share state that was lost (share-after-loss in docs/fidelity.md).
 name: share-state-that-was-lost
 description: "The only replica of some share-partitions' state loses its power before it has synced it, and their group goes on all the same."
-seed: 1
+seed: 4
 duration: 1m
 cluster:
   behavior: windtunnel

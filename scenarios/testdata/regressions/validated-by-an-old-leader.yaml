@@ -1,7 +1,7 @@
 # Rule: A consumer restarts the validation of a position when the leader epoch changes during it.
 name: validated-by-an-old-leader
 description: "The leader changes again while a reader asks the one before whether its position is still valid."
-seed: 160
+seed: 161
 duration: 25s
 settle: 75s
 cluster:
