@@ -115,8 +115,8 @@ func (s *screen) outage(r *Result) {
 		}
 	}
 	longest(r.produceGaps(), "writes to")
-	longest(r.fetchGaps(), "reads from")
-	if len(facts) == 0 && r.Records.Acked > 0 {
+	longest(r.fetchGaps(), "new records from")
+	if len(facts) == 0 && r.Records.Acked > 0 && r.RTOSeconds >= 0 {
 		facts = append(facts, "no stall of a second or more")
 	}
 	if text := glued(append(facts, r.recoveryFacts()...)...); text != "" {

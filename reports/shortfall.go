@@ -15,8 +15,8 @@ type ShortfallKind string
 // The kinds of shortfall.
 const (
 	ShortfallLost     ShortfallKind = "lost"
-	ShortfallFailed   ShortfallKind = "failed"   // the application got an error for them
-	ShortfallUnknown  ShortfallKind = "unknown"  // their producer was killed before it got a response
+	ShortfallFailed   ShortfallKind = "failed"   // they were certainly not written
+	ShortfallUnknown  ShortfallKind = "unknown"  // their producer gave up or was killed, and they may be in the log
 	ShortfallAborted  ShortfallKind = "aborted"  // in transactions that the application did not mean to abort
 	ShortfallSkipped  ShortfallKind = "skipped"  // a group continued behind them
 	ShortfallArchived ShortfallKind = "archived" // by a share group, at its delivery limit
@@ -24,8 +24,8 @@ const (
 )
 
 var shortfallNotes = map[ShortfallKind]string{
-	ShortfallFailed:   "the application got an error",
-	ShortfallUnknown:  "their producer was killed",
+	ShortfallFailed:   "certainly not written",
+	ShortfallUnknown:  "unacknowledged, and possibly written",
 	ShortfallAborted:  "against the application's will",
 	ShortfallSkipped:  "never delivered to their group",
 	ShortfallArchived: "at the delivery limit",

@@ -105,7 +105,7 @@ func thresholdWord(r *Result, of *Threshold) string {
 func shortfallKinds(runs ...*Result) (kinds []ShortfallKind) {
 	for _, r := range runs {
 		for _, s := range r.Shortfalls {
-			if s.Kind != ShortfallLost && s.Kind != ShortfallFailed && !slices.Contains(kinds, s.Kind) {
+			if s.Kind != ShortfallLost && !slices.Contains(kinds, s.Kind) {
 				kinds = append(kinds, s.Kind)
 			}
 		}

@@ -50,7 +50,7 @@ func TestLiveness(t *testing.T) {
 		"no transaction coordinator": {[]string{producer + "transaction=1s", producer + "start_at=20s", "cluster.brokers.config.transaction.state.log.min.isr=3",
 			"topics.orders.config.min.insync.replicas=1", lostZone}, reports.Fail, "shop", reports.ObstacleUnavailable, "finished no send or transaction"},
 		"the load ends during the fault": {[]string{hasty, "timeline=[{ at: 40s, for: 30s, fault: pause, target: brokers }]", "duration=70s", producer + "for=60s"},
-			reports.Pass, "", "", "whether shop can write again"},
+			reports.Inconclusive, "", "", "raise duration"},
 		"the load ends before the cluster is back": {[]string{hasty, "timeline=[{ at: 40s, for: 19s, fault: kill, target: brokers }]"},
 			reports.Inconclusive, "", "", "raise duration"},
 		"a producer is killed for good": {[]string{producer + "count=2", "timeline=[{ at: 10s, fault: kill, target: { clients: shop-1 } }]"}, reports.Pass, "", "", ""},
@@ -62,6 +62,13 @@ func TestLiveness(t *testing.T) {
 			reports.Fail, "readers", reports.ObstacleSlowPoll, "committed none of them"},
 		"a longer transaction timeout lets a slow copier commit": {[]string{reader, consumer + "copy_to=copies", consumer + "start_at=50s", consumer + "processing_time=100ms",
 			consumer + "config.enable.auto.commit=false", consumer + "config.transaction.timeout.ms=60000"}, reports.Pass, "", "", ""},
+		"a slow link outlasts the load of a producer that is rejected": {[]string{"cluster.zones=[a, b, c]", "timeline=[{ at: 5s, for: 55s, fault: link, zones: [a, b], latency: 5ms }, " +
+			"{ at: 10s, operator: alter_config, topic: orders, config: { max.message.bytes: 80 } }]"}, reports.Fail, "shop", reports.ObstacleRejected, "MESSAGE_TOO_LARGE"},
+		"the only consumer is killed for good": {[]string{reader, "timeline=[{ at: 10s, fault: kill, target: { clients: reader } }]"},
+			reports.Fail, "readers", reports.ObstacleMembersStopped, "none restarts"},
+		"share workers outlast their locks": {[]string{producer + "rate=10/min", "groups.jobs.config={ share.auto.offset.reset: earliest, share.record.lock.duration.ms: 15000 }", "duration=6m",
+			"workload.consumers=[{ name: worker, group: jobs, share: true, count: 4, topic: orders, processing_time: 20s, config: { max.poll.records: 1 } }]"},
+			reports.Fail, "jobs", reports.ObstacleSlowPoll, "committed none of them"},
 		"rare commits": {[]string{reader, consumer + "config.auto.commit.interval.ms=200000"}, reports.Pass, "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -180,7 +180,7 @@ func (x *explainer) fetchStalls(group string) (list []stall) {
 					name := x.History.Name(history.At(t, i))
 					list = append(list, stall{
 						Stall: s, track: &partitions[i].Fetch, name: history.PartitionName(x.History.Topics[t].Name, int32(i)) + " of " + g.Name,
-						partition: name, group: g.Name, what: "Group " + g.Name + " received nothing from " + name,
+						partition: name, group: g.Name, what: "Group " + g.Name + " received nothing new from " + name,
 					})
 				}
 			}

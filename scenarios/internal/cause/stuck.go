@@ -35,6 +35,10 @@ func (x *explainer) ofStuck(s *liveness.Stuck) []reports.Cause {
 		return x.ofTransactionTimeout(s)
 	case s.Role != reports.StuckGroup:
 		return x.ofStuckProducer(s)
+	case x.History.Group(s.Name).Progress.KilledAt > 0:
+		g := x.History.Group(s.Name)
+		d := say(reports.CauseDowntime, "", nil, "The last consumer of group %s was killed at %s, without restart_after", g.Name, clockText(g.Progress.KilledAt))
+		return x.untilTheEnd(d, x.Consumers[g.Members[0]], s)
 	}
 	if causes := x.ofLastStall(x.fetchStalls(s.Name), s); len(causes) > 0 {
 		return causes
@@ -50,12 +54,26 @@ func (x *explainer) ofStuckProducer(s *liveness.Stuck) []reports.Cause {
 		}
 	}
 	since := history.Origin.Add(time.Duration(s.SinceSeconds * float64(time.Second)))
-	headline := fmt.Sprintf("%s finished no work from %s on.", s.Client, clockText(since))
+	headline := fmt.Sprintf("%s was stuck from %s on.", s.Client, clockText(since))
 	causes := x.ofProfile(headline, profileQuery{least: history.StallMin, is: func(r *recorder.Row) bool { return !r.Fetch && r.Entry == entry }})
 	if len(causes) == 0 {
-		return x.ofLastStall(x.produceStalls(), s)
+		causes = x.ofLastStall(x.produceStalls(), s)
 	}
-	return causes
+	if len(causes) > 0 || s.Obstacle != reports.ObstacleRejected || s.At.Topic < 0 {
+		return causes
+	}
+	// A rejected record does not wait, and other producers may keep its partition from stalling.
+	var part recorder.Part
+	part.Topic, part.To = x.History.Topics[s.At.Topic].Name, x.History.Now()
+	return x.untilTheEnd(x.describeRejected(&part), x.Producers[s.Producer], s)
+}
+
+// untilTheEnd is the one cause that has kept a client stuck.
+func (x *explainer) untilTheEnd(d description, client netsim.HostID, s *liveness.Stuck) []reports.Cause {
+	return []reports.Cause{{
+		Kind: d.kind, Text: d.sentence, Client: x.name(client), Setting: d.setting,
+		FromSeconds: s.SinceSeconds, ToSeconds: history.Seconds(x.History.Now()),
+	}}
 }
 
 // ofLastStall explains the longest stall of the partition in which a client is stuck, of those that ended after it got stuck.
@@ -91,10 +109,7 @@ func (x *explainer) ofTransactionTimeout(s *liveness.Stuck) []reports.Cause {
 		d = say(reports.CauseTransactionTimeout, "", x.clientSetting(id, "transaction.timeout.ms", timeout, 2*every.Milliseconds()),
 			"%s ends each transaction after %s, but the coordinator aborts it at its timeout", x.name(id), lengthText(every))
 	}
-	return []reports.Cause{{
-		Kind: d.kind, Text: d.sentence, Client: x.name(id), Setting: d.setting,
-		FromSeconds: s.SinceSeconds, ToSeconds: history.Seconds(x.History.Now()),
-	}}
+	return x.untilTheEnd(d, id, s)
 }
 
 // outlastsTransaction reports whether a consumer that copies has had a transaction time out, and one poll's work explains that.

@@ -52,13 +52,20 @@ func (f *Faults) First() clock.Instant {
 
 // LastHeal is when the last event ended, or began if it has no end; Origin without events.
 func (f *Faults) LastHeal() clock.Instant {
+	return f.LastHealOf(func(*plan.Event) bool { return true })
+}
+
+// LastHealOf is LastHeal for the events of some kind.
+func (f *Faults) LastHealOf(is func(*plan.Event) bool) clock.Instant {
 	at := Origin
 	for _, w := range f.Windows {
-		if w.To == clock.Never {
+		switch {
+		case !is(w.Event):
+		case w.To == clock.Never:
 			at = max(at, w.From)
-			continue
+		default:
+			at = max(at, w.To)
 		}
-		at = max(at, w.To)
 	}
 	return at
 }

@@ -19,6 +19,7 @@ type Streak struct {
 	FailedAt          clock.Instant // the last failure
 	Reason            string        // of the last failure, as the application saw it
 	Permanent         bool          // a retry cannot cure the last failure
+	PermanentFrom     clock.Instant // nor any failure of work that was due since then
 }
 
 func (s *Streak) add(due Due, now clock.Instant) {
@@ -28,6 +29,17 @@ func (s *Streak) add(due Due, now clock.Instant) {
 	s.Count += int64(due.Count)
 	s.LastDue = max(s.LastDue, due.At)
 	s.FailedAt = now
+}
+
+// Merge adds the failures of another streak, which began later.
+func (s *Streak) Merge(other *Streak) {
+	s.Count += other.Count
+	s.LastDue = max(s.LastDue, other.LastDue)
+	s.Permanent = s.Permanent && other.Permanent
+	s.PermanentFrom = min(s.PermanentFrom, other.PermanentFrom)
+	if other.FailedAt > s.FailedAt {
+		s.FailedAt, s.Reason = other.FailedAt, other.Reason
+	}
 }
 
 // ProducerProgress is that of one producer, across its restarts.
@@ -87,6 +99,9 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 		streak.add(due, h.Now())
 	}
 	streak.Reason = f.Reason
+	if f.Permanent && !streak.Permanent {
+		streak.PermanentFrom = b.Due[0].At
+	}
 	streak.Permanent = f.Permanent
 	p.LastDue = max(p.LastDue, streak.LastDue)
 }
@@ -94,7 +109,16 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 // GroupProgress is when a group last got work done; 0 if it never did.
 type GroupProgress struct {
 	ReadAt      clock.Instant // it read a record for the first time, or again after an operator's reset
-	CommittedAt clock.Instant // a committed offset advanced, or a share group's acknowledgement was confirmed
+	CommittedAt clock.Instant // a committed offset advanced, or a share group accepted or rejected a record
+	KilledAt    clock.Instant // its last member was killed for good while it was meant to run
+}
+
+// GroupKilled records that no member of a group will run again.
+func (h *History) GroupKilled(g *Group) {
+	if !g.Presence.Over(h.Now()) {
+		g.Progress.KilledAt = h.Now()
+	}
+	g.Presence = g.Presence.Until(h.Now())
 }
 
 // Uncommitted is the work that a group has received from a partition since its last commit there. Since is 0 without any.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 )
 
@@ -54,10 +55,12 @@ func (h *History) ShareAckSent(a ShareAck) {
 func (h *History) ShareAckConfirmed(a ShareAck, event uint64) {
 	g := h.GroupOf(a.Reader)
 	key := g.Key(a.Partition)
-	if a.Type != lin.Renewed {
+	// A release finishes no work, even if the record is then archived.
+	if (a.Type == lin.Accepted || a.Reject) && !h.Checkers.Shares.Archived(key, a.First, a.Last, a.At) {
 		g.Progress.CommittedAt = h.Now()
 		g.Partition(a.Partition).Uncommitted.Since = 0
 	}
+	mark.If(a.Reject && !g.DeadLetters, "letters-of-a-group-without-a-queue")
 	if a.Reject && g.DeadLetters {
 		h.Checkers.Shares.Held(key, a.Reader, a.First, a.Last, a.At, func(from, to int64) { h.Checkers.DeadLetters.Due(key, from, to) })
 	}
@@ -78,6 +81,7 @@ func (h *History) Unfinished(g *Group, at lin.Partition, end int64) int64 {
 	// The group may have finished records that were lost. It takes new records at those offsets for finished, as a
 	// consumer group does whose committed offset is beyond the end.
 	start := max(p.LogStart, p.Truncation.End)
+	mark.If(start > p.LogStart, "done-with-what-was-lost")
 	if !g.Earliest {
 		first := h.Checkers.Shares.First(key)
 		if first < 0 {

@@ -48,13 +48,13 @@ func (j *Journal) ProducerAbandoned(number int) {
 	j.later(func(r *replay) { r.Producer(int32(number)).Busy = true })
 }
 
-// KilledForGood records that a consumer will not start again. A group without any other member waits for nothing.
+// KilledForGood records that a consumer will not start again.
 func (j *Journal) KilledForGood(reader *Reader) {
 	j.later(func(r *replay) {
 		r.killed = append(r.killed, reader.number)
 		g := r.GroupOf(reader.number)
 		if !slices.ContainsFunc(g.Members, func(member int32) bool { return !slices.Contains(r.killed, member) }) {
-			g.Presence = g.Presence.Until(r.Now())
+			r.GroupKilled(g)
 		}
 	})
 	j.mu.Lock()

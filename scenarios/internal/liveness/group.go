@@ -138,6 +138,14 @@ func (c *Checker) checkGroup(g *history.Group, r *Report) {
 		r.Stuck = append(r.Stuck, stuck)
 		return
 	}
+	if g.Progress.KilledAt > 0 {
+		if backlog, behind := c.Cluster.Backlog(g); behind {
+			s := c.newStuckGroup(g, backlog.Partition, g.Progress.KilledAt)
+			s.Text = fmt.Sprintf("group %s has records to read in %s, and received none since %s", g.Name, s.Partition, clockText(g.Progress.KilledAt))
+			r.Stuck = append(r.Stuck, explained(s, Obstacle{reports.ObstacleMembersStopped, "all of its consumers were killed, and none restarts"}))
+		}
+		return
+	}
 	_, running := g.Presence.Since(c.History.Now())
 	if at, found := c.uncommitted(g); found && running {
 		r.Unproven = append(r.Unproven, c.uncommittedGroup(g, at).Text+". The run ended too soon to show whether it recovers: raise settle")

@@ -29,7 +29,7 @@ const (
 
 // Cluster is what a driver knows beyond the history.
 type Cluster interface {
-	// Backlog is a partition in which a running group has records to read; false if there is none.
+	// Backlog is a partition in which a group has records to read; false if there is none.
 	Backlog(g *history.Group) (Backlog, bool)
 	// GroupObstacle and ProducerObstacle name what keeps a stuck client from working in a partition, if they know.
 	// The partition's topic or index is -1 if the client is stuck in no particular one.
@@ -64,10 +64,8 @@ type Checker struct {
 // Report is the result of the check.
 type Report struct {
 	Stuck []Stuck
-	// Unproven describes clients whose work failed after the faults, but not for long enough to decide.
+	// Unproven describes clients whose last work failed, but not for long enough after the faults to decide.
 	Unproven []string
-	// Untried names producers whose last records failed, and that had none to send after the faults.
-	Untried []string
 }
 
 // Stuck is a stuck client, with its place in the history.

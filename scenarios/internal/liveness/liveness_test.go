@@ -1,8 +1,11 @@
 package liveness
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history/historytest"
 )
@@ -15,6 +18,15 @@ func transact(s *historytest.Script, from, to float64, commit, failed bool) {
 	s.At(to).TransactionEnded(history.Transaction{Failed: failed}, commit)
 }
 
+// acknowledge delivers a record at 50 s, confirms an acknowledgement of it, and waits for the patience of the rules.
+func acknowledge(s *historytest.Script, kind lin.Said) {
+	s.At(50).Write(0)
+	s.Read(0, 0)
+	s.Checkers.Shares.Rules(0, lin.ShareRules{Limit: 5})
+	s.ShareAckConfirmed(history.ShareAck{Type: kind}, s.Event())
+	s.At(170)
+}
+
 // Goal: each rule applies from its limit on, and not before. The fault lasts from 10 s to 40 s.
 func TestRules(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -23,7 +35,7 @@ func TestRules(t *testing.T) {
 	}{
 		"fails for 20 s after the heal":         {func(s *historytest.Script) { s.At(60).Fail(0, 41) }, "stuck"},
 		"fails for less":                        {func(s *historytest.Script) { s.At(59).Fail(0, 41) }, "unproven"},
-		"records of the fault fail soon":        {func(s *historytest.Script) { s.At(99).Fail(0, 39) }, "untried"},
+		"records of the fault fail soon":        {func(s *historytest.Script) { s.At(99).Fail(0, 39) }, "unproven"},
 		"records of the fault fail after 60 s":  {func(s *historytest.Script) { s.At(100).Fail(0, 39) }, "stuck"},
 		"fails, and then succeeds":              {func(s *historytest.Script) { s.At(100).Fail(0, 41); s.At(101).Write(0) }, ""},
 		"works, and then fails for 20 s":        {func(s *historytest.Script) { s.At(45).Write(0); s.At(51).Fail(0, 50); s.At(71).Fail(0, 70) }, "stuck"},
@@ -41,6 +53,10 @@ func TestRules(t *testing.T) {
 		"a group commits nothing for less":      {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.At(169) }, "unproven"},
 		"a group commits":                       {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.Commit(0, 1); s.At(500) }, ""},
 		"a group commits its old offset":        {func(s *historytest.Script) { s.At(50).Write(0); s.Read(0, 0); s.Commit(0, 0); s.At(170) }, "stuck"},
+		"a group is killed with a backlog":      {func(s *historytest.Script) { s.At(20).GroupKilled(s.Groups[0]); s.At(21).Write(0) }, "stuck"},
+		"a group is killed without one":         {func(s *historytest.Script) { s.At(20).GroupKilled(s.Groups[0]) }, ""},
+		"a share group only releases":           {func(s *historytest.Script) { acknowledge(s, lin.Released) }, "stuck"},
+		"a share group accepts":                 {func(s *historytest.Script) { acknowledge(s, lin.Accepted) }, ""},
 		"a group has just resumed": {func(s *historytest.Script) {
 			s.At(50).Write(0)
 			s.Read(0, 0)
@@ -64,14 +80,39 @@ func TestRules(t *testing.T) {
 	}
 }
 
+// Goal: an event at the end of the load neither hides a producer that was stuck before it, nor moves the start.
+func TestLateEvent(t *testing.T) {
+	for name, c := range map[string]struct {
+		event     string
+		permanent bool
+		want      string
+	}{
+		"rejected, and a broker restarts": {"operator: restart, target: one", true, "stuck"},
+		"rejected under a slow link":      {"for: 10s, fault: link, zones: [a, b], latency: 5ms", true, "stuck"},
+		"rejected, and settings change":   {"operator: alter_config, topic: orders, config: { max.message.bytes: 2000000 }", true, "unproven"},
+		"expired, and a broker restarts":  {"operator: restart, target: one", false, "unproven"},
+	} {
+		s := historytest.New(t, "cluster.zones=[a, b, c]", "timeline=[{ at: 100s, "+c.event+" }]")
+		s.At(10).Write(0)
+		for i, due := range []float64{40, 70, 100} { // too far apart for a streak in either partition
+			s.At(due).Failed(s.Send(int32(i%2), due), history.Failure{Reason: "refused", Definite: true, Permanent: c.permanent})
+		}
+		s.Fault(100, 110)
+		checker := Checker{History: s.History, Cluster: Outside{s.History}, Settled: s.Now()}
+		r := checker.Check()
+		r.Unproven = slices.DeleteFunc(r.Unproven, func(text string) bool { return !strings.HasPrefix(text, "producer") })
+		if got := summary(r); got != c.want || got == "stuck" && r.Stuck[0].SinceSeconds != 40 {
+			t.Errorf("%s: %+v, want %s since 40 s", name, r, c.want)
+		}
+	}
+}
+
 func summary(r Report) string {
 	switch {
 	case len(r.Stuck) > 0:
 		return "stuck"
 	case len(r.Unproven) > 0:
 		return "unproven"
-	case len(r.Untried) > 0:
-		return "untried"
 	}
 	return ""
 }

@@ -3,7 +3,6 @@ package liveness
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/clock"
@@ -11,6 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 )
 
 // outcome is what a streak of failures shows, from the harmless to the worst.
@@ -18,7 +19,6 @@ type outcome uint8
 
 const (
 	recovered outcome = iota
-	untried
 	unproven
 	stuck
 )
@@ -48,11 +48,54 @@ func (c *Checker) outcomeOf(a attempts) outcome {
 	case failedFor >= retryingMin:
 		return stuck
 	case a.LastDue < calm:
-		return untried
+		return unproven
 	case failedFor >= failingMin, len(c.History.Faults.Windows) == 0:
 		return stuck
 	}
 	return unproven
+}
+
+// rejectedForGood reports whether leaders have refused a producer's last records with errors that no retry cures, for
+// long enough since the last event that can decide what they accept. Other faults neither excuse nor cure that.
+func (c *Checker) rejectedForGood(a attempts) bool {
+	changed := c.History.Faults.LastHealOf(func(e *plan.Event) bool {
+		return e.Operator != "" && !e.Has(spec.Restarts) || e.Has(spec.SetsClock|spec.ChangesSoftware)
+	})
+	return a.Permanent && a.lastDue.Sub(a.LastDue) <= failingMin && a.LastDue.Sub(max(changed, a.PermanentFrom)) >= failingMin
+}
+
+// failure is a streak of failed records in one partition, or in all.
+type failure struct {
+	history.Streak
+	at         lin.Partition // where the first of them failed
+	everywhere bool
+}
+
+// failuresOf lists the failures of a producer since its last acknowledgement from any partition, and then those of
+// each partition, oldest first. A slow producer's records are too far apart in any one partition to show a streak.
+func failuresOf(p *history.ProducerProgress) []failure {
+	var each []failure
+	for at, streak := range p.Failing {
+		each = append(each, failure{Streak: *streak, at: at})
+	}
+	slices.SortFunc(each, func(a, b failure) int {
+		return cmp.Or(cmp.Compare(a.FirstDue, b.FirstDue), cmp.Compare(a.at.Topic, b.at.Topic), cmp.Compare(a.at.Index, b.at.Index))
+	})
+	var all failure
+	for _, f := range each {
+		switch {
+		case f.LastDue <= p.AckedAt:
+		case all.Count == 0:
+			all = f
+			all.everywhere = true
+		default:
+			all.Merge(&f.Streak)
+		}
+	}
+	if all.Count == 0 || all.FirstDue < p.AckedAt.Add(-history.StallMin) { // other partitions went on working
+		return each
+	}
+	return append([]failure{all}, each...)
 }
 
 // checkProducers reports each entry of the workload once, by the producer that has been stuck longest.
@@ -73,8 +116,6 @@ func (c *Checker) checkProducers(r *Report) {
 			}
 		}
 		switch worst {
-		case untried:
-			r.Untried = append(r.Untried, entry.Name)
 		case unproven:
 			r.Unproven = append(r.Unproven, first.Text+". Its load ended too soon to show whether it recovers: raise duration")
 		case stuck:
@@ -93,12 +134,14 @@ func (c *Checker) checkProducer(number int32) (worst outcome, finding Stuck) {
 	if worst = c.outcomeOf(attempts{Streak: &p.Aborting, succeededAt: p.CommittedAt, lastDue: p.Aborting.LastDue}); worst > recovered {
 		finding = c.abortingProducer(number)
 	}
-	for _, at := range slices.SortedFunc(maps.Keys(p.Failing), func(a, b lin.Partition) int {
-		return cmp.Or(cmp.Compare(p.Failing[a].FirstDue, p.Failing[b].FirstDue), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
-	}) {
-		result := c.outcomeOf(attempts{Streak: p.Failing[at], succeededAt: p.AckedAt, lastDue: p.LastDue})
+	for _, f := range failuresOf(p) {
+		a := attempts{Streak: &f.Streak, succeededAt: p.AckedAt, lastDue: p.LastDue}
+		result := c.outcomeOf(a)
+		if p.Aborting.Count == 0 && c.rejectedForGood(a) {
+			result = stuck
+		}
 		if result > worst || result == stuck && finding.Role == reports.StuckTransactions && p.AckedAt < p.Aborting.FirstDue {
-			worst, finding = result, c.failingProducer(number, at)
+			worst, finding = result, c.failingProducer(number, &f)
 		}
 	}
 	since := max(p.AckedAt, p.CommittedAt, c.History.Producers[number].From)
@@ -116,23 +159,28 @@ func (c *Checker) stuckProducer(number int32, role reports.StuckRole, since cloc
 }
 
 // failingProducer describes a producer whose records fail.
-func (c *Checker) failingProducer(number int32, at lin.Partition) Stuck {
+func (c *Checker) failingProducer(number int32, f *failure) Stuck {
 	h := c.History
 	p := h.Producer(number)
-	streak, failed, where := p.Failing[at], int64(0), ""
+	streak, at := &f.Streak, f.at
+	failed, where := int64(0), ""
 	s := c.stuckProducer(number, reports.StuckProducer, streak.FirstDue)
 	if s.At = at; at.Index >= 0 {
 		s.Partition = h.Name(at)
 	}
-	if p.AckedAt > max(streak.FirstDue, h.Faults.LastHeal()) { // other partitions work
+	if !f.everywhere && p.AckedAt > max(streak.FirstDue, h.Faults.LastHeal()) { // other partitions work
 		failed, where = streak.Count, " from "+cmp.Or(s.Partition, h.Topics[at.Topic].Name)
 	} else {
 		for _, other := range p.Failing {
 			failed += other.Count
 		}
 	}
-	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its records failed (%s)",
-		s.Client, where, clockText(streak.FirstDue), c.afterFaults(), reports.CountText(failed), streak.Reason)
+	after := c.afterFaults()
+	if streak.LastDue < h.Faults.LastHeal().Add(failingMin) && (streak.Permanent || streak.LastDue < h.Faults.LastHeal()) {
+		after = "" // the last event says nothing about it
+	}
+	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its records failed in that time (%s)",
+		s.Client, where, clockText(streak.FirstDue), after, reports.CountText(failed), streak.Reason)
 	obstacle := c.Cluster.ProducerObstacle(number, at)
 	if obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded {
 		obstacle = cmp.Or(rejection(p, streak), batchObstacle(h.ProducerEntry(number), streak), obstacle)

@@ -35,6 +35,6 @@ func (c *Cluster) killConsumer(reader int32) {
 	}
 	g := c.History.GroupOf(reader)
 	if !slices.ContainsFunc(g.Members, func(member int32) bool { return !slices.Contains(c.DownForGood, c.Consumers[member]) }) {
-		g.Presence = g.Presence.Until(c.World.Now())
+		c.History.GroupKilled(g)
 	}
 }

@@ -3,7 +3,6 @@ package verdict
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
@@ -37,9 +36,6 @@ func (d *decision) checkLiveness() {
 		}
 	}
 	d.doubt(reports.RecoveryUnproven, d.Liveness.Unproven...)
-	if names := d.Liveness.Untried; len(names) > 0 {
-		d.notChecked("whether " + strings.Join(names, ", ") + " can write again: the last records failed, and none was due after the faults. Raise duration.")
-	}
 }
 
 func clientOf(s *liveness.Stuck) string {
@@ -73,8 +69,8 @@ func (d *decision) reportShortfalls() {
 	}
 	res.Shortfalls = slices.DeleteFunc([]reports.Shortfall{
 		{Kind: reports.ShortfallLost, Records: res.Records.Lost, Of: n.Acked},
-		{Kind: reports.ShortfallFailed, Records: res.ProduceErrors, Of: res.Records.Offered},
-		{Kind: reports.ShortfallUnknown, Records: n.Orphaned, Of: res.Records.Offered},
+		{Kind: reports.ShortfallFailed, Records: res.Records.Failed, Of: res.Records.Offered},
+		{Kind: reports.ShortfallUnknown, Records: res.Records.Unknown, Of: res.Records.Offered},
 		{Kind: reports.ShortfallAborted, Records: n.AbortedUnwillingly, Of: n.Acked},
 		ofGroups(reports.ShortfallSkipped, skipped),
 		ofGroups(reports.ShortfallArchived, func(g *reports.Group) int64 { return g.GivenUp }),
