@@ -1,6 +1,5 @@
 # Rule: After a truncation, the window checker places a batch at the offset of its surviving attempt.
 name: earlier-attempt-in-a-window
-seed: 1
 description: "A leader that stood still is replaced, and an earlier attempt of a batch survives below what is cut off."
 seed: 1
 duration: 20s

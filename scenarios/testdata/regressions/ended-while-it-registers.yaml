@@ -1,6 +1,5 @@
 # Rule: A registration response must not restart a broker that is already shutting down.
 name: ended-while-it-registers
-seed: 14
 description: "A broker that was killed is told to stop just as the controller answers its registration."
 seed: 14
 duration: 30s
