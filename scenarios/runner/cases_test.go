@@ -20,7 +20,7 @@ func TestVerdictCases(t *testing.T) {
 		"eos-livelock":                {reports.Fail, []string{"committed none of them since", "RTO never", "outlasts transaction.timeout.ms (10000)", "(max.poll.records = 500)"}, []string{"(processing_time"}},
 		"group-at-poison-pill":        {reports.Fail, []string{"group rd is at offset 78 of ev-0"}, []string{"a node stopped"}},
 		"min-isr-above-rf":            {reports.Fail, []string{"Warning: min.insync.replicas is above the replication.factor of auto", "3,600 acked of 3,600", "single replica"}, nil},
-		"producer-never-recovers":     {reports.Fail, []string{"4,400 of 4,800 failed", "producer app-1 got no acknowledgement since 0m20s", "RTO never", "metadata.recovery.strategy"}, nil},
+		"producer-never-recovers":     {reports.Fail, []string{"4,398 of 4,800 failed", "2 of 4,800 in doubt", "producer app-1 got no acknowledgement since 0m20s", "RTO never", "metadata.recovery.strategy"}, nil},
 		"stall-outlasts-fault":        {reports.Fail, []string{"was 25.67s"}, []string{"of a produce stall that fell after"}},
 		"survivors-overloaded":        {reports.Pass, []string{"leaves 4 of 6 brokers", "The network interfaces cannot keep up"}, nil},
 		"changelog":                   {reports.Pass, []string{"group along: ", " aborted + ", " compacted"}, []string{"of a fetch stall"}},

@@ -351,12 +351,13 @@ func TestJoinedFarBehind(t *testing.T) {
 	}
 }
 
-// A group that the scenario has killed for good as a whole waits for nothing any more, and does not
-// keep the rest from recovering.
+// A group that the scenario has killed for good as a whole is stuck from then on. It waits for nothing, so no later
+// fault counts as its stall.
 func TestDeadGroupWaitsForNothing(t *testing.T) {
 	s := onPaper(t, "%TIMELINE%", "{ at: 20s, fault: kill, target: { clients: reader } }, { at: 30s, for: 12s, fault: kill, target: { node: broker-1 } }")
 	res := runSeed(t, s, 1)
-	if u := res.Unavailability[0]; res.RTOSeconds < 12 || res.RTOSeconds > 16 || res.LagRecoverySeconds != 0 || u.FetchLongestSeconds > 1 || res.Stalls[0].LongestSeconds > 1 {
+	if u := res.Unavailability[0]; len(res.Stuck) != 1 || res.Stuck[0].SinceSeconds != 20 || res.RTOSeconds != -1 ||
+		u.LongestSeconds < 12 || u.LongestSeconds > 16 || u.FetchLongestSeconds > 1 || res.Stalls[0].LongestSeconds > 1 {
 		t.Errorf("RTO %v s, lag back after %v s, %+v, %+v", res.RTOSeconds, res.LagRecoverySeconds, u, res.Stalls)
 	}
 }

@@ -46,7 +46,7 @@ func TestGroupsAreAwaited(t *testing.T) {
 		{"it was killed for good", func(j *testJournal) []*Record {
 			j.KilledForGood(j.Member(0))
 			return j.produceUnread()
-		}, false, reports.Pass},
+		}, false, reports.Fail},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			j := newTestJournal(t, oneGroup)

@@ -133,6 +133,9 @@ func (c *Checker) checkProducer(number int32) (worst outcome, finding Stuck) {
 	// A transaction that cannot commit also fails its records, so it says more.
 	if worst = c.outcomeOf(attempts{Streak: &p.Aborting, succeededAt: p.CommittedAt, lastDue: p.Aborting.LastDue}); worst > recovered {
 		finding = c.abortingProducer(number)
+		if p.TimedOut && c.transactsTooLong(number) { // no longer load would change that
+			worst = stuck
+		}
 	}
 	for _, f := range failuresOf(p) {
 		a := attempts{Streak: &f.Streak, succeededAt: p.AckedAt, lastDue: p.LastDue}
@@ -179,7 +182,7 @@ func (c *Checker) failingProducer(number int32, f *failure) Stuck {
 	if streak.LastDue < h.Faults.LastHeal().Add(failingMin) && (streak.Permanent || streak.LastDue < h.Faults.LastHeal()) {
 		after = "" // the last event says nothing about it
 	}
-	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its records failed in that time (%s)",
+	s.Text = fmt.Sprintf("producer %s got no acknowledgement%s since %s%s; %s of its sends failed in that time (%s)",
 		s.Client, where, clockText(streak.FirstDue), after, reports.CountText(failed), streak.Reason)
 	obstacle := c.Cluster.ProducerObstacle(number, at)
 	if obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded {
@@ -212,11 +215,15 @@ func (c *Checker) abortingProducer(number int32) Stuck {
 	s.Text = fmt.Sprintf("producer %s committed none of its %s transactions since %s%s",
 		s.Client, reports.CountText(p.Aborting.Count), clockText(p.Aborting.FirstDue), c.afterFaults())
 	obstacle := c.Cluster.ProducerObstacle(number, nowhere)
-	tooLong := c.History.ProducerEntry(number).Transaction.Every > c.History.TransactionTimeout(number)
-	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || tooLong) {
+	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || c.transactsTooLong(number)) {
 		obstacle = timeout
 	}
 	return explained(s, obstacle)
+}
+
+// transactsTooLong reports whether a producer is configured to keep its transactions open beyond their timeout.
+func (c *Checker) transactsTooLong(number int32) bool {
+	return c.History.ProducerEntry(number).Transaction.Every > c.History.TransactionTimeout(number)
 }
 
 // timeoutObstacle is that of a producer whose last transaction outlasted its timeout.
