@@ -142,7 +142,9 @@ func (r *Result) fates() (list []tile) {
 		if g.GivenUp > 0 {
 			say("archived", "%s by group %s: they reached share.delivery.count.limit, and no member accepted or rejected them in time", count(g.GivenUp), g.Group)
 		}
-		if g.Unread > 0 {
+		if g.Account != nil && g.Unread > g.Account.Unread {
+			say("unfinished", "%s that group %s had not read, or not finished, when the run ended", count(g.Unread), g.Group)
+		} else if g.Unread > 0 {
 			say("unread", "%s that group %s had not read when the run ended", count(g.Unread), g.Group)
 		}
 	}

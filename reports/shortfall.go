@@ -21,15 +21,18 @@ const (
 	ShortfallSkipped  ShortfallKind = "skipped"  // a group continued behind them
 	ShortfallArchived ShortfallKind = "archived" // by a share group, at its delivery limit
 	ShortfallUnread   ShortfallKind = "unread"
+	// ShortfallUnfinished counts what a share group has neither accepted, rejected nor archived, read or not.
+	ShortfallUnfinished ShortfallKind = "unfinished"
 )
 
 var shortfallNotes = map[ShortfallKind]string{
-	ShortfallFailed:   "certainly not written",
-	ShortfallUnknown:  "unacknowledged, and possibly written",
-	ShortfallAborted:  "against the application's will",
-	ShortfallSkipped:  "never delivered to their group",
-	ShortfallArchived: "at the delivery limit",
-	ShortfallUnread:   "when the run ended",
+	ShortfallFailed:     "certainly not written",
+	ShortfallUnknown:    "unacknowledged, and possibly written",
+	ShortfallAborted:    "against the application's will",
+	ShortfallSkipped:    "never delivered to their group",
+	ShortfallArchived:   "at the delivery limit",
+	ShortfallUnread:     "when the run ended",
+	ShortfallUnfinished: "unread, or received and not accepted",
 }
 
 func (s Shortfall) word() string {

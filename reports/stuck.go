@@ -36,7 +36,7 @@ const (
 	ObstacleOverloaded         Obstacle = "overloaded"          // the leader accepts the requests, but records or transactions expire while they queue
 	ObstacleUnfilledBatches    Obstacle = "unfilled_batches"    // records expire before batch_records of them have come
 	ObstacleBootstrapLost      Obstacle = "bootstrap_lost"      // every broker that the client knows was decommissioned
-	ObstacleMembersStopped     Obstacle = "members_stopped"     // with a fatal error
+	ObstacleMembersStopped     Obstacle = "members_stopped"     // with a fatal error, or killed for good
 	ObstaclePoisonPill         Obstacle = "poison_pill"         // the consumers crash at a record
 	ObstacleSlowPoll           Obstacle = "slow_poll"           // one poll's work outlasts max.poll.interval.ms or the records' locks
 	ObstacleTransactionTimeout Obstacle = "transaction_timeout" // the transactions outlast transaction.timeout.ms

@@ -64,6 +64,8 @@ func TestLiveness(t *testing.T) {
 			consumer + "config.enable.auto.commit=false", consumer + "config.transaction.timeout.ms=60000"}, reports.Pass, "", "", ""},
 		"a slow link outlasts the load of a producer that is rejected": {[]string{"cluster.zones=[a, b, c]", "timeline=[{ at: 5s, for: 55s, fault: link, zones: [a, b], latency: 5ms }, " +
 			"{ at: 10s, operator: alter_config, topic: orders, config: { max.message.bytes: 80 } }]"}, reports.Fail, "shop", reports.ObstacleRejected, "MESSAGE_TOO_LARGE"},
+		"the only producer is killed for good": {[]string{"timeline=[{ at: 10s, fault: kill, target: { clients: shop } }]"},
+			reports.Fail, "shop", reports.ObstacleMembersStopped, "shop sent nothing since 0m10s"},
 		"the only consumer is killed for good": {[]string{reader, "timeline=[{ at: 10s, fault: kill, target: { clients: reader } }]"},
 			reports.Fail, "readers", reports.ObstacleMembersStopped, "none restarts"},
 		"share workers outlast their locks": {[]string{producer + "rate=10/min", "groups.jobs.config={ share.auto.offset.reset: earliest, share.record.lock.duration.ms: 15000 }", "duration=6m",

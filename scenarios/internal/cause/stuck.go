@@ -33,6 +33,9 @@ func (x *explainer) ofStuck(s *liveness.Stuck) []reports.Cause {
 	switch {
 	case s.Obstacle == reports.ObstacleTransactionTimeout:
 		return x.ofTransactionTimeout(s)
+	case s.Role != reports.StuckGroup && s.Obstacle == reports.ObstacleMembersStopped:
+		d := say(reports.CauseDowntime, "", nil, "The last producer of %s was killed at %s, without restart_after", s.Name, reports.ClockText(s.SinceSeconds))
+		return x.untilTheEnd(d, x.Producers[s.Producer], s)
 	case s.Role != reports.StuckGroup:
 		return x.ofStuckProducer(s)
 	case x.History.Group(s.Name).Progress.KilledAt > 0:

@@ -54,7 +54,15 @@ type ProducerProgress struct {
 	TimedOut    bool          // the last of them outlasted transaction.timeout.ms
 
 	// Busy is set if it still had records to send, or a transaction to end, when the run ended.
-	Busy bool
+	Busy     bool
+	KilledAt clock.Instant // it was killed for good before the end of its load; 0 otherwise
+}
+
+// ProducerKilled records that a producer will not run again.
+func (h *History) ProducerKilled(number int32) {
+	if p := h.Producer(number); p.KilledAt == 0 && h.Now() < h.Producers[number].To {
+		p.KilledAt = h.Now()
+	}
 }
 
 // Producer is the progress of the producer with a number. Those of consumers that copy follow the scenario's producers.

@@ -48,6 +48,11 @@ func (j *Journal) ProducerAbandoned(number int) {
 	j.later(func(r *replay) { r.Producer(int32(number)).Busy = true })
 }
 
+// ProducerKilledForGood records that a producer will not start again.
+func (j *Journal) ProducerKilledForGood(number int) {
+	j.later(func(r *replay) { r.ProducerKilled(int32(number)) })
+}
+
 // KilledForGood records that a consumer will not start again.
 func (j *Journal) KilledForGood(reader *Reader) {
 	j.later(func(r *replay) {

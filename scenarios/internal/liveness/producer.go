@@ -103,6 +103,11 @@ func (c *Checker) checkProducers(r *Report) {
 	h, number := c.History, int32(0)
 	for i := range h.Scenario.Workload.Producers {
 		entry := &h.Scenario.Workload.Producers[i]
+		if s, all := c.allKilled(entry, number); all {
+			r.Stuck = append(r.Stuck, s)
+			number += int32(entry.Count)
+			continue
+		}
 		worst, count := recovered, 0
 		var first Stuck
 		for range entry.Count {
@@ -126,6 +131,23 @@ func (c *Checker) checkProducers(r *Report) {
 			r.Stuck = append(r.Stuck, first)
 		}
 	}
+}
+
+// allKilled describes an entry of the workload whose producers, numbered from first on, were all killed for good. If
+// they had a fixed number of records to send, the verdict compares that with what they sent instead.
+func (c *Checker) allKilled(entry *scenarios.Producer, first int32) (s Stuck, all bool) {
+	var last clock.Instant
+	for number := first; number < first+int32(entry.Count); number++ {
+		killed := c.History.Producer(number).KilledAt
+		if killed == 0 || entry.Records > 0 {
+			return s, false
+		}
+		last = max(last, killed)
+	}
+	s = c.stuckProducer(first, reports.StuckProducer, last)
+	s.Name, s.Clients = entry.Name, int(entry.Count)
+	s.Text = fmt.Sprintf("%s sent nothing since %s", entry.Name, clockText(last))
+	return explained(s, Obstacle{reports.ObstacleMembersStopped, "all of its producers were killed, and none restarts"}), true
 }
 
 func (c *Checker) checkProducer(number int32) (worst outcome, finding Stuck) {

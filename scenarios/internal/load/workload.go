@@ -99,6 +99,11 @@ func (w *Workload) Kill(names []string) (start func(), met int) {
 
 // StayDown records that killed clients will not start again.
 func (w *Workload) StayDown(names []string) {
+	for _, p := range w.producers {
+		if slices.Contains(names, p.spec.Name) {
+			w.Journal.ProducerKilledForGood(p.number)
+		}
+	}
 	for _, c := range w.consumers {
 		if slices.Contains(names, c.Name) {
 			w.Journal.KilledForGood(c.Reader)

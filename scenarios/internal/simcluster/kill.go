@@ -15,6 +15,9 @@ func (c *Cluster) Kill(h netsim.HostID) {
 			c.History.Orphaned(new(c.Observer.datedBatchOf(b)), b.Attempts > 0)
 		}
 	}
+	if c.Hosts[h].Role == RoleProducer && slices.Contains(c.DownForGood, h) {
+		c.History.ProducerKilled(c.Hosts[h].Number)
+	}
 	if c.Hosts[h].Role == RoleConsumer {
 		c.killConsumer(c.Hosts[h].Number)
 	}

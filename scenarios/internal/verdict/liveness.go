@@ -67,6 +67,14 @@ func (d *decision) reportShortfalls() {
 		}
 		return records
 	}
+	left := func(share bool) func(*reports.Group) int64 {
+		return func(g *reports.Group) int64 {
+			if d.History.Group(g.Group).Share != share {
+				return 0
+			}
+			return g.Unread
+		}
+	}
 	res.Shortfalls = slices.DeleteFunc([]reports.Shortfall{
 		{Kind: reports.ShortfallLost, Records: res.Records.Lost, Of: n.Acked},
 		{Kind: reports.ShortfallFailed, Records: res.Records.Failed, Of: res.Records.Offered},
@@ -74,7 +82,8 @@ func (d *decision) reportShortfalls() {
 		{Kind: reports.ShortfallAborted, Records: n.AbortedUnwillingly, Of: n.Acked},
 		ofGroups(reports.ShortfallSkipped, skipped),
 		ofGroups(reports.ShortfallArchived, func(g *reports.Group) int64 { return g.GivenUp }),
-		ofGroups(reports.ShortfallUnread, func(g *reports.Group) int64 { return g.Unread }),
+		ofGroups(reports.ShortfallUnread, left(false)),
+		ofGroups(reports.ShortfallUnfinished, left(true)),
 	}, func(s reports.Shortfall) bool { return s.Records == 0 })
 	for i := range res.Shortfalls { // the log may also hold records without an acknowledgement
 		s := &res.Shortfalls[i]
