@@ -73,7 +73,7 @@ func testImport(t *testing.T, broker string) {
 		t.Fatal(err)
 	}
 	// Status 1 is a verdict too: a single broker does not survive its own outage.
-	run := exec.CommandContext(t.Context(), simrun, file)
+	run := exec.CommandContext(t.Context(), simrun, "--details", file)
 	out, _ := run.CombinedOutput()
 	if code := run.ProcessState.ExitCode(); code != 0 && code != 1 || !strings.Contains(string(out), "1 injected") {
 		t.Errorf("simrun ended with status %d:\n%s", code, out)
