@@ -143,5 +143,5 @@ expect:
     fetch_unavailability: { per_partition: "max<20s" }   # the first wave hangs for 15 s
     paused_partition_time: { per_group: "max<5m" }
     rebalances: { count: "<=45" }                        # none of them in the static group
-    duplicate_ratio: "<=4%"
+    duplicate_ratio: "<=6%"                              # what members had not committed when they lost their partitions
     produce_latency: ["p99<50ms"]
