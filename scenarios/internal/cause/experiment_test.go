@@ -101,7 +101,7 @@ var experiments = []experiment{
 		[]string{reader, consumer + "processing_time=50ms", consumer + "start_at=10s", consumer + "config.max.poll.interval.ms=2000", consumer + "config.max.poll.records=100", always + "rebalances=\"==0\""}},
 	{"job killed in a transaction", reports.CauseOpenTransaction, "transaction.timeout.ms", []string{"shop-1 was killed at 0m03s inside a transaction"},
 		[]string{reader, consumer + "config.isolation.level=read_committed", producer + "transaction.every=2s", producer + "config.transaction.timeout.ms=30000", "duration=45s",
-			"timeline=[{ at: 3s, fault: kill, target: { clients: shop } }]", during + "fetch_unavailability=max<=25s"}},
+			"timeline=[{ at: 3s, fault: kill, target: { clients: shop } }]", during + "fetch_unavailability=max<=25s", "expect.stuck=shop"}},
 	{"a poll that outlasts its transaction", reports.CauseTransactionTimeout, "max.poll.records", []string{"outlasts transaction.timeout.ms"},
 		[]string{reader, "topics.copies={ partitions: 1, replication.factor: 3 }", consumer + "copy_to=copies", consumer + "config.enable.auto.commit=false",
 			consumer + "start_at=19s", consumer + "processing_time=150ms"}},
