@@ -3,38 +3,27 @@ package kafkatest
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/loopback"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
 // port is the loopback TCP port of a broker. It is closed while the broker's process is down on a running machine, so
 // that clients see "connection refused" as they would with Kafka.
 type port struct {
+	reserved *loopback.Port
 	addr     *net.TCPAddr
 	listener net.Listener // nil while the port is closed
-	// reservation is both ends of an idle connection to the port. It keeps the kernel from giving the closed port
-	// to another test.
-	reservation []io.Closer
 }
 
 func reservePort() (*port, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	reserved, err := loopback.Reserve()
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = l.Close() }() // updatePorts opens it again
-	dialed, err := net.Dial("tcp", l.Addr().String())
-	if err != nil {
-		return nil, err
-	}
-	accepted, err := l.Accept()
-	if err != nil {
-		return nil, errors.Join(err, dialed.Close())
-	}
-	return &port{addr: l.Addr().(*net.TCPAddr), reservation: []io.Closer{dialed, accepted}}, nil
+	return &port{reserved: reserved, addr: reserved.Addr}, nil
 }
 
 func (p *port) close() {
@@ -46,9 +35,7 @@ func (p *port) close() {
 
 func (p *port) release() {
 	p.close()
-	for _, end := range p.reservation {
-		_ = end.Close()
-	}
+	p.reserved.Release()
 }
 
 // updatePorts opens and closes the ports as the brokers' states demand.

@@ -5,13 +5,13 @@ package process
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/loopback"
 	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/proxy"
 )
@@ -20,6 +20,7 @@ import (
 type Cluster struct {
 	server Server
 	dir    string
+	ports  []*loopback.Port // reserved until Close, also while their nodes are down
 	Nodes  []*Node
 }
 
@@ -30,12 +31,12 @@ const clusterID = "d2luZHR1bm5lbC1yZWFsMA"
 func NewCluster(s *plan.Plan, program Server, dir string, n *proxy.Network) (*Cluster, error) {
 	c := &Cluster{server: program, dir: dir}
 	for _, info := range s.Nodes {
-		held, err := net.Listen("tcp", "127.0.0.1:0")
+		port, err := loopback.Reserve()
 		if err != nil {
 			return nil, fmt.Errorf("find a free port: %w", err)
 		}
-		defer func() { _ = held.Close() }() // the node binds it next; until all have one, nobody else gets it
-		backend := held.Addr().String()
+		c.ports = append(c.ports, port)
+		backend := port.Addr.String()
 		one := &Node{Node: info, server: program, Backend: backend, config: filepath.Join(dir, info.Name+".properties"), Disk: filepath.Join(dir, info.Name)}
 		if one.Address, err = n.Serve(one.Party(), backend); err != nil {
 			return nil, err
@@ -127,6 +128,9 @@ const stopGrace = 10 * time.Second
 
 // Close ends every process.
 func (c *Cluster) Close() {
+	for _, port := range c.ports {
+		defer port.Release()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()
 	for _, n := range c.Nodes {
