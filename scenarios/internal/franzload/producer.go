@@ -99,9 +99,9 @@ func (p producer) Close() { p.client.Close() }
 var errorClasses = []struct{ err, class error }{
 	{kgo.ErrClientClosed, load.ErrKilled},
 	{context.Canceled, load.ErrKilled},
-	{kerr.MessageTooLarge, load.ErrNotAppended},
-	{kerr.InvalidRecord, load.ErrNotAppended},
-	{kerr.TopicAuthorizationFailed, load.ErrNotAppended},
+	{kerr.MessageTooLarge, load.ErrRejected},
+	{kerr.InvalidRecord, load.ErrRejected},
+	{kerr.TopicAuthorizationFailed, load.ErrRejected},
 	{kgo.ErrMaxBuffered, load.ErrNotAppended},
 	{kerr.OperationNotAttempted, load.ErrAbortable},
 	{kerr.TransactionAbortable, load.ErrAbortable},

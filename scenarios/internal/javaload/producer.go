@@ -73,9 +73,9 @@ func (j *javaProducer) Close() { _ = j.jvm.Close(j.life) } // the callbacks repo
 
 // exceptionClasses are the exceptions that the load acts upon.
 var exceptionClasses = map[string]error{
-	"RecordTooLargeException":       load.ErrNotAppended,
-	"InvalidRecordException":        load.ErrNotAppended,
-	"TopicAuthorizationException":   load.ErrNotAppended,
+	"RecordTooLargeException":       load.ErrRejected,
+	"InvalidRecordException":        load.ErrRejected,
+	"TopicAuthorizationException":   load.ErrRejected,
 	"BufferExhaustedException":      load.ErrNotAppended,
 	"TransactionAbortableException": load.ErrAbortable,
 	"KafkaException":                load.ErrAbortable, // its Javadoc says to abort and go on

@@ -35,7 +35,7 @@ func (j *Journal) Acked(r *Record, offset int64, acksAll bool) {
 
 // Failed records that a client gave a record up.
 func (j *Journal) Failed(r *Record, f history.Failure) {
-	j.write(&entry{Kind: failed, Record: *r, Text: f.Reason, Definite: f.Definite, Late: f.Late})
+	j.write(&entry{Kind: failed, Record: *r, Text: f.Reason, Definite: f.Definite, Late: f.Late, Permanent: f.Permanent})
 }
 
 // Orphaned records that a record's producer was killed before it knew the outcome.

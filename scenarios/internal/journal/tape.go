@@ -44,8 +44,8 @@ type entry struct {
 	Offset int64 // -1 for an acknowledgement without one
 	Text   string
 
-	AcksAll        bool
-	Definite, Late bool // as in history.Failure
+	AcksAll                   bool
+	Definite, Late, Permanent bool // as in history.Failure
 
 	Reader     int32
 	From       int64 // the reader's position before; -1 if the partition has just been assigned to it

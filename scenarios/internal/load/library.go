@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -47,6 +48,8 @@ var (
 	ErrKilled      = errors.New("the client has ended before it knew the outcome")
 	ErrNotAppended = errors.New("the record can be in no log")
 	ErrAbortable   = errors.New("the transaction must be aborted, and the producer can go on")
+	// ErrRejected is an ErrNotAppended that no retry cures.
+	ErrRejected = fmt.Errorf("the record is refused whatever the state of the cluster: %w", ErrNotAppended)
 )
 
 // Classified returns an error that reads as err, and is also of a class for errors.Is.

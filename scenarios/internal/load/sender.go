@@ -93,7 +93,9 @@ func (s *Sender) recordOutcome(r *journal.Record, offset int64, err error) {
 	case errors.Is(err, ErrKilled):
 		s.journal.Orphaned(r)
 	case err != nil:
-		s.journal.Failed(r, history.Failure{Reason: err.Error(), Definite: errors.Is(err, ErrNotAppended), Late: !settings.EnableIdempotence})
+		s.journal.Failed(r, history.Failure{
+			Reason: err.Error(), Definite: errors.Is(err, ErrNotAppended), Permanent: errors.Is(err, ErrRejected), Late: !settings.EnableIdempotence,
+		})
 	case settings.Acks == clientconfig.AcksNone:
 		s.journal.Acked(r, -1, false)
 	default:
