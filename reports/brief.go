@@ -83,7 +83,8 @@ func (s *screen) records(r *Result) {
 	facts = append(facts, lost, count(n.Duplicated)+" duplicated", count(n.Reordered)+" reordered",
 		unlessZero(&n.Redelivered, "redelivered"), unlessZero(&n.Unverified, "unverified"))
 	if x := r.Transactions; x != nil {
-		facts = append(facts, fmt.Sprintf("%s of %s transactions committed", count(x.Committed), count(x.Committed+x.Aborted+x.Unknown)))
+		facts = append(facts, fmt.Sprintf("%s of %s transactions committed", count(x.Committed), count(x.Committed+x.Aborted+x.Unknown)),
+			unlessZero(&x.AbortedRecords, "records in aborted ones"))
 	}
 	s.labelled("Records", glued(facts...))
 }

@@ -14,25 +14,29 @@ type ShortfallKind string
 
 // The kinds of shortfall.
 const (
-	ShortfallLost     ShortfallKind = "lost"
-	ShortfallFailed   ShortfallKind = "failed"   // they were certainly not written
-	ShortfallUnknown  ShortfallKind = "unknown"  // their producer gave up or was killed, and they may be in the log
-	ShortfallAborted  ShortfallKind = "aborted"  // in transactions that the application did not mean to abort
-	ShortfallSkipped  ShortfallKind = "skipped"  // a group continued behind them
-	ShortfallArchived ShortfallKind = "archived" // by a share group, at its delivery limit
-	ShortfallUnread   ShortfallKind = "unread"
+	ShortfallLost        ShortfallKind = "lost"
+	ShortfallFailed      ShortfallKind = "failed"   // they were certainly not written
+	ShortfallUnknown     ShortfallKind = "unknown"  // their producer gave up or was killed, and they may be in the log
+	ShortfallAborted     ShortfallKind = "aborted"  // in transactions that the application did not mean to abort
+	ShortfallSkipped     ShortfallKind = "skipped"  // a group continued behind them
+	ShortfallArchived    ShortfallKind = "archived" // by a share group, at its delivery limit
+	ShortfallUnread      ShortfallKind = "unread"
+	ShortfallRejected    ShortfallKind = "rejected"    // by the applications of a share group
+	ShortfallUncommitted ShortfallKind = "uncommitted" // received by a consumer group that is stuck
 	// ShortfallUnfinished counts what a share group has neither accepted, rejected nor archived, read or not.
 	ShortfallUnfinished ShortfallKind = "unfinished"
 )
 
 var shortfallNotes = map[ShortfallKind]string{
-	ShortfallFailed:     "certainly not written",
-	ShortfallUnknown:    "unacknowledged, and possibly written",
-	ShortfallAborted:    "against the application's will",
-	ShortfallSkipped:    "never delivered to their group",
-	ShortfallArchived:   "at the delivery limit",
-	ShortfallUnread:     "when the run ended",
-	ShortfallUnfinished: "unread, or received and not accepted",
+	ShortfallFailed:      "certainly not written",
+	ShortfallUnknown:     "unacknowledged, and possibly written",
+	ShortfallAborted:     "against the application's will",
+	ShortfallSkipped:     "never delivered to their group",
+	ShortfallArchived:    "at the delivery limit",
+	ShortfallUnread:      "when the run ended",
+	ShortfallRejected:    "by the application",
+	ShortfallUncommitted: "received by a group that is stuck",
+	ShortfallUnfinished:  "unread, or received and not accepted",
 }
 
 func (s Shortfall) word() string {

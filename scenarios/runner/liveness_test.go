@@ -71,6 +71,11 @@ func TestLiveness(t *testing.T) {
 		"share workers outlast their locks": {[]string{producer + "rate=10/min", "groups.jobs.config={ share.auto.offset.reset: earliest, share.record.lock.duration.ms: 15000 }", "duration=6m",
 			"workload.consumers=[{ name: worker, group: jobs, share: true, count: 4, topic: orders, processing_time: 20s, config: { max.poll.records: 1 } }]"},
 			reports.Fail, "jobs", reports.ObstacleSlowPoll, "committed none of them"},
+		"a stuck group's uncommitted records are counted": {[]string{reader, consumer + "start_at=50s", consumer + "processing_time=100ms",
+			consumer + "config.max.poll.interval.ms=5000", consumer + "config.enable.auto.commit=false", "topics.orders.partitions=1", producer + "for=40s"},
+			reports.Fail, "readers", reports.ObstacleSlowPoll, "200 of 200 uncommitted"},
+		"a share group rejects everything": {[]string{"groups.jobs.config={ share.auto.offset.reset: earliest }",
+			"workload.consumers=[{ name: worker, group: jobs, share: true, topic: orders, reject: 100% }]"}, reports.Pass, "", "", "300 of 300 rejected"},
 		"rare commits": {[]string{reader, consumer + "config.auto.commit.interval.ms=200000"}, reports.Pass, "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -97,5 +102,17 @@ func TestLiveness(t *testing.T) {
 				t.Errorf("want a client and a cause: %+v\n%s", res.TypedReasons[0], reports.Text(res, false))
 			}
 		})
+	}
+}
+
+// Goal: an outage goes on while an operator has the stalled group stopped.
+func TestStoppingAStalledGroup(t *testing.T) {
+	res := runSeed(t, scenariotest.Parse(t, working+`  consumers: [{ name: reader, group: readers, topic: orders, pauses: [{ at: 20s, for: 30s }] }]
+timeline:
+  - { at: 10s, fault: poison_pill, partition: orders/0 }
+  - { at: 45s, operator: reset_offsets, group: readers, to_latest: true }
+`), 1)
+	if res.RTOSeconds < 35 || res.RTOSeconds > 50 {
+		t.Errorf("want an outage from the pill to the reset, or to the group's return:\n%s", reports.Text(res, false))
 	}
 }

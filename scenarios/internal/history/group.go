@@ -23,6 +23,7 @@ type Group struct {
 
 	Redelivered int64 // records
 	Repeats     int64 // records redelivered since the last new one
+	Rejected    int64 // records that the applications of a share group chose to reject
 	Unreadable  int64 // records that its applications could not deserialize, and skipped
 	LatePolls   int64 // times that a member left because max.poll.interval.ms had passed
 	LateAcks    int64 // records that members of a share group acknowledged after their locks had expired
@@ -305,6 +306,9 @@ func (g *Group) excludeAbsence(s *Stall, now clock.Instant, f *Faults) {
 	for _, ran := range g.Presence {
 		if since := max(s.since, s.last, ran.From); ran.To <= from && since < ran.To {
 			s.record(since, ran.To, f)
+			if !g.Presence.Over(now) { // stopping a group that is stalled does not end the outage
+				s.prolongOutage(Span{since, ran.To}, from, f)
+			}
 		}
 	}
 	s.since, s.startedAt = max(s.since, from), from

@@ -158,6 +158,16 @@ func (u *Uncommitted) delivered(end int64, now clock.Instant, f *Faults) {
 
 func (u *Uncommitted) restart(now clock.Instant) { u.Since, u.roundAt, u.Rounds = now, now, 1 }
 
+// UncommittedBy counts the offsets that a consumer group has received and not committed.
+func (h *History) UncommittedBy(g *Group) (offsets int64) {
+	for at := range h.PartitionsOf(g) {
+		if x := g.Partition(at); x.Uncommitted.Since != 0 {
+			offsets += max(0, x.Frontier-h.Committed(g.Key(at)))
+		}
+	}
+	return offsets
+}
+
 // noteCommitted records a stored offset. One that neither advances nor covers the last delivery finishes no work.
 func (h *History) noteCommitted(key lin.OffsetKey, before, offset int64) {
 	g := h.Groups[key.Group]

@@ -60,6 +60,9 @@ func (h *History) ShareAckConfirmed(a ShareAck, event uint64) {
 		g.Progress.CommittedAt = h.Now()
 		g.Partition(a.Partition).Uncommitted.Since = 0
 	}
+	if a.Reject {
+		g.Rejected += a.Last + 1 - a.First
+	}
 	mark.If(a.Reject && !g.DeadLetters, "letters-of-a-group-without-a-queue")
 	if a.Reject && g.DeadLetters {
 		h.Checkers.Shares.Held(key, a.Reader, a.First, a.Last, a.At, func(from, to int64) { h.Checkers.DeadLetters.Due(key, from, to) })

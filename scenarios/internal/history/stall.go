@@ -86,6 +86,13 @@ func (s *Stall) cause(from, to clock.Instant, f *Faults) *Window {
 	return f.cause(from, to)
 }
 
+// prolongOutage makes the outage that a stall belongs to, if there is one, last until an instant.
+func (s *Stall) prolongOutage(stall Span, until clock.Instant, f *Faults) {
+	if w := s.cause(stall.From, stall.To, f); w != nil && s.ofClients && stall.Length() >= StallMin+s.own {
+		w.addStall(Span{stall.From, until})
+	}
+}
+
 func (s *Stall) record(from, now clock.Instant, f *Faults) {
 	d := now.Sub(from)
 	if d > s.Longest {

@@ -75,6 +75,15 @@ func (d *decision) reportShortfalls() {
 			return g.Unread
 		}
 	}
+	// A group that works commits its last records a little later, which is no shortfall.
+	uncommitted := func(g *reports.Group) int64 {
+		group := d.History.Group(g.Group)
+		stuck := slices.ContainsFunc(res.Stuck, func(s reports.Stuck) bool { return s.Role == reports.StuckGroup && s.Name == g.Group })
+		if !stuck || group.Share {
+			return 0
+		}
+		return min(d.History.UncommittedBy(group), g.Account.Delivered)
+	}
 	res.Shortfalls = slices.DeleteFunc([]reports.Shortfall{
 		{Kind: reports.ShortfallLost, Records: res.Records.Lost, Of: n.Acked},
 		{Kind: reports.ShortfallFailed, Records: res.Records.Failed, Of: res.Records.Offered},
@@ -82,6 +91,8 @@ func (d *decision) reportShortfalls() {
 		{Kind: reports.ShortfallAborted, Records: n.AbortedUnwillingly, Of: n.Acked},
 		ofGroups(reports.ShortfallSkipped, skipped),
 		ofGroups(reports.ShortfallArchived, func(g *reports.Group) int64 { return g.GivenUp }),
+		ofGroups(reports.ShortfallRejected, func(g *reports.Group) int64 { return d.History.Group(g.Group).Rejected }),
+		ofGroups(reports.ShortfallUncommitted, uncommitted),
 		ofGroups(reports.ShortfallUnread, left(false)),
 		ofGroups(reports.ShortfallUnfinished, left(true)),
 	}, func(s reports.Shortfall) bool { return s.Records == 0 })
