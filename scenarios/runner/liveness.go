@@ -87,9 +87,8 @@ func (r *run) unfinished(g *history.Group, p lin.Partition, end int64) int64 {
 		return h.Unfinished(g, p, end)
 	}
 	started, _ := g.Presence.Since(h.Now())
-	x := g.Partition(p)
-	if x.Frontier < end && h.Partition(p).AckedAt().Sub(max(started, h.Faults.LastHeal())) >= liveness.PatienceMin/2 {
-		return end - x.Frontier
+	if h.Partition(p).AckedAt().Sub(max(started, h.Faults.LastHeal())) >= liveness.PatienceMin/2 {
+		return h.BehindFrontier(g, p, end)
 	}
 	return 0
 }

@@ -110,14 +110,18 @@ func Try(s *scenarios.Scenario, seed uint64) (j Judgement) {
 	if storm {
 		return Judgement{Failed: true, Kind: "storm", Text: fmt.Sprintf("more than %d events", eventsPerRunMax), Result: outcome.Result}
 	}
-	if j = Judge(s, outcome.Result); j.Failed && endsTooSoon(s, outcome.Result) {
+	if j = Judge(s, outcome.Result); endsTooSoon(s, outcome.Result, j.Failed) {
 		return tryLonger(s, seed)
 	}
 	return j
 }
 
-// endsTooSoon reports whether a run has only failed because a producer had not recovered when a short load ended.
-func endsTooSoon(s *scenarios.Scenario, res *reports.Result) bool {
+// endsTooSoon reports whether all that is wrong with a run is that a client had not recovered when a short load ended.
+func endsTooSoon(s *scenarios.Scenario, res *reports.Result, failed bool) bool {
+	unproven := slices.ContainsFunc(res.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.RecoveryUnproven })
+	if !failed && !unproven {
+		return false
+	}
 	others := *res
 	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool { return x.Role != reports.StuckGroup })
 	return s.Duration < longEnough(s) && !Judge(s, &others).Failed

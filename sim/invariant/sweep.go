@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/partition"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Sweep looks at every replica of every running broker, touched or not, and
@@ -152,6 +153,10 @@ func (c *Checker) compareEpochs(l *ledger, a, b replicaSide) {
 		xs, _ := a.log.EpochStart(x)
 		ys, _ := b.log.EpochStart(y)
 		xs, ys = max(xs, low), max(ys, low)
+		if x == y && l.compact && (xs > ys && a.log.EpochAt(xs-1) < 0 || ys > xs && b.log.EpochAt(ys-1) < 0) {
+			mark.Hit("first-epoch-behind-a-gap") // a replica that copied a compacted log knows no earlier offset
+			return
+		}
 		if x != y || xs != ys {
 			c.violated(ruleEpochCaches, l, "offset %d is of leader epoch %d (from %d) on %s, of %d (from %d) on %s",
 				at, x, xs, a.name, y, ys, b.name)

@@ -346,6 +346,9 @@ func (h *History) Close() {
 		for t := range g.Partitions {
 			for p := range g.Partitions[t] {
 				s := &g.Partitions[t][p].Fetch
+				if g.Share && s.waiting && h.BehindFrontier(g, At(t, p), h.Partition(At(t, p)).AckedEnd) == 0 {
+					s.waiting = false // what it waited for was aborted or deleted
+				}
 				s.own = h.ownWait(g, At(t, p))
 				g.excludeAbsence(s, now, h.Faults)
 				s.Close(now, clock.Never, h.Faults)

@@ -131,6 +131,8 @@ type Failure struct {
 	Late bool
 	// Permanent is set if the broker would refuse the batch whatever the state of the cluster.
 	Permanent bool
+	// Invalid is set if the reason lies in the records themselves, such as their size or timestamps.
+	Invalid bool
 }
 
 // Failed records that a producer gave a batch up and notified its application.

@@ -53,6 +53,8 @@ type ProducerProgress struct {
 	Aborting    Streak        // transactions since then that the application did not mean to abort
 	TimedOut    bool          // the last of them outlasted transaction.timeout.ms
 
+	InvalidAt     clock.Instant // the last failure with Failure.Invalid
+	InvalidReason string
 	// Busy is set if it still had records to send, or a transaction to end, when the run ended.
 	Busy     bool
 	KilledAt clock.Instant // it was killed for good before the end of its load; 0 otherwise
@@ -105,6 +107,9 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 	streak := p.Failing[at]
 	for _, due := range b.Due {
 		streak.add(due, h.Now())
+	}
+	if f.Invalid {
+		p.InvalidAt, p.InvalidReason = h.Now(), f.Reason
 	}
 	streak.Reason = f.Reason
 	if f.Permanent && !streak.Permanent {

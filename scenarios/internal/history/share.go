@@ -25,6 +25,21 @@ func (h *History) deliveredToShareGroup(g *Group, d *Delivery) {
 	h.progressed(g, d.Partition)
 }
 
+// BehindFrontier counts the records below an offset that follow everything a share group has received, and that it
+// can still get.
+func (h *History) BehindFrontier(g *Group, at lin.Partition, end int64) int64 {
+	from := max(g.Partition(at).Frontier, h.Partition(at).LogStart)
+	if from >= end {
+		return 0
+	}
+	records := end - from - h.Checkers.Transactions.Markers(at, from, end)
+	if g.ReadCommitted {
+		records -= h.Checkers.Transactions.Aborted(at, from, end)
+		mark.If(records <= 0, "share-group-behind-an-abort")
+	}
+	return max(0, records)
+}
+
 // Acquired records that a member holds records from now on.
 func (h *History) Acquired(at lin.Partition, a lin.Acquisition, event uint64) {
 	p := h.Partition(at)

@@ -124,7 +124,7 @@ func (r *replay) feed(e *entry) {
 	case acked:
 		r.feedAcked(e)
 	case failed:
-		r.Failed(e.Record.batch(), history.Failure{Reason: e.Text, Definite: e.Definite, Late: e.Late, Permanent: e.Permanent})
+		r.Failed(e.Record.batch(), history.Failure{Reason: e.Text, Definite: e.Definite, Late: e.Late, Permanent: e.Permanent, Invalid: e.Permanent})
 	case orphaned:
 		r.Orphaned(e.Record.batch(), true)
 	case logStart:

@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -191,7 +192,8 @@ func (c *Checker) explainGroup(g *history.Group, s Stuck) Stuck {
 		return explained(s, o)
 	}
 	for _, reader := range g.Members {
-		if o := c.timeoutObstacle(int32(len(c.History.Producers)) + reader); o.Kind != "" {
+		number := int32(len(c.History.Producers)) + reader
+		if o := cmp.Or(c.timeoutObstacle(number), c.invalidObstacle(number)); o.Kind != "" {
 			return explained(s, o)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -240,7 +241,17 @@ func (c *Checker) abortingProducer(number int32) Stuck {
 	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || c.transactsTooLong(number)) {
 		obstacle = timeout
 	}
-	return explained(s, obstacle)
+	return explained(s, cmp.Or(obstacle, c.invalidObstacle(number)))
+}
+
+// invalidObstacle is that of a producer whose transactions fail because a leader refuses records in them.
+func (c *Checker) invalidObstacle(number int32) Obstacle {
+	p := c.History.Producer(number)
+	if p.Aborting.Count == 0 || p.InvalidAt < max(p.Aborting.FirstDue, p.Aborting.FailedAt.Add(-failingMin)) {
+		return Obstacle{}
+	}
+	mark.Hit("transactions-of-invalid-records")
+	return Obstacle{reports.ObstacleRejected, "a leader rejects records in its transactions (" + p.InvalidReason + ")"}
 }
 
 // transactsTooLong reports whether a producer is configured to keep its transactions open beyond their timeout.

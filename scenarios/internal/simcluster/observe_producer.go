@@ -146,6 +146,7 @@ func (o *Observer) Failed(b *client.Batch, code int16, reason string, definite b
 	}
 	o.history.Failed(new(o.datedBatchOf(b)), history.Failure{
 		Reason: reason, Definite: definite, Late: b.ProducerID < 0, Permanent: !kerr.IsRetriable(kerr.ErrorForCode(code)),
+		Invalid: code == kerr.InvalidTimestamp.Code || code == kerr.MessageTooLarge.Code || code == kerr.InvalidRecord.Code,
 	})
 }
 

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
@@ -14,12 +16,15 @@ import (
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
+// moveAgainAfter is when a decommission repeats a move that has left no trace: another one can have overridden it.
+const moveAgainAfter = time.Minute
+
 func init() { verbs.Define(&spec.Decommission{}, verb{operate: decommission}) }
 
 func decommission(in *Injector, f *Fault) {
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
 	h := &in.Hosts[f.Hosts[0]]
-	in.operations.departures = append(in.operations.departures, &departure{fault: f, host: f.Hosts[0], id: h.NodeID, zone: h.Zone, moved: map[replicaOf]bool{}})
+	in.operations.departures = append(in.operations.departures, &departure{fault: f, host: f.Hosts[0], id: h.NodeID, zone: h.Zone, moved: map[replicaOf]clock.Instant{}})
 	in.track(f)
 }
 
@@ -38,8 +43,8 @@ type departure struct {
 	id    int32
 	zone  string
 	phase departurePhase
-	boots int                // of the host when it was shut down
-	moved map[replicaOf]bool // only looked up
+	boots int                         // of the host when it was shut down
+	moved map[replicaOf]clock.Instant // only looked up
 }
 
 // replicaOf names a partition by its topic's id: one that is created again may give the broker replicas, too.
@@ -125,7 +130,8 @@ func (d *departure) evacuate(in *Injector) bool {
 			}
 			empty = false
 			name := replicaOf{t.ID, index}
-			if d.moved[name] || len(p.AddingReplicas)+len(p.RemovingReplicas) > 0 {
+			at, asked := d.moved[name]
+			if asked && in.now().Sub(at) < moveAgainAfter || len(p.AddingReplicas)+len(p.RemovingReplicas) > 0 {
 				continue
 			}
 			successor, found := d.successor(image, p, load)
@@ -133,7 +139,8 @@ func (d *departure) evacuate(in *Injector) bool {
 				continue // until a broker can take it
 			}
 			mark.If(d.phase != moving, "replica-for-one-who-leaves")
-			d.moved[name] = true
+			mark.If(asked, "put-back-on-one-who-leaves")
+			d.moved[name] = in.now()
 			load[successor]++
 			replicas := slices.Clone(p.Replicas)
 			replicas[slices.Index(replicas, d.id)] = successor
