@@ -352,6 +352,14 @@ func (c *Checker) superseded(p *partitionState, b *pendingBatch, later func(n *n
 	return true
 }
 
+// Resequenced says that a producer sent count records again with new sequence numbers, so that they may be stored twice.
+func (c *Checker) Resequenced(name Partition, id BatchID, count int32, event uint64) {
+	if p := c.partition(name); p.keys != nil {
+		p.keys.resequenced += int64(count)
+		p.keys.lastResequenced = Witness{Event: event, Batch: id}
+	}
+}
+
 // notCompacted returns the holes, which rise, that no compaction explains. It may have taken
 // whole batches whose place nobody knows. What may fill one hole may fill every earlier one.
 func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []interval) {
@@ -365,6 +373,11 @@ func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []inte
 			filled += size
 		case p.asserted.NoLostAcks && c.mayFill(p):
 			c.report.Unverified += size
+		case mark.If(size <= p.keys.resequenced, "hole-in-a-compacted-log"):
+			p.keys.resequenced -= size
+			again := p.keys.lastResequenced
+			c.duplicated(p, again.Batch, h.from, int32(size), again.Event, "was sent again with new sequence numbers",
+				Witness{0, 0, h.from, fmt.Sprintf("only first copies can have been at %d to %d, which compaction has emptied", h.from, h.to-1)})
 		default:
 			left = append(left, h)
 		}

@@ -66,6 +66,9 @@ type keyState struct {
 	suspicions []suspicion
 	// undecided are the batches that wait for the outcome of their transactions.
 	undecided [][]placed
+	// resequenced counts the records that may have a second copy, which compaction can remove before anyone reads it.
+	resequenced     int64
+	lastResequenced Witness
 }
 
 func newKeyState(rules Compaction) *keyState {

@@ -85,6 +85,7 @@ type shareRun struct {
 	released int64 // when the broker was known to know that others may have them; 0 is never
 	renewing int64 // when it was last asked to let the member have them for longer
 	unsure   bool  // the broker's answer to that is lost
+	missed   int32 // responses lost since then, each of which may have delivered them again
 }
 
 // shareDoubt is a finding that holds if a session was there all the time: when it ends, its broker gives
@@ -232,7 +233,11 @@ func (c *ShareChecker) Unanswered(group int32, partitions []Partition, asked int
 	c.groups[group].lost++
 	c.heard(asked, func(x *shareExcess) bool { return x.key.Group == group })
 	for _, name := range partitions {
-		c.of(OffsetKey{group, name}).doubts++
+		p := c.of(OffsetKey{group, name})
+		p.doubts++
+		for i := range p.open {
+			p.open[i].missed++
+		}
 	}
 }
 
@@ -355,7 +360,8 @@ func (c *ShareChecker) Open(key OffsetKey, start, end, now int64) int64 {
 	}
 	open := end - start - p.done.covered(start, end)
 	for _, r := range p.open {
-		unsure := r.unsure && (r.released > 0 || now > r.Answered+rules.Lock)
+		mayBeArchived := mark.If(r.released > 0 && r.Count < rules.Limit && int32(r.Count)+r.missed >= int32(rules.Limit), "share-group-after-a-restored-backup")
+		unsure := mayBeArchived || r.unsure && (r.released > 0 || now > r.Answered+rules.Lock)
 		if from, to := max(r.First, start), min(r.Last+1, end); from < to && (unsure || rules.exhausted(&r, now)) {
 			open -= to - from - p.done.covered(from, to)
 		}

@@ -107,6 +107,12 @@ func (c *Checker) AckedInVain(name Partition, id BatchID, base int64, cause Caus
 	c.cutOff(p, i, cause)
 }
 
+// FilledBefore reports whether an offset had been acknowledged or read before a pending batch was first sent.
+func (c *Checker) FilledBefore(id BatchID, offset int64) bool {
+	i := c.pendingIndex.get(uint64(id))
+	return i >= 0 && offset >= 0 && offset < c.pending[i].floor
+}
+
 // cutOff counts an acknowledged batch as lost whose place nobody has seen.
 func (c *Checker) cutOff(p *partitionState, i int32, cause Cause) {
 	b := &c.pending[i]

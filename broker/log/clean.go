@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 const (
@@ -307,8 +308,10 @@ func (m *Manager) cleanHasRead(c *step.Context, l *Log, r *edge.DiskResult) {
 		return
 	}
 	var reason string
-	switch x.phase {
-	case cleanMapping:
+	switch {
+	case mark.If(r.Data.Len() == 0, "storm-after-a-truncated-file"):
+		reason = "the file ends before the segment does"
+	case x.phase == cleanMapping:
 		reason = m.cleanMap(c, r.Data)
 	default:
 		reason = m.cleanCopy(c, r.Data)

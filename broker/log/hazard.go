@@ -24,6 +24,9 @@ const (
 	// HazardOldBatch: the leader rejected the retry of a batch that is in the log, because
 	// the batch is older than the producer's last five.
 	HazardOldBatch
+	// HazardCompacted: the leader rejected the retry of a batch that compaction had removed
+	// before it copied the log. Both behaviors do, since nothing shows that it was stored.
+	HazardCompacted
 )
 
 // Hazard is one decision in which a leader followed Apache Kafka's rule where Windtunnel's
@@ -60,11 +63,14 @@ func (h *Hazards) add(next Hazard) bool {
 	return true
 }
 
-// Hazards returns the record of this process. It stays empty with the windtunnel behavior.
+// Hazards returns the record of this process. With the windtunnel behavior it only holds HazardCompacted.
 func (m *Manager) Hazards() *Hazards { return m.hazards }
 
 // errFirstSequence is the ErrOutOfOrderSequence that Apache Kafka does not raise.
 var errFirstSequence = fmt.Errorf("%w", ErrOutOfOrderSequence)
+
+// errCompactedAway is the ErrOutOfOrderSequence of an old batch that this replica has never seen.
+var errCompactedAway = fmt.Errorf("%w", ErrOutOfOrderSequence)
 
 // applyKafkaRules turns the result of our sequence check into Apache Kafka's.
 func (l *Log) applyKafkaRules(c *step.Context, h *head, info AppendInfo, err error) (AppendInfo, error) {

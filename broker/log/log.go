@@ -263,6 +263,8 @@ func (l *Log) checkProducer(c *step.Context, h *head) (AppendInfo, error) {
 		return AppendInfo{}, nil
 	case l.m.cfg.Bugs.Has(bugs.RejectInsteadOfDeduplicate) && (errors.Is(err, ErrDuplicate) || errors.Is(err, ErrDuplicateSequence)):
 		return AppendInfo{}, fmt.Errorf("%w: producer %d sends %d again", ErrOutOfOrderSequence, h.producer, h.sequence)
+	case errors.Is(err, errCompactedAway):
+		l.noteHazard(c, HazardCompacted, h, "rejecting the retry of a batch that compaction has removed")
 	case l.m.cfg.Behavior.IsKafka():
 		return l.applyKafkaRules(c, h, info, err)
 	}

@@ -203,6 +203,9 @@ func (s *producerState) checkSequence(e *producerEntry, h *head, whole bool) (Ap
 			BaseOffset: UndefinedOffset, LastOffset: oldest.lastOffset - int64(oldest.offsetDelta) - 1, LogAppendTime: record.NoTimestamp,
 		}, ErrDuplicateSequence
 	}
+	if s.expired != nil && s.expired.id == somebody && last <= e.last().lastSequence && !record.InSequence(e.last().lastSequence, first) {
+		return AppendInfo{}, fmt.Errorf("%w: producer %d epoch %d sends %d after %d", errCompactedAway, id, epoch, first, e.last().lastSequence)
+	}
 	if l := e.last(); !record.InSequence(l.lastSequence, first) {
 		return AppendInfo{}, fmt.Errorf("%w: producer %d epoch %d sends %d after %d",
 			ErrOutOfOrderSequence, id, epoch, first, l.lastSequence)

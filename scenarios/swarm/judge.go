@@ -110,35 +110,44 @@ func Try(s *scenarios.Scenario, seed uint64) (j Judgement) {
 	if storm {
 		return Judgement{Failed: true, Kind: "storm", Text: fmt.Sprintf("more than %d events", eventsPerRunMax), Result: outcome.Result}
 	}
-	if j = Judge(s, outcome.Result); endsTooSoon(s, outcome.Result, j.Failed) {
-		return tryLonger(s, seed)
+	j = Judge(s, outcome.Result)
+	if duration := longerLoad(s, outcome.Result, j.Failed); duration > s.Duration {
+		return tryFor(s, seed, duration)
 	}
 	return j
 }
 
-// endsTooSoon reports whether all that is wrong with a run is that a client had not recovered when a short load ended.
-func endsTooSoon(s *scenarios.Scenario, res *reports.Result, failed bool) bool {
+// loadMax is how long after the last event a producer may need to recover in a random scenario. Connections that were
+// dropped silently are found one by one, each after a timeout, until connections.max.idle.ms has closed the rest.
+const loadMax = 10 * time.Minute
+
+// longerLoad is the duration with which to repeat a run, if all that is wrong with it is that a client had not
+// recovered when the load ended. Otherwise it is 0.
+func longerLoad(s *scenarios.Scenario, res *reports.Result, failed bool) time.Duration {
 	unproven := slices.ContainsFunc(res.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.RecoveryUnproven })
 	if !failed && !unproven {
-		return false
+		return 0
 	}
 	others := *res
 	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool { return x.Role != reports.StuckGroup })
-	return s.Duration < longEnough(s) && !Judge(s, &others).Failed
-}
-
-// longEnough is a duration in which every timeout that follows from the timeline can elapse.
-func longEnough(s *scenarios.Scenario) (duration time.Duration) {
-	for _, e := range s.Timeline {
-		duration = max(duration, e.End()+liveness.PatienceMin)
+	if Judge(s, &others).Failed {
+		return 0
 	}
-	return duration
+	var end time.Duration
+	for _, e := range s.Timeline {
+		end = max(end, e.End())
+	}
+	if failed && s.Duration >= end+liveness.PatienceMin {
+		mark.Hit("transactions-that-barely-commit")
+		return end + loadMax
+	}
+	mark.If(len(s.Timeline) == 0, "transactions-fail-without-a-fault")
+	return end + liveness.PatienceMin
 }
 
-// tryLonger runs a scenario again with that duration.
-func tryLonger(s *scenarios.Scenario, seed uint64) Judgement {
-	duration := longEnough(s).String()
-	text, err := scenarios.Apply(scenarios.Marshal(s), s.Name, []scenarios.Setting{{Path: "duration", Value: duration}})
+// tryFor runs a scenario again with another duration.
+func tryFor(s *scenarios.Scenario, seed uint64, duration time.Duration) Judgement {
+	text, err := scenarios.Apply(scenarios.Marshal(s), s.Name, []scenarios.Setting{{Path: "duration", Value: duration.String()}})
 	if err == nil {
 		s, err = scenarios.Load(text, s.Name)
 	}
@@ -146,7 +155,7 @@ func tryLonger(s *scenarios.Scenario, seed uint64) Judgement {
 		return Judgement{Failed: true, Kind: "cannot be built", Text: err.Error()}
 	}
 	j := Try(s, seed)
-	j.Text += "with --set duration=" + duration + "\n"
+	j.Text = "with --set duration=" + duration.String() + "\n" + j.Text
 	return j
 }
 
@@ -182,7 +191,7 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		}
 	}
 	for _, stuck := range res.Stuck {
-		if !excusedStuck(s, &stuck) {
+		if !excusedStuck(s, &stuck) && !ranOut(s, res, &stuck) {
 			fail("stuck: "+shrink.Kind(stuck.Text), stuck.Text)
 		}
 	}
@@ -219,6 +228,16 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 		return true
 	}
 	return stuck.Expected || stuck.Name == doomed || damaged(s)
+}
+
+// ranOut reports whether a producer with a fixed number of records lost its last ones to a dead connection or a stale
+// address. No longer run would give it another.
+func ranOut(s *scenarios.Scenario, res *reports.Result, stuck *reports.Stuck) bool {
+	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && p.Records > 0 })
+	return fixed && mark.If(slices.ContainsFunc(res.Causes, func(c reports.Cause) bool {
+		return slices.Contains(c.Explains, reports.Symptom{Kind: reports.SymptomStuck, Name: stuck.Name}) &&
+			slices.ContainsFunc(c.Parts, func(p reports.CausePart) bool { return p.Kind == reports.CauseClientTimeout })
+	}), "one-record-on-a-dropped-connection")
 }
 
 // permitted tells whether an anomaly is legal in this configuration, or what a fault

@@ -26,6 +26,8 @@ type Batch struct {
 	// Renumbered is set if an earlier attempt may be in the log, and the producer has moved the batch to a new epoch all
 	// the same, because a batch before it had expired.
 	Renumbered bool
+	// Resequenced is set if it got new sequence numbers after an attempt, for any reason. No broker can then tell a repeat.
+	Resequenced bool
 	// HeldUpBy is what it had to wait for longest before this attempt: Kafka's name of the error that
 	// an earlier one met, or request.timeout.ms, its own or that of requests before it. Mostly empty.
 	HeldUpBy  string

@@ -86,7 +86,7 @@ func (s *sequences) fromZero(id int64, epoch int16) {
 	s.id, s.epoch, s.next, s.lastAcked = id, epoch, 0, noSequence
 	for _, b := range s.inflight {
 		b.view.ProducerID, b.view.Epoch, b.view.Sequence = id, epoch, s.next
-		b.stale, b.sequenceReset = true, true
+		b.stale, b.sequenceReset, b.view.Resequenced = true, true, b.view.Attempts > 0
 		s.next = record.IncrementSequence(s.next, b.view.Count)
 	}
 }

@@ -106,6 +106,8 @@ func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.An
 		a.KafkaRule, what = ProducerSnapshot, "had loaded a producer snapshot, which keeps only the last batch, and rejected the retry of the stored batch at sequence %d"
 	case log.HazardOldBatch:
 		a.KafkaRule, what = OldBatch, "rejected the retry of the stored batch at sequence %d, which was older than the producer's last five"
+	case log.HazardCompacted:
+		a.KafkaRule, what = OldBatch, "had copied a log from which compaction had removed the batch at sequence %d, and rejected its retry"
 	}
 	a.Text += fmt.Sprintf(" This is how Apache Kafka behaves (%s): %s %s. The producer then sent again in a new epoch.",
 		a.KafkaRule, broker, fmt.Sprintf(what, cause.Sequence))

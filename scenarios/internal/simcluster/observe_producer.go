@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -97,6 +98,9 @@ func (o *Observer) batchOf(b *client.Batch) history.Batch {
 
 // datedBatchOf is a batch that has its outcome. It adds when the records were due.
 func (o *Observer) datedBatchOf(b *client.Batch) history.Batch {
+	if b.Resequenced {
+		o.history.Checkers.Log.Resequenced(history.At(b.Topic, b.Partition), lin.BatchID(b.ID), b.Count, o.history.Event())
+	}
 	if b.Renumbered {
 		o.history.Hazards.Renumbered(lin.BatchID(b.ID))
 	}
@@ -135,6 +139,10 @@ func (o *Observer) Acked(b *client.Batch, base int64) {
 		ack.Base = c.offsetOf(b)
 	}
 	ack.Overruled = ack.Base >= 0 && !c.predictor.ackedBy(b, ack.Base, c.predictor.epochOf(b))
+	if o.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) && o.history.Checkers.Log.FilledBefore(batch.ID, ack.Base) {
+		mark.Hit("unaccounted-after-a-reused-epoch")
+		ack.Overruled = true // the leader took it for a repeat of an older batch, and has not stored it
+	}
 	o.history.Acked(&batch, ack)
 	c.Invariants.Acked(c.InvariantName(batch.Partition), ack.Base, b.Count, batch.AcksAll, b.Now)
 }

@@ -129,6 +129,10 @@ func (in *Injector) Operated(o *client.Operation, code int16) {
 		return // the topic has been deleted since; a move that the timeline names stays unfinished
 	case code == kerr.BrokerNotAvailable.Code:
 		return // a throttle for a broker that is down
+	case o.Kind == client.UpdateFeatures && code != 0 && in.roll != nil && in.roll.software != nil:
+		mark.Hit("feature-upgrade-is-not-retried")
+		in.Operate(client.Operation{Kind: o.Kind, Levels: o.Levels, Downgrade: o.Downgrade}) // the levels wait for the software
+		return
 	case o.Kind == client.ResetOffsets: // if it was refused it stays unfinished
 		if code == 0 {
 			in.answer(offsetsSubject(o.Group))

@@ -1,4 +1,4 @@
-# A group's account lacks five acknowledged records, which makes the run inconclusive.
+# Rule: A batch that the leader takes for a repeat, because its epoch was issued twice, is lost.
 name: unaccounted-after-a-reused-epoch
 description: "A random cluster under random load and random faults."
 seed: 4

@@ -1,4 +1,4 @@
-# A share group counts as stuck on two records after brokers were restored from a backup.
+# Rule: A released record may reach its delivery limit in a response that is lost.
 name: share-group-after-a-restored-backup
 description: "A random cluster under random load and random faults."
 seed: 192478

@@ -1,4 +1,4 @@
-# A transactional producer is stuck in one partition, also with a longer load, and no obstacle is named.
+# Rule: A coordinator finds its dead connections one by one, which can take minutes.
 name: transactions-that-barely-commit
 description: "A random cluster under random load and random faults."
 seed: 50

@@ -1,4 +1,4 @@
-# After a log file is truncated, the run takes hundreds of millions of events.
+# Rule: The cleaner gives up on a segment whose file is too short, instead of reading it for ever.
 name: storm-after-a-truncated-file
 description: "A random cluster under random load and random faults."
 seed: 166321

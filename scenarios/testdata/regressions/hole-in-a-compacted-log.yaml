@@ -1,4 +1,4 @@
-# The checker reports offsets that no producer wrote. Compaction may have removed them unseen.
+# Rule: Compaction may remove, unseen, the first copy of a batch that was sent again in a new epoch.
 name: hole-in-a-compacted-log
 description: "A random cluster under random load and random faults."
 seed: 39

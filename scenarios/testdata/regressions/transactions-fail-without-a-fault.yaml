@@ -1,4 +1,4 @@
-# A transactional producer with few retries commits nothing under rising load, and no obstacle is named.
+# Rule: A short run without faults is judged again with a longer load.
 name: transactions-fail-without-a-fault
 description: "A random cluster under random load and random faults."
 seed: 5598504

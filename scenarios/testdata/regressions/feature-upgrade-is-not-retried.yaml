@@ -1,4 +1,4 @@
-# The operator's feature upgrade gets NETWORK_EXCEPTION and is not retried, which makes the run inconclusive.
+# Rule: An operator repeats a feature upgrade for as long as the software is being rolled out.
 name: feature-upgrade-is-not-retried
 description: "A random cluster under random load and random faults."
 seed: 4294967295

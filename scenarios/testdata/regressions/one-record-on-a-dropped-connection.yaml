@@ -1,4 +1,4 @@
-# A producer counts as stuck because its only record expired on a connection that the network had dropped.
+# Rule: A producer can lose its only record to a dropped connection, which is no fault of the broker.
 name: one-record-on-a-dropped-connection
 description: "A random cluster under random load and random faults."
 seed: 15
