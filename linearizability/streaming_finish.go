@@ -205,3 +205,6 @@ func (c *Config) name(p Partition) string {
 	}
 	return c.Name(p)
 }
+
+// IsDrained reports whether a reader has read a partition to its end.
+func (c *Checker) IsDrained(name Partition) bool { return c.partition(name).drained }

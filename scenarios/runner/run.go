@@ -161,6 +161,7 @@ func (r *run) outcome() *Outcome {
 	if !e.Partial {
 		e.Timeline = append(e.Timeline, r.faults.Unfinished()...)
 		e.Liveness = r.liveness.Check()
+		r.liveness.CheckStored(&e.Liveness)
 	}
 	if r.MetadataLost() {
 		e.RootCauses = append(e.RootCauses, reports.Reason{

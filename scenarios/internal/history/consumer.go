@@ -88,6 +88,9 @@ func (h *History) check(d *Delivery) bool {
 		h.checkPreloaded(d)
 		return true
 	}
+	if h.Topics[d.Partition.Topic].NoAcks {
+		h.noteStored(d)
+	}
 	if g := h.GroupOf(d.Reader); g != nil && g.Share { // whose members have no position
 		log.ReaderReset(d.Reader, d.Partition, d.Offset, h.Event())
 	}

@@ -46,6 +46,8 @@ func (s *Streak) Merge(other *Streak) {
 type ProducerProgress struct {
 	AckedAt clock.Instant // the last acknowledgement; 0 without one
 	LastDue clock.Instant // of any record that has an outcome
+	// StoredDue is when the newest record was due that any reader has received. It is kept for topics with acks=0.
+	StoredDue clock.Instant
 	// Failing holds the partitions whose last records have failed. The index is -1 for records that never got a partition.
 	Failing map[lin.Partition]*Streak
 
@@ -94,6 +96,29 @@ func (h *History) noteAcked(b *Batch, now clock.Instant) {
 			delete(p.Failing, At(h.Topics[topic].Former, -1))
 		}
 	}
+}
+
+func (h *History) noteStored(d *Delivery) {
+	if number := int(d.Batch.Producer()); number < len(h.Producers) && len(d.Due) > 0 {
+		p := h.Producer(int32(number))
+		p.StoredDue = max(p.StoredDue, d.Due[len(d.Due)-1].At)
+	}
+}
+
+// ReadWhole reports whether the final read has seen every record that was stored in some topics.
+func (h *History) ReadWhole(names []string) bool {
+	for number := range h.Topics {
+		t := &h.Topics[number]
+		if !slices.Contains(names, t.Name) {
+			continue
+		}
+		for index := range t.Partitions {
+			if t.Compacted || t.Deleted > 0 || t.Partitions[index].expired || !h.Checkers.Log.IsDrained(At(number, index)) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func (h *History) noteFailed(b *Batch, f Failure) {

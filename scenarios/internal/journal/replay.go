@@ -65,6 +65,7 @@ func (j *Journal) Decide(run verdict.Run, res *reports.Result) error {
 	r.sampler.Close(r.health)
 	run.History, run.Sampler = r.History, r.sampler
 	run.LossWindow = r.lossWindow
+	r.liveness.CheckStored(&r.stuck)
 	run.Liveness = r.stuck
 	run.Doubts = slices.Concat(run.Doubts, r.shareDoubts(), r.copyDoubts())
 	verdict.Decide(&run, res)

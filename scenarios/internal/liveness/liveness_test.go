@@ -145,3 +145,29 @@ func TestWaitingForAGroup(t *testing.T) {
 		t.Error("the group has made progress at 220 s, and still has a backlog")
 	}
 }
+
+// Goal: a producer that hears no responses is judged by what readers find.
+func TestWithoutAcks(t *testing.T) {
+	for name, c := range map[string]struct {
+		lastDue float64
+		read    bool
+		stuck   bool
+	}{
+		"nothing stored for 60 s": {110, false, true},
+		"for less":                {109, false, false},
+		"all is stored":           {110, true, false},
+	} {
+		s := historytest.New(t, fault, "workload.producers.shop.config={ acks: 0, enable.idempotence: false }")
+		s.Fault(10, 40)
+		s.At(50).Write(0)
+		s.ReadBack(0)
+		if s.At(c.lastDue).Write(1); !c.read {
+			s.Lose(1, 1)
+		}
+		s.ReadBack(1)
+		var r Report
+		if (&Checker{History: s.History, Cluster: Outside{s.History}}).CheckStored(&r); (len(r.Stuck) > 0) != c.stuck {
+			t.Errorf("%s: %+v", name, r.Stuck)
+		}
+	}
+}
