@@ -8,9 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
@@ -34,6 +36,8 @@ const (
 	inconclusiveShare = 10
 	missedShare       = 2
 )
+
+var findMarks = flag.String("find-marks", "", "coverage marks, with commas, for which a soak writes the cheapest scenario that reaches them")
 
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -159,10 +163,20 @@ func soak(t *testing.T, length string) {
 		}
 	}
 	var lines []string
+	cheapest := map[string]uint64{} // in events, by mark
 	for ; goesOn(c.runs, time.Since(begin)); seed++ {
 		s := draw.Example(seed)
 		s.Name = fmt.Sprintf("swarm-%x", uint64(seed))
-		j := Try(s, uint64(s.Seed))
+		var j Judgement
+		reached := mark.Record(func() { j = Try(s, uint64(s.Seed)) })
+		for _, name := range strings.Split(*findMarks, ",") {
+			if reached[name] && !j.Failed && (cheapest[name] == 0 || j.Result.Events < cheapest[name]) {
+				cheapest[name] = j.Result.Events
+				found := *s
+				found.Name = name
+				fmt.Printf("soak: reached %s in %d events\n  %s\n", name, j.Result.Events, save(t, &found, dir))
+			}
+		}
 		if c.count(&j); j.Failed {
 			failed++
 			if !slices.Contains(c.kinds, j.Kind) {

@@ -79,7 +79,10 @@ type Transaction struct {
 	Commit     bool // what was asked for, or has been done
 	Overdue    bool // it has been open for longer than transaction.timeout.ms
 	Failed     bool // an error makes the application abort it
-	Now        clock.Instant
+	// EndAbandoned is set once the producer has given up waiting for the response to an EndTxn that does not end its
+	// epoch (transaction.version below 2). That request can still arrive, and end a later transaction.
+	EndAbandoned bool
+	Now          clock.Instant
 }
 
 // Exchange is a Produce or a Fetch that has been answered, or a Produce that has no answer,

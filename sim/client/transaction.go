@@ -54,16 +54,18 @@ type transactions struct {
 	joins bool // the open one, or the next, is of transaction.version 2
 	next  bool // the same of the one behind that which is being ended
 
-	begun   clock.Instant // when the newest one was
-	due     clock.Instant // when the open one is to be ended
-	view    Transaction   // as the observer knows it
-	abort   bool          // it is ended with an abort
-	failed  bool          // because of an error: what has not been sent is dropped
-	bump    bool          // the epoch rises before the next one
-	late    bool          // records have waited for the application
-	resumed clock.Instant // when the application last came back to them
-	fencing int16         // the error that ends this producer; 0 is none
-	blocked blockingCall
+	begun clock.Instant // when the newest one was
+	due   clock.Instant // when the open one is to be ended
+	view  Transaction   // as the observer knows it
+	// endPending is set while an EndTxn that does not end the epoch has no response. See Transaction.EndAbandoned.
+	endPending, endAbandoned bool
+	abort                    bool          // it is ended with an abort
+	failed                   bool          // because of an error: what has not been sent is dropped
+	bump                     bool          // the epoch rises before the next one
+	late                     bool          // records have waited for the application
+	resumed                  clock.Instant // when the application last came back to them
+	fencing                  int16         // the error that ends this producer; 0 is none
+	blocked                  blockingCall
 
 	fresh, added partitionSet // of the open one: to be added, and those that are
 	adding       []int32      // asked for
@@ -132,6 +134,7 @@ func (p *Producer) include(partition int32) {
 }
 
 func (p *Producer) tell(stage TransactionStage) {
+	p.txn.view.EndAbandoned = p.txn.endAbandoned
 	v := &p.txn.view
 	if stage == TransactionBegun {
 		p.txn.begun = p.net.now

@@ -104,6 +104,7 @@ func (p *Producer) endTransaction(to *peer) kmsg.Request {
 	req.SetVersion(t.version(to, kmsg.EndTxn, endJoiningVersion))
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.settings.TransactionalID, p.identity.id, p.identity.epoch
 	req.Commit = !t.abort
+	t.endAbandoned, t.endPending = t.endAbandoned || t.endPending, req.Version < endJoiningVersion
 	return req
 }
 
@@ -111,7 +112,7 @@ func (p *Producer) endTransaction(to *peer) kmsg.Request {
 // answer cannot be read.
 func (p *Producer) coordinated(c *call, body []byte) bool {
 	t := &p.txn
-	t.asking = false
+	t.asking, t.endPending = false, t.endPending && c.kind != callEndTransaction
 	code, err := p.readCoordinated(c, body)
 	if err != nil {
 		p.askAgain(c.kind)

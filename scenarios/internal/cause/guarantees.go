@@ -83,6 +83,13 @@ func (x *explainer) findingCauses(is func(*reports.Anomaly) bool) []reports.Caus
 		if a.KafkaRule == fidelity.ExpiredPredecessor {
 			return []reports.Cause{x.renumberedCause(a)}
 		}
+		if a.KafkaRule == fidelity.LateEndTxn {
+			return []reports.Cause{{
+				Kind: reports.CauseRetry, Partition: a.Partition, ToSeconds: history.Seconds(x.History.Now()),
+				Text: "A producer repeated an EndTxn whose first attempt was delayed in the network, and that attempt ended its next transaction. " +
+					"Apache Kafka does the same below transaction.version 2 (" + a.KafkaRule + " in docs/fidelity.md).",
+			}}
+		}
 		if a.KafkaRule != "" {
 			return []reports.Cause{{
 				Kind: reports.CauseRetry, Partition: a.Partition, FromSeconds: 0, ToSeconds: history.Seconds(x.History.Now()),

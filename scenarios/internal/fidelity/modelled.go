@@ -7,6 +7,8 @@ const (
 	OldBatch         = "old-batch"
 	// ExpiredPredecessor is a rule of the Java producer, in both behaviors.
 	ExpiredPredecessor = "expired-predecessor"
+	// LateEndTxn is a rule of the protocol below transaction.version 2, in both behaviors.
+	LateEndTxn = "late-end-txn"
 )
 
 // brokerRules are the differences of brokers, controllers and their machines that the
@@ -110,6 +112,11 @@ var clientRules = []Difference{
 		ID: ExpiredPredecessor, Evidence: Read,
 		Kafka: "When a batch exceeds `delivery.timeout.ms`, an idempotent producer can send the batches behind it again " +
 			"in a new epoch. An earlier attempt that was delayed in the network can then be stored as well.",
+	},
+	{
+		ID: LateEndTxn, Evidence: Read,
+		Kafka: "Below `transaction.version` 2, a producer keeps its epoch from one transaction to the next. An EndTxn that was delayed in the network " +
+			"and repeated can then end the next transaction (KIP-890).",
 	},
 	{
 		ID: "stale-metadata-stall", Evidence: Measured,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
@@ -28,6 +29,7 @@ type Hazards struct {
 	producers    map[int64]uint32     // the checkers' number for each producer id; only looked up
 	renumbered   map[lin.BatchID]bool // only looked up
 	renumberedBy map[string]uint32    // the producer of a finding that they explain, by partition; only looked up
+	abandonedEnd map[uint32]bool      // by producer; only looked up
 }
 
 type process struct {
@@ -65,10 +67,30 @@ func (h *Hazards) Renumbered(batch lin.BatchID) {
 // RenumberedBy returns the number of a producer whose batches caused a finding with the rule ExpiredPredecessor.
 func (h *Hazards) RenumberedBy(a *reports.Anomaly) uint32 { return h.renumberedBy[a.Partition] }
 
+// EndAbandoned notes that a producer has left an EndTxn without a response, which can end a later transaction.
+func (h *Hazards) EndAbandoned(producer uint32) {
+	if h.abandonedEnd == nil {
+		h.abandonedEnd = map[uint32]bool{}
+	}
+	h.abandonedEnd[producer] = true
+}
+
+// explainOutcome marks a transaction that ended otherwise than its producer asked, if that has abandoned an EndTxn.
+func (h *Hazards) explainOutcome(f *lin.Finding, a *reports.Anomaly) {
+	if mark.If(h.abandonedEnd[cmp.Or(f.First.Batch, f.Second.Batch).Producer()], "late-end-txn") {
+		a.KafkaRule = LateEndTxn
+		a.Text += " This is how Apache Kafka behaves (" + LateEndTxn + "): the producer had sent an EndTxn that got no response, " +
+			"and below transaction.version 2 a coordinator takes a delayed one for the end of the next transaction."
+	}
+}
+
 // Explain marks a duplicate or a reordering as Apache Kafka's own behavior if a broker applied
 // one of those rules to the same producer in the same partition, or if the producer renumbered that very batch.
-// It leaves any other finding as it is.
+// It does the same for the wrong outcome of a transaction, and leaves any other finding as it is.
 func (h *Hazards) Explain(f *lin.Finding, partition log.Partition, a *reports.Anomaly) {
+	if f.Kind == lin.UncommittedRead || f.Kind == lin.LostTransaction || f.Kind == lin.TornTransaction {
+		h.explainOutcome(f, a)
+	}
 	if f.Kind != lin.DuplicateBatch && f.Kind != lin.Reorder {
 		return
 	}
@@ -131,6 +153,14 @@ func Summary(findings []reports.Anomaly) string {
 		return ""
 	}
 	slices.Sort(rules)
-	return fmt.Sprintf("this is how Apache Kafka behaves: its rule %s explains %d of %d findings; max.in.flight.requests.per.connection=1 avoids it",
-		strings.Join(slices.Compact(rules), " and "), explained, len(findings))
+	rules = slices.Compact(rules)
+	var cures []string
+	if slices.ContainsFunc(rules, func(rule string) bool { return rule != LateEndTxn }) {
+		cures = append(cures, "max.in.flight.requests.per.connection=1")
+	}
+	if slices.Contains(rules, LateEndTxn) {
+		cures = append(cures, "transaction.version=2")
+	}
+	return fmt.Sprintf("this is how Apache Kafka behaves: its rule %s explains %d of %d findings; %s avoids it",
+		strings.Join(rules, " and "), explained, len(findings), strings.Join(cures, " with "))
 }

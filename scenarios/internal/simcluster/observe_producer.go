@@ -194,6 +194,9 @@ func (o *Observer) Produced(e client.Exchange) {
 // Transaction implements client.ProducerObserver.
 func (o *Observer) Transaction(t *client.Transaction) {
 	x := history.Transaction{Producer: t.Producer, First: lin.BatchID(t.FirstBatch), Overdue: t.Overdue, Failed: t.Failed}
+	if t.EndAbandoned {
+		o.history.Hazards.EndAbandoned(x.First.Producer())
+	}
 	switch t.Stage {
 	case client.TransactionBegun:
 		if t.Granted {
