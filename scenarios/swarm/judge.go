@@ -191,7 +191,7 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		}
 	}
 	for _, stuck := range res.Stuck {
-		if !excusedStuck(s, &stuck) && !ranOut(s, res, &stuck) {
+		if !excusedStuck(s, &stuck) && !starvedByTimeouts(s, res, &stuck) {
 			fail("stuck: "+shrink.Kind(stuck.Text), stuck.Text)
 		}
 	}
@@ -230,14 +230,17 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 	return stuck.Expected || stuck.Name == doomed || damaged(s)
 }
 
-// ranOut reports whether a producer with a fixed number of records lost its last ones to a dead connection or a stale
-// address. No longer run would give it another.
-func ranOut(s *scenarios.Scenario, res *reports.Result, stuck *reports.Stuck) bool {
-	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && p.Records > 0 })
-	return fixed && mark.If(slices.ContainsFunc(res.Causes, func(c reports.Cause) bool {
+// starvedByTimeouts reports whether dead connections or stale addresses keep a client from working, and no longer run
+// would change that: it has lost the last of a fixed number of records, or the network drops its other connections
+// as idle while it waits on one.
+func starvedByTimeouts(s *scenarios.Scenario, res *reports.Result, stuck *reports.Stuck) bool {
+	waited := slices.ContainsFunc(res.Causes, func(c reports.Cause) bool {
 		return slices.Contains(c.Explains, reports.Symptom{Kind: reports.SymptomStuck, Name: stuck.Name}) &&
 			slices.ContainsFunc(c.Parts, func(p reports.CausePart) bool { return p.Kind == reports.CauseClientTimeout })
-	}), "one-record-on-a-dropped-connection")
+	})
+	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && p.Records > 0 })
+	dropsIdle := s.Cluster.Network.IdleTimeout > 0 && stuck.Obstacle == reports.ObstacleTransactionTimeout
+	return waited && (mark.If(fixed, "one-record-on-a-dropped-connection") || mark.If(dropsIdle, "connections-dropped-in-turn"))
 }
 
 // permitted tells whether an anomaly is legal in this configuration, or what a fault
