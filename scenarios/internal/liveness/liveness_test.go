@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
@@ -168,6 +169,40 @@ func TestWithoutAcks(t *testing.T) {
 		var r Report
 		if (&Checker{History: s.History, Cluster: Outside{s.History}}).CheckStored(&r); (len(r.Stuck) > 0) != c.stuck {
 			t.Errorf("%s: %+v", name, r.Stuck)
+		}
+	}
+}
+
+// Goal: a group's patience is twice what its settings allow for a session, or for a poll's work and its commit.
+func TestPatience(t *testing.T) {
+	const reader = "workload.consumers.reader."
+	for want, changes := range map[time.Duration][]string{
+		2 * time.Minute:   nil,
+		3 * time.Minute:   {reader + "config={ session.timeout.ms: 90000 }"},
+		210 * time.Second: {reader + "processing_time=200ms"},
+	} {
+		s := historytest.New(t, changes...)
+		if got := (&Checker{History: s.History}).Patience(s.Groups[0]); got != want {
+			t.Errorf("%q: %v, want %v", changes, got, want)
+		}
+	}
+}
+
+// Goal: a group that commits in one partition does not hide another in which it has stopped committing.
+func TestUncommittedPartition(t *testing.T) {
+	for last, want := range map[float64]string{74: "", 75: "stuck"} { // 20 s and the commit interval after the first
+		s := historytest.New(t, fault)
+		s.Fault(10, 40)
+		s.At(50).Write(1)
+		s.Read(1, 0)
+		s.At(last).Write(1)
+		s.Read(1, 1)
+		s.Write(0)
+		s.Read(0, 0)
+		s.Commit(0, 1)
+		checker := Checker{History: s.At(170).History, Cluster: Outside{s.History}, Settled: s.Now()}
+		if r := checker.Check(); summary(r) != want || want != "" && r.Stuck[0].Partition != "orders-1" {
+			t.Errorf("last delivery at %v s: %+v, want %q", last, r, want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package simcluster
 import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/sim/client"
@@ -25,7 +26,7 @@ func (o *Observer) deliveryOf(d *client.Delivery) history.Delivery {
 	}
 	if number, preloaded := client.HistoryNumber(d.BatchID); preloaded { // and too old to have a latency
 		out.Preloaded, out.WrittenAt = true, number*int64(d.BatchCount)+int64(d.FirstIndex)
-	} else if d.Reader < o.cluster.FinalRead.Auditor {
+	} else if d.Reader < o.cluster.FinalRead.Auditor || mark.If(o.history.Topics[d.Topic].NoAcks, "no-acks-and-no-consumer") {
 		out.Due = o.dueOf(d.Intended)
 	}
 	if o.history.Topics[d.Topic].Compacted {

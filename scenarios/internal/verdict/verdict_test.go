@@ -96,15 +96,32 @@ func stuck(expected bool) func(*scripted) {
 	}
 }
 
+// verdictCase is a flaw in a scenario with some changes, with its verdict and the kinds of its reasons.
+type verdictCase struct {
+	changes []string
+	flaw    func(*scripted)
+	verdict reports.Verdict
+	kinds   string
+}
+
+func checkVerdicts(t *testing.T, cases map[string]verdictCase) {
+	t.Helper()
+	for name, c := range cases {
+		res := decide(t, c.changes, c.flaw)
+		var kinds []string
+		for _, r := range res.TypedReasons {
+			kinds = append(kinds, string(r.Kind))
+		}
+		if got := strings.Join(slices.Compact(kinds), " "); res.Verdict != c.verdict || got != c.kinds {
+			t.Errorf("%s: %s for %q, want %s for %q\n%s", name, res.Verdict, got, c.verdict, c.kinds, strings.Join(res.Reasons, "\n"))
+		}
+	}
+}
+
 func TestVerdicts(t *testing.T) {
 	const fail, undecided, pass = reports.Fail, reports.Inconclusive, reports.Pass
 	reason := []reports.Reason{{Kind: reports.NotSettled}}
-	for name, c := range map[string]struct {
-		changes []string
-		flaw    func(*scripted)
-		verdict reports.Verdict
-		kinds   string
-	}{
+	checkVerdicts(t, map[string]verdictCase{
 		"no flaw":               {[]string{"expect.safety=[all_read, no_phantom_reads]"}, nil, pass, ""},
 		"a loss":                {nil, lose(1), fail, "records_lost guarantee_violated"},
 		"a permitted loss":      {[]string{acksOne}, lose(1), fail, "records_lost"},
@@ -161,16 +178,7 @@ func TestVerdicts(t *testing.T) {
 			stall(10, 20)(s)
 			s.run.Partial = true
 		}, fail, "threshold_missed interrupted"},
-	} {
-		res := decide(t, c.changes, c.flaw)
-		var kinds []string
-		for _, r := range res.TypedReasons {
-			kinds = append(kinds, string(r.Kind))
-		}
-		if got := strings.Join(slices.Compact(kinds), " "); res.Verdict != c.verdict || got != c.kinds {
-			t.Errorf("%s: %s for %q, want %s for %q\n%s", name, res.Verdict, got, c.verdict, c.kinds, strings.Join(res.Reasons, "\n"))
-		}
-	}
+	})
 }
 
 func reached(seconds float64) func(*scripted) {

@@ -89,10 +89,14 @@ func (s *Script) Send(partition int32, due float64) *history.Batch {
 		Partition: history.At(0, partition), ID: lin.NewBatchID(0, s.batches), Count: 1, Bytes: 100, AcksAll: true, ProducerID: -1,
 		Due: []history.Due{{At: Instant(due), Count: 1}},
 	}
+	b.Keys = keyOf(b.ID)
 	s.Queued(b.Partition, b.Due[0].At)
 	s.Sent(b)
 	return b
 }
+
+// keyOf gives each record a key of its own.
+func keyOf(id lin.BatchID) []lin.Keyed { return []lin.Keyed{{Key: int64(id)}} }
 
 // Ack appends a record to its log, and acknowledges it.
 func (s *Script) Ack(b *history.Batch) {
@@ -121,6 +125,7 @@ func (s *Script) read(reader, partition int32, from int64) {
 		s.Delivered(&history.Delivery{
 			Reader: reader, Partition: at, Offset: offset, Count: 1, Batch: log[offset], ProducerID: -1,
 			Due: []history.Due{{At: s.Now(), Count: 1}}, Fetched: s.Now(), FinalRead: s.GroupOf(reader) == nil,
+			Keys: keyOf(log[offset]),
 		})
 	}
 }
