@@ -290,17 +290,18 @@ func (c *Checker) readKey(p *partitionState, r *readerState, at placed) {
 			c.foundOther(p, &other, at)
 		}
 	}
+	unique := p.asserted.NoDuplicates && !mark.If(k.duplicated, "duplicate-in-a-compacted-log")
 	switch {
 	case c.transactions.outcomeOf(at.id) != isCommitted:
 		if !at.Tombstone {
 			return // it replaces no record, and needs no tombstone
 		}
-	case known && n.offset != at.offset && n.id == at.id && n.index == at.index && p.asserted.NoDuplicates:
+	case known && n.offset != at.offset && n.id == at.id && n.index == at.index && unique:
 		c.foundOther(p, &n, at)
 	case !known || n.offset < at.offset:
 		// A second attempt, or what had been cut off. Where neither may be, it does not
 		// explain what is missing before it.
-		if at.tick = maxTick; !p.asserted.NoDuplicates || !p.asserted.NoLostAcks {
+		if at.tick = maxTick; !unique || !p.asserted.NoLostAcks {
 			at.tick = 0
 		}
 		c.placeKey(p, at)

@@ -66,6 +66,8 @@ type keyState struct {
 	suspicions []suspicion
 	// undecided are the batches that wait for the outcome of their transactions.
 	undecided [][]placed
+	// duplicated is set once a duplicate has been reported. Its keys at two offsets are no further findings.
+	duplicated bool
 	// resequenced counts the records that may have a second copy, which compaction can remove before anyone reads it.
 	resequenced     int64
 	lastResequenced Witness

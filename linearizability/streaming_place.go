@@ -182,6 +182,9 @@ func (c *Checker) conflict(p *partitionState, there *run, id BatchID, offset int
 // duplicated is C1: one batch, two places.
 func (c *Checker) duplicated(p *partitionState, id BatchID, offset int64, count int32, event uint64, action string, first Witness) {
 	c.report.Duplicated += int64(count)
+	if p.keys != nil {
+		p.keys.duplicated = true
+	}
 	c.found(Finding{Kind: DuplicateBatch, Partition: p.name, Offset: offset, Records: int64(count),
 		First: first, Second: Witness{event, id, offset, action}})
 }

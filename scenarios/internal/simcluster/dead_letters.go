@@ -39,7 +39,8 @@ func (c *Cluster) ReadDeadLetters() (whyNot string) {
 		index, found := c.Scenario.TopicIndex(queue), copies{}
 		for p := range c.History.Topics[index].Partitions {
 			if leader := c.Leader(history.At(index, p)); leader != nil && leader.StartOffset() > 0 {
-				return "retention deleted dead-letter records of " + history.PartitionName(queue, int32(p)) + " before they were read: raise the topic's retention.ms or retention.bytes"
+				return "dead-letter records of " + history.PartitionName(queue, int32(p)) + " were deleted before they were read: " +
+					"raise the topic's retention.ms or retention.bytes, and keep delete_records off it"
 			}
 			c.readQueue(g, queue, int32(p), found)
 		}

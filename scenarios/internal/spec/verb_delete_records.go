@@ -51,5 +51,5 @@ func (d *DeleteRecords) draw(g *Generator, _ *Event) bool {
 	if g.chance("not all", 50) {
 		d.Offset = g.number("offset that stays", 1, 300)
 	}
-	return topic.Settings.CleanupPolicy != config.CleanupCompact
+	return topic.Settings.CleanupPolicy != config.CleanupCompact && !g.Scenario.HoldsLetters(topic.Name) // those must all be read
 }
