@@ -101,7 +101,7 @@ func TestDeadLettersAreJudged(t *testing.T) {
 func TestNarrowDeadLetterQueue(t *testing.T) {
 	for config, said := range map[string]string{
 		"max.message.bytes: 300":               "",
-		"retention.ms: 5000, segment.ms: 2000": "retention deleted dead-letter records",
+		"retention.ms: 5000, segment.ms: 2000": "were deleted before they were read",
 	} {
 		t.Run(config, func(t *testing.T) {
 			t.Parallel()

@@ -16,9 +16,9 @@ var markSeeds = flag.Uint64("mark-seeds", 1, "how many seeds of a regression to 
 
 // unreached lists the regressions for which no seed is known that reaches their mark. They need new scenarios.
 var unreached = []string{
-	"asked-again-before-the-answer", "committed-while-it-stopped", "compacted-in-another-order", "coordinator-batch-left-its-buffer",
-	"expired-while-it-believed-itself-a-member", "fenced-by-its-own-past", "fetcher-waits-for-a-leaders-write", "known-brokers-all-gone",
-	"lost-below-a-later-log-start", "producer-ahead-of-broker-memory", "served-by-a-deposed-leader", "unread-weak-records",
+	"asked-again-before-the-answer", "compacted-in-another-order",
+	"fenced-by-its-own-past", "known-brokers-all-gone",
+	"served-by-a-deposed-leader",
 }
 
 func eachRegression(t *testing.T, test func(t *testing.T, name, file string)) {

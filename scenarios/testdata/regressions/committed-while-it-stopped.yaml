@@ -1,82 +1,141 @@
 # Rule: A clean shutdown checkpoints the high watermark again if followers have advanced it during the shutdown.
 name: committed-while-it-stopped
-description: Brokers stop one after another while their followers go on fetching.
-seed: 3
-duration: 49s
+description: "A random cluster under random load and random faults."
+seed: 14
+duration: 44s
 settle: 75s
+
 cluster:
-  behavior: windtunnel
   zones: [a, b, c, d, e]
-  controllers:
-    nodes: [b, d, e]
+  controllers: { nodes: [a, d, b] }
   brokers:
-    per_zone: 1
-    config: {offsets.topic.num.partitions: 3, log.initial.task.delay.ms: 1000, replica.lag.time.max.ms: 4000,
-      group.initial.rebalance.delay.ms: 0, metadata.log.max.record.bytes.between.snapshots: 2048,
-      controlled.shutdown.enable: false, controller.quorum.fetch.timeout.ms: 5000,
-      broker.heartbeat.interval.ms: 500, replica.fetch.wait.max.ms: 2000}
+    nodes: [a, c, c]
+    config:
+      offsets.topic.replication.factor: 3
+      transaction.state.log.replication.factor: 3
+      transaction.state.log.min.isr: 1
+      transaction.state.log.num.partitions: 1
+      offsets.topic.num.partitions: 3
+      log.initial.task.delay.ms: 1000
+      log.retention.check.interval.ms: 5000
+      replica.lag.time.max.ms: 10000
+      group.initial.rebalance.delay.ms: 1000
+      leader.imbalance.check.interval.seconds: 20
+      replica.high.watermark.checkpoint.interval.ms: 1000
+      controlled.shutdown.enable: false
+      log.cleaner.backoff.ms: 300
+      group.consumer.min.session.timeout.ms: 6000
+      group.consumer.session.timeout.ms: 15000
+      group.consumer.min.heartbeat.interval.ms: 1000
+      group.consumer.heartbeat.interval.ms: 3000
+      group.consumer.assignment.interval.ms: 0
+      share.coordinator.state.topic.replication.factor: 3
+      share.coordinator.state.topic.min.isr: 1
+      share.coordinator.state.topic.num.partitions: 3
+      group.share.min.session.timeout.ms: 6000
+      group.share.session.timeout.ms: 15000
+      group.share.min.heartbeat.interval.ms: 1000
+      group.share.heartbeat.interval.ms: 3750
+      controller.quorum.election.timeout.ms: 300
+      controller.quorum.fetch.timeout.ms: 5000
+      replica.fetch.response.max.bytes: 30000
+      replica.fetch.backoff.ms: 100
+      log.flush.offset.checkpoint.interval.ms: 1000
+      producer.id.expiration.ms: 20000
+      producer.id.expiration.check.interval.ms: 3000
+      windtunnel.kafka.release: 3.6
   network:
-    same_zone: {latency: 300us, jitter: 2ms}
-    cross_zone: {latency: 2ms, jitter: 14ms}
-  disks: {write_latency: 0ns, sync_latency: 0ns, flush: every 1}
+    same_zone: { latency: 300us }
+    cross_zone: { latency: 30ms, jitter: 20ms, bandwidth: 20Mbit }
+    interface: 100Mbit
+  disks: { sync_latency: 10ms, flush: "every 1" }
+
 topics:
   t1:
     partitions: 6
     replication.factor: 3
-    config: {min.insync.replicas: 1, segment.ms: 10000, segment.index.bytes: 400,
-      message.timestamp.type: LogAppendTime, preallocate: true}
+    config:
+      min.insync.replicas: 3
+      unclean.leader.election.enable: false
+      segment.ms: 2000
+      index.interval.bytes: 1024
+      segment.index.bytes: 400
+      compression.type: lz4
+      message.timestamp.type: LogAppendTime
+      segment.bytes: 4194304
+      max.message.bytes: 20000
+
+quotas:
+  - { client: admin, controller_mutation_rate: 20 }
+
 workload:
   producers:
-  - name: p1
-    count: 2
-    topic: t1
-    executor: constant-arrival-rate
-    rate: 170/s
-    message_size: 1kB
-    keys: {distribution: uniform, cardinality: 2}
-    tombstones: 5%
-    batch_records: 7
-    config: {enable.idempotence: false, max.in.flight.requests.per.connection: 8, partitioner.ignore.keys: true,
-      partitioner.adaptive.partitioning.enable: false, reconnect.backoff.max.ms: 50}
-  consumers:
-  - name: c1
-    group: g1
-    zone: b
-    topic: [t1]
-    processing_time: 100us
-    config: {max.partition.fetch.bytes: 10000, connections.max.idle.ms: 3000, reconnect.backoff.max.ms: 50}
-  - name: c2
-    group: g2
-    count: 2
-    topic: [t1]
-    start_at: 1s
-    pauses:
-    - {at: 1038ms, for: 73ms}
-    - {at: 1145ms, for: 57ms}
-    instance_ids: true
-    config: {heartbeat.interval.ms: 2500, enable.auto.commit: false, partition.assignment.strategy: 'org.apache.kafka.clients.consumer.StickyAssignor,org.apache.kafka.clients.consumer.RangeAssignor',
-      max.poll.records: 50, max.partition.fetch.bytes: 60000, connections.max.idle.ms: 3000,
-      retry.backoff.ms: 10, max.poll.interval.ms: 8000}
-  - name: c3
-    group: g3
-    count: 3
-    topic: [t1]
-    config: {heartbeat.interval.ms: 2750, enable.auto.commit: false, max.poll.records: 50,
-      max.partition.fetch.bytes: 60000, connections.max.idle.ms: 3000, retry.backoff.ms: 10}
+    - name: p1
+      topic: t1
+      executor: shared-iterations
+      records: 516
+      message_size: 32B
+      config:
+        acks: 0
+        enable.idempotence: false
+        max.in.flight.requests.per.connection: 5
+        linger.ms: 200
+        compression.type: none
+        request.timeout.ms: 9000
+        delivery.timeout.ms: 16000
+        buffer.memory: 200000
+        max.block.ms: 10000
+        max.request.size: 30000
+        retry.backoff.ms: 10
+        socket.connection.setup.timeout.ms: 1000
+    - name: p2
+      count: 3
+      zone: e
+      topic: t1
+      executor: ramping-arrival-rate
+      rate: 200/s
+      stages:
+        - { duration: 11s, target: 12/s }
+        - { duration: 3s, target: 170/s }
+      message_size: 32B
+      batch_records: 7
+      config:
+        acks: all
+        enable.idempotence: false
+        max.in.flight.requests.per.connection: 5
+        retries: 2147483647
+        compression.type: none
+        request.timeout.ms: 8000
+        delivery.timeout.ms: 38000
+        max.block.ms: 10000
+        partitioner.class: org.apache.kafka.clients.producer.RoundRobinPartitioner
+        partitioner.ignore.keys: true
+        partitioner.adaptive.partitioning.enable: false
+        max.request.size: 30000
+        metadata.max.age.ms: 20000
+
 timeline:
-- {at: 4827ms, for: 870ms, fault: partition, target: one, shape: isolate, direction: to}
-- at: 3003ms
-  operator: alter_config
-  topic: t1
-  config: {min.insync.replicas: 1}
-- {at: 3s, for: 2ms, operator: admin_storm, partitions: 3, rate: 15/s, names: 1}
-- at: 3018ms
-  for: 58ms
-  fault: pause
-  target: {zone: e}
-- {at: 3010ms, operator: add_partitions, topic: t1, partitions: 7}
-- {at: 3005ms, operator: rolling_restart, gap: 663ms}
+  - { at: 4200ms, fault: clock, target: { random: 1 }, bump: 1651968s }
+  - { at: 3s, for: 11ms, fault: partition, shape: majority }
+  - at: 7738ms
+    for: 3ms
+    fault: link
+    between: [[a, e], [b, d]]
+    latency: 2ms
+    jitter: 56ms
+    loss: 4%
+    reorder: 3%
+    corrupt: 3%
+    bandwidth: 100kbit
+  - { at: 3002ms, for: 7ms, fault: stress, target: brokers, cpu: 99% }
+  - { at: 3005ms, fault: reset_connections, target: { follower_of: t1/1 } }
+  - { at: 3077ms, operator: alter_quota, quota: { client: admin } }
+  - { at: 3934ms, operator: upgrade, gap: 981ms, software: 4.4 }
+  - { at: 4535ms, operator: upgrade, release_version: 4.4 }
+
 expect:
   loss: predicted
-  minimums: {acked: 0, faults: 0}
-checks: {porcupine: 100%}
+  minimums: { acked: 0, faults: 5 }
+
+checks:
+  porcupine: 100%
