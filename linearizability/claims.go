@@ -128,6 +128,8 @@ type Configuration struct {
 	ShareState      GroupTraits // of __share_group_state
 	DeadLetters     bool        // a share group has a dead-letter queue, which is one of the topics
 	NoLettersYet    bool        // share.version is below 2, be it for a while
+	// LettersMistimed: clocks can differ by more than a dead-letter queue's limits on timestamps allow.
+	LettersMistimed bool
 	Unverified      bool        // a leader appends to a transaction without asking whether it is open
 	Faults          FaultTraits
 	Compaction      CompactionTraits
@@ -440,6 +442,9 @@ func claimDeadLetters(c *Configuration) Claim {
 		mark.Hit("letters-before-there-were-any")
 		return newClaim(ClaimDeadLetters, false, "share.version is below 2 for at least part of the run, and dead-letter "+
 			"queues need version 2 (KIP-1191).")
+	}
+	if mark.If(c.LettersMistimed, "letters-from-another-time") {
+		return newClaim(ClaimDeadLetters, false, "A fault sets clocks so far apart that a dead-letter queue may reject the timestamps of its records.")
 	}
 	return newClaim(ClaimDeadLetters, true, "Every record that is rejected or reaches its delivery limit is in the "+
 		"dead-letter queue before the group moves on, possibly twice. No other record is.")

@@ -87,6 +87,9 @@ func (m *Manager) shutdownStep(c *step.Context) {
 		// clients, who must not see the high watermark go back; it ends with the log.
 		m.writeCheckpoint(c, checkpointHighWatermark)
 		mark.If(m.checkpointing(), "committed-while-it-stopped")
+		before := m.checkpointing()
+		m.writeCheckpoint(c, checkpointStart) // nor the log start, which retention or a leader may have raised
+		mark.If(!before && m.checkpointing(), "log-start-raised-while-it-stopped")
 		m.stopped = !m.checkpointing()
 	}
 }

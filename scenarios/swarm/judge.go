@@ -16,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
@@ -218,11 +219,18 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 
 // excusedStuck reports whether the scenario itself keeps a client from working, as it would on Apache Kafka.
 func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
+	setsClocks := slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.SetsClock() })
+	unheard := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool {
+		return p.Name == stuck.Name && p.Settings.Acks == clientconfig.AcksNone
+	})
+	if mark.If(setsClocks && unheard, "rejected-without-a-response") { // no response names the obstacle
+		return true
+	}
 	switch stuck.Obstacle {
 	case reports.ObstacleUnavailable:
 		return !Calm(s)
 	case reports.ObstacleRejected: // their timestamps are too far from a leader's clock
-		return slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.SetsClock() })
+		return setsClocks
 	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
 		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned:
 		return true

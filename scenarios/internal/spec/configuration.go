@@ -87,6 +87,9 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Co
 	c.Compaction = compactionTraits(s)
 	c.DeadLetters = slices.ContainsFunc(s.Groups, func(g Group) bool { return s.DeadLetterQueue(g.Name) != "" })
 	c.NoLettersYet = s.LeastLevel(config.ShareVersion) < 2
+	c.LettersMistimed = slices.ContainsFunc(s.Topics, func(t Topic) bool {
+		return s.HoldsLetters(t.Name) && s.clocksOff().Milliseconds() > min(t.Settings.TimestampAfterMaxMillis, t.Settings.TimestampBeforeMaxMillis)
+	})
 	c.Faults.PartitionsAdded = s.Grows()
 	c.Faults.ProducerStateExpires = s.ProducersExpire()
 	return c

@@ -195,3 +195,72 @@ func TestModelPropertiesAndThresholds(t *testing.T) {
 		t.Errorf("not checked: %s", notes)
 	}
 }
+
+// Goal: a model keeps every expectation and every risk that it can show, and names what it drops.
+func TestModelKeepsWhatCanFail(t *testing.T) {
+	model := func(inFlight int, expect string) *Scenario {
+		return mustLoad(t, fmt.Appendf(nil, `
+name: small
+duration: 1m
+scale: 1/10
+cluster: { zones: 3, controllers: 1, brokers: 3 }
+topics: { orders: { partitions: 1, replication.factor: 3 } }
+workload:
+  producers: [{ name: shop, topic: orders, rate: 1000/s, message_size: 8kB, config: { max.in.flight.requests.per.connection: %d } }]
+timeline: [{ at: 10s, for: 5s, fault: kill, target: one }]
+expect: { %s }`, inFlight, expect)).Model()
+	}
+	for full, want := range map[int]int64{1: 1, 2: 2, 5: 2} { // one request in flight would rule out reordering
+		if got := model(full, "").Workload.Producers[0].Settings.MaxInFlight; got != want {
+			t.Errorf("%d requests in flight become %d, want %d", full, got, want)
+		}
+	}
+	m := model(5, "after_heal: { in_sync_replicas: { reach: 100%, within: 1m }, produce_latency: { reach: baseline, within: 1m } }")
+	notes := m.Modelled.NotChecked
+	if kept := m.Expect.AfterHeal; len(kept) != 1 || kept[0].Name != "in_sync_replicas" || len(notes) != 1 || !strings.Contains(notes[0], "produce_latency") {
+		t.Errorf("kept %v, not checked %q", kept, notes)
+	}
+	for limit, want := range map[string]string{"==0": "0", "<1": "1", ">=1": "1", "<=1": "", "<=199": "", "<=200": "20", "==200": "", "!=200": ""} {
+		m, got := model(5, `thresholds: { produce_errors: "`+limit+`" }`), ""
+		for _, a := range m.Expect.Thresholds {
+			got = fmt.Sprint(a.Limit)
+		}
+		if got != want || (len(m.Modelled.NotChecked) > 0) != (want == "") {
+			t.Errorf("%s becomes %q, want %q; not checked: %q", limit, got, want, m.Modelled.NotChecked)
+		}
+	}
+}
+
+func TestModelScaleAsWritten(t *testing.T) {
+	for text, want := range map[string]Scale{"1/1": 1, "1:20": 20, "0.05": 20, "5%": 20, "1/1000": 1000, "1/1001": 0, "0.3": 0, "0": 0, "20": 0} {
+		if got, problem := parseScale(text); got != want || (problem != nil) != (want == 0) {
+			t.Errorf("%s: %d, %v", text, got, problem)
+		}
+	}
+}
+
+// Goal: a model in which one record or one user would stand for too much is refused, and packet loss is named.
+func TestModelLimits(t *testing.T) {
+	const text = `
+name: small
+duration: 1m
+scale: 1/10
+cluster: { zones: [a, b, c], controllers: 1, brokers: 3, network: { %s } }
+topics: { orders: { partitions: 1, replication.factor: 3 } }
+workload:
+  producers: [{ name: shop, topic: orders, vus: %d }]
+  consumers: [{ name: reader, group: readers, topic: orders, processing_time: 1ms, config: { max.poll.records: %d } }]`
+	for _, c := range []struct {
+		users, records int
+		refused        bool
+	}{{10, 10, false}, {9, 10, true}, {10, 9, true}} {
+		if _, err := Load(fmt.Appendf(nil, text, "", c.users, c.records), "small.yaml"); (err != nil) != c.refused {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+	for network, named := range map[string]bool{"": false, "cross_zone: { loss: 1% }": true, "links: [{ between: [a, c], link: { loss: 1% } }]": true} {
+		if notes := mustLoad(t, fmt.Appendf(nil, text, network, 10, 10)).Model().Modelled.NotChecked; (len(notes) > 0) != named {
+			t.Errorf("%q: not checked: %q", network, notes)
+		}
+	}
+}
