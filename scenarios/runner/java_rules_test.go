@@ -71,7 +71,7 @@ func TestStaleMetadataStallsAConsumer(t *testing.T) {
 	}
 }
 
-// Goal: the final read finishes in a partition whose end never stands still, so that the run gets a verdict.
+// Goal: the final read finishes in a partition whose end keeps moving, so that the run gets a verdict.
 func TestFinalReadOfAMovingEnd(t *testing.T) {
 	t.Parallel()
 	res := runSeed(t, scenariotest.Open(t, "../testdata/verdicts/copier-aborts-for-ever.yaml"), 15)

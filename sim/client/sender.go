@@ -240,7 +240,8 @@ func (p *Producer) transmit(slot uint32, to *peer) {
 	if p.settings.Acks == clientconfig.AcksNone {
 		kind, s.Notify, to.writing = callWrite, true, true
 	}
-	n.flying(to, call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: kind, slot: slot}, millis(p.settings.RequestTimeoutMillis))
+	sent := call{correlation: n.correlation, key: wire.KeyProduce, version: version, kind: kind, slot: slot}
+	n.flying(to, sent, millis(p.settings.RequestTimeoutMillis))
 }
 
 // written takes in that the socket has all of a request with acks=0. Until then the request holds its buffer.memory

@@ -166,7 +166,8 @@ func (x *explainer) describeStuckConnection(p *recorder.Part) description {
 		label, what = "dead connection", "The connection from %s to %s had been dropped silently, and only a timeout could show that"
 	}
 	for _, id := range []netsim.HostID{p.Peer, p.Node} {
-		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, func(e *plan.Event) bool { return e.ChangeIP }); f != nil && p.Reason == recorder.DeadConnection {
+		readdresses := func(e *plan.Event) bool { return e.ChangeIP }
+		if f := x.faultOn(id, p.From.Add(-sampleLag), p.To, readdresses); f != nil && p.Reason == recorder.DeadConnection {
 			what = "The connection from %s to %s had been dead since a change of address at " + clockText(f.From) + ", and only a timeout could show that"
 		}
 	}

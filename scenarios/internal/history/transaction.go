@@ -173,7 +173,8 @@ func (h *History) TransactionEnded(t Transaction, committed bool) {
 // a commit does not show that the producer works.
 func (h *History) cutShort(producer int32) bool {
 	entry := h.ProducerEntry(producer)
-	return entry != nil && entry.Transaction.Every > h.TransactionTimeout(producer) && h.Now().Sub(h.transactions.of(producer).begun) < entry.Transaction.Every
+	return entry != nil && entry.Transaction.Every > h.TransactionTimeout(producer) &&
+		h.Now().Sub(h.transactions.of(producer).begun) < entry.Transaction.Every
 }
 
 // TransactionGivenUp records that a producer leaves its transaction to the coordinator.

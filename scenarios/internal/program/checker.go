@@ -101,7 +101,8 @@ type observed struct {
 // New returns a checker, which must be closed.
 func New(config Config) *Checker {
 	c := &Checker{config: config, topics: newTopics(), groups: map[string]*group{}, transactions: newTransactions(), latency: newLatencies(),
-		positions: extsort.New(comparePositions, extsort.Options{}), contents: extsort.New(compareContents, extsort.Options{}), results: extsort.New(compareWork, extsort.Options{}), finalReadErr: errNoFinalRead}
+		positions: extsort.New(comparePositions, extsort.Options{}), contents: extsort.New(compareContents, extsort.Options{}),
+		results: extsort.New(compareWork, extsort.Options{}), finalReadErr: errNoFinalRead}
 	for _, w := range config.Work {
 		c.work = append(c.work, newWorkCheck(w))
 	}

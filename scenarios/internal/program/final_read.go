@@ -279,7 +279,8 @@ func (c *Checker) storedRecord(p *partition, r *record.Record, at stored) {
 	content, value := contentOf(r), previewOf(r.Value)
 	c.positions.Add(positionEntry{partition: p.index, offset: at.offset, content: content, producer: at.producer, epoch: at.epoch})
 	if p.topic.written {
-		c.contents.Add(contentEntry{topic: p.topic.index, content: content, stored: true, partition: p.index, order: uint64(at.offset), producer: at.producer, preview: value})
+		c.contents.Add(contentEntry{topic: p.topic.index, content: content, stored: true, partition: p.index,
+			order: uint64(at.offset), producer: at.producer, preview: value})
 	}
 	for i, w := range c.work {
 		w.read(c.results, uint32(i), p, r, at)

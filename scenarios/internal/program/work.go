@@ -67,7 +67,8 @@ func (p *Process) Processed(topic string, partition int32, offset int64) {
 	part := c.topics.partition(topic, [16]byte{}, partition)
 	for i, w := range c.work {
 		if lists(w) {
-			c.results.Add(workEntry{work: uint32(i), id: positionID(part, offset), partition: part.index, at: stored{offset: offset, producer: record.EmptyProducerID}})
+			c.results.Add(workEntry{work: uint32(i), id: positionID(part, offset), partition: part.index,
+				at: stored{offset: offset, producer: record.EmptyProducerID}})
 		}
 	}
 	c.seen.progress++

@@ -49,7 +49,9 @@ type replicaView struct {
 
 // NewReplicaWatch returns a watch that knows nothing yet.
 func NewReplicaWatch() *ReplicaWatch {
-	return &ReplicaWatch{views: map[int32]replicaView{}, newest: map[partitionName]kmsg.MetadataResponseTopicPartition{}, factors: map[partitionID]int{}}
+	return &ReplicaWatch{
+		views: map[int32]replicaView{}, newest: map[partitionName]kmsg.MetadataResponseTopicPartition{}, factors: map[partitionID]int{},
+	}
 }
 
 // Run asks the brokers until the context ends.

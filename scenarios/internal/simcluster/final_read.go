@@ -22,7 +22,7 @@ const (
 	listEndsEvery = time.Second
 	// auditorMetadataMillis is how often it looks for new partitions.
 	auditorMetadataMillis = 5000
-	// movingEndAfter is how long the final read waits for a partition's end to stand still.
+	// movingEndAfter is how long the final read waits for a partition's end to stop moving.
 	movingEndAfter = 30 * time.Second
 )
 

@@ -26,7 +26,9 @@ type Observer struct {
 }
 
 func newObserver(c *Cluster) *Observer {
-	return &Observer{cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers))}
+	return &Observer{
+		cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers)),
+	}
 }
 
 // exchanges counts a producer's responses to Produce and its batches' errors, in the current period and the one before.

@@ -24,7 +24,8 @@ func init() { verbs.Define(&spec.Decommission{}, verb{operate: decommission}) }
 func decommission(in *Injector, f *Fault) {
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
 	h := &in.Hosts[f.Hosts[0]]
-	in.operations.departures = append(in.operations.departures, &departure{fault: f, host: f.Hosts[0], id: h.NodeID, zone: h.Zone, moved: map[replicaOf]clock.Instant{}})
+	d := &departure{fault: f, host: f.Hosts[0], id: h.NodeID, zone: h.Zone, moved: map[replicaOf]clock.Instant{}}
+	in.operations.departures = append(in.operations.departures, d)
 	in.track(f)
 }
 

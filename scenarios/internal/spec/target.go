@@ -147,7 +147,7 @@ func decodeTargetWord(d *yamltree.Decoder, n *yamltree.Node, text string, words 
 	return d.FailAt(n, "unknown target; use one of: "+strings.Join(words, ", ")+"; others are mappings such as { zone: b }", meant)
 }
 
-// nodeName is what somebody writes who forgets that a node is not a word.
+// nodeName is a node's name written as the whole target, without `node:`.
 var nodeName = regexp.MustCompile(`^(broker|controller)-[0-9]+$`)
 
 func decodeTargetValue(d *yamltree.Decoder, n *yamltree.Node, kind, text string, out *Target) *Error {

@@ -79,7 +79,7 @@ func (h *HoldRPC) misses(s *Scenario, e *Event) (key, why string) {
 	return "/api", why
 }
 
-// single tells whether a target is one node, whoever that is.
+// single reports whether a target selects exactly one node.
 func single(t *Target) bool {
 	switch t.Kind {
 	case TargetNodes:

@@ -1,5 +1,5 @@
 // Package timeouts lists the times after which something in a scenario gives up, expires or is deleted. A fault that
-// outlasts one of them is another fault than one that does not, and a machine that stands still for as long is a fault
+// outlasts one of them is another fault than one that does not, and a machine that pauses for as long is a fault
 // itself.
 package timeouts
 
@@ -21,7 +21,7 @@ type Timeout struct {
 	Value    time.Duration
 	// Latest is when it has certainly taken effect: Kafka checks some timeouts periodically.
 	Latest time.Duration
-	// Tolerates is for how long a healthy process may stand still before the timeout takes it for failed; 0 if it never does.
+	// Tolerates is for how long a healthy process may pause before the timeout takes it for failed; 0 if it never does.
 	Tolerates time.Duration
 }
 

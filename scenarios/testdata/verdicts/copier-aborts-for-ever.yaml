@@ -1,5 +1,5 @@
 # With some seeds the copier's output is led by a broker whose clock is days behind, and which refuses every record. The copier
-# then writes abort markers for ever, so the end of that partition never stands still for the final read.
+# then writes abort markers for ever, so the end of that partition keeps moving during the final read.
 name: copier-aborts-for-ever
 duration: 70s
 cluster:
