@@ -308,11 +308,7 @@ func (v *pageView) tiles(r *Result) {
 		r.unlessClaimed("no_reorder", tile{"reordered", count(n.Reordered), "compared with the send order", n.Reordered > 0}),
 	}
 	v.Tiles = append(v.Tiles, r.shortfallTiles()...)
-	if u, ok := r.worst(); ok {
-		v.Tiles = append(v.Tiles, tile{"longest outage", secondsText(u.length), "no writes to " + u.partition + " from " + clockText(u.from) + u.cause(), false})
-	} else {
-		v.Tiles = append(v.Tiles, tile{"longest outage", "none", r.produceGaps().none, false})
-	}
+	v.Tiles = append(v.Tiles, r.outageTile())
 	p := &r.Latency.Produce
 	outside := tile{"produce p99", millisText(p.Whole.P99) + " ms", "over the whole run", false}
 	switch {

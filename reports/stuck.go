@@ -40,6 +40,7 @@ const (
 	ObstaclePoisonPill         Obstacle = "poison_pill"         // the consumers crash at a record
 	ObstacleSlowPoll           Obstacle = "slow_poll"           // one poll's work outlasts max.poll.interval.ms or the records' locks
 	ObstacleTransactionTimeout Obstacle = "transaction_timeout" // the transactions outlast transaction.timeout.ms
+	ObstacleTooFewRetries      Obstacle = "too_few_retries"     // records run out of retries before the previous transaction is complete
 	ObstacleHangingTransaction Obstacle = "hanging_transaction" // no coordinator can end a transaction
 	ObstacleUnassigned         Obstacle = "unassigned"          // a static group leader has overlooked added partitions (KIP-814)
 	ObstacleDeletedTopic       Obstacle = "deleted_topic"       // the consumers wait for a leader epoch of a deleted topic

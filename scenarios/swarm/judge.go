@@ -142,7 +142,6 @@ func longerLoad(s *scenarios.Scenario, res *reports.Result, failed bool) time.Du
 		mark.Hit("transactions-that-barely-commit")
 		return end + loadMax
 	}
-	mark.If(len(s.Timeline) == 0, "transactions-fail-without-a-fault")
 	return end + liveness.PatienceMin
 }
 
@@ -232,7 +231,7 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 	case reports.ObstacleRejected: // their timestamps are too far from a leader's clock
 		return setsClocks
 	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
-		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned:
+		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned, reports.ObstacleTooFewRetries:
 		return true
 	}
 	return stuck.Expected || stuck.Name == doomed || damaged(s)

@@ -133,6 +133,8 @@ type Failure struct {
 	Permanent bool
 	// Invalid is set if the reason lies in the records themselves, such as their size or timestamps.
 	Invalid bool
+	// Premature is set if the retries ran out while the previous transaction was still being completed.
+	Premature bool
 }
 
 // Failed records that a producer gave a batch up and notified its application.

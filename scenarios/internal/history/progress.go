@@ -57,6 +57,7 @@ type ProducerProgress struct {
 
 	InvalidAt     clock.Instant // the last failure with Failure.Invalid
 	InvalidReason string
+	PrematureAt   clock.Instant // the last failure with Failure.Premature
 	// Busy is set if it still had records to send, or a transaction to end, when the run ended.
 	Busy     bool
 	KilledAt clock.Instant // it was killed for good before the end of its load; 0 otherwise
@@ -135,6 +136,9 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 	}
 	if f.Invalid {
 		p.InvalidAt, p.InvalidReason = h.Now(), f.Reason
+	}
+	if f.Premature {
+		p.PrematureAt = h.Now()
 	}
 	streak.Reason = f.Reason
 	if f.Permanent && !streak.Permanent {

@@ -241,7 +241,7 @@ func (c *Checker) abortingProducer(number int32) Stuck {
 	if timeout := c.timeoutObstacle(number); timeout.Kind != "" && (obstacle.Kind == "" || c.transactsTooLong(number)) {
 		obstacle = timeout
 	}
-	return explained(s, cmp.Or(obstacle, c.invalidObstacle(number)))
+	return explained(s, cmp.Or(obstacle, c.invalidObstacle(number), c.retriesObstacle(number)))
 }
 
 // invalidObstacle is that of a producer whose transactions fail because a leader refuses records in them.
@@ -252,6 +252,18 @@ func (c *Checker) invalidObstacle(number int32) Obstacle {
 	}
 	mark.Hit("transactions-of-invalid-records")
 	return Obstacle{reports.ObstacleRejected, "a leader rejects records in its transactions (" + p.InvalidReason + ")"}
+}
+
+// retriesObstacle is that of a producer whose transactions keep ending, each because its first records have run out of
+// retries before the one before it was complete.
+func (c *Checker) retriesObstacle(number int32) Obstacle {
+	p := c.History.Producer(number)
+	if p.Aborting.Count < roundsMin || p.PrematureAt < max(p.Aborting.FirstDue, p.Aborting.FailedAt.Add(-failingMin)) {
+		return Obstacle{}
+	}
+	mark.Hit("too-few-retries-for-a-transaction")
+	retries := c.History.ProducerEntry(number).Settings.Retries
+	return Obstacle{reports.ObstacleTooFewRetries, fmt.Sprintf("its records use up retries (%d) on CONCURRENT_TRANSACTIONS", retries)}
 }
 
 // transactsTooLong reports whether a producer is configured to keep its transactions open beyond their timeout.

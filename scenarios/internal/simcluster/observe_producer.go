@@ -154,9 +154,11 @@ func (o *Observer) Failed(b *client.Batch, code int16, reason string, definite b
 	if code != 0 && code != kerr.RequestTimedOut.Code && b.Attempts > 0 { // a broker has refused it
 		o.noteError(b)
 	}
+	premature := code == kerr.ConcurrentTransactions.Code
 	o.history.Failed(new(o.datedBatchOf(b)), history.Failure{
-		Reason: reason, Definite: definite, Late: b.ProducerID < 0, Permanent: !kerr.IsRetriable(kerr.ErrorForCode(code)),
-		Invalid: code == kerr.InvalidTimestamp.Code || code == kerr.MessageTooLarge.Code || code == kerr.InvalidRecord.Code,
+		Reason: reason, Definite: definite, Late: b.ProducerID < 0, Premature: premature,
+		Permanent: !premature && !kerr.IsRetriable(kerr.ErrorForCode(code)),
+		Invalid:   code == kerr.InvalidTimestamp.Code || code == kerr.MessageTooLarge.Code || code == kerr.InvalidRecord.Code,
 	})
 }
 
