@@ -253,7 +253,13 @@ func starvedByTimeouts(s *scenarios.Scenario, res *reports.Result, stuck *report
 // permitted tells whether an anomaly is legal in this configuration, or what a fault
 // has put there.
 func permitted(s *scenarios.Scenario, res *reports.Result, a *reports.Anomaly) bool {
-	return !made(res, a.Claim) || a.KafkaRule != "" || damaged(s) && slices.Contains(ofDamage, a.Kind)
+	if !made(res, a.Claim) || a.KafkaRule != "" {
+		return true
+	}
+	lostToDamage := a.Kind == lin.LostAck.String() && slices.ContainsFunc(res.Anomalies, func(other reports.Anomaly) bool {
+		return other.Partition == a.Partition && slices.Contains(ofDamage, other.Kind)
+	})
+	return damaged(s) && (slices.Contains(ofDamage, a.Kind) || mark.If(lostToDamage, "lost-to-a-flipped-bit"))
 }
 
 // made tells whether a claim was made, of one topic at least: what is found in others is not

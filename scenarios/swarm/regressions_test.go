@@ -16,7 +16,7 @@ var markSeeds = flag.Uint64("mark-seeds", 1, "how many seeds of a regression to 
 
 // unreached lists the regressions for which no seed is known that reaches their mark. They need new scenarios.
 var unreached = []string{
-	"asked-again-before-the-answer", "compacted-in-another-order",
+	"compacted-in-another-order",
 	"fenced-by-its-own-past", "known-brokers-all-gone",
 	"served-by-a-deposed-leader",
 }

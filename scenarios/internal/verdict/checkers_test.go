@@ -91,3 +91,50 @@ func TestClaims(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the dead-letter queues are read wherever their guarantee applies.
+func TestDeadLettersAreRead(t *testing.T) {
+	promised := func(whyNot string) func(*scripted) {
+		return func(s *scripted) {
+			s.Guarantees = append(s.Guarantees, lin.Claim{Name: lin.ClaimDeadLetters, Made: true})
+			s.inside.noLetters = whyNot
+		}
+	}
+	checkVerdicts(t, map[string]verdictCase{
+		"they can be":    {nil, promised(""), reports.Pass, ""},
+		"they cannot be": {nil, promised("no leader"), reports.Inconclusive, "checker_undecided"},
+	})
+}
+
+// Goal: the figures that a reader decides by never look better than the run was.
+func TestFiguresOfAFlaw(t *testing.T) {
+	type figures struct {
+		lagRecovery      float64
+		failed, rpo      int64
+		fetchStall       float64
+		anomalies, short int
+	}
+	for name, c := range map[string]struct {
+		flaw func(*scripted)
+		want figures
+	}{
+		"none":          {nil, figures{}},
+		"a stuck group": {stuck(false), figures{lagRecovery: never}},
+		"a backlog": {func(s *scripted) {
+			for range 500 {
+				s.At(50).Write(0)
+			}
+		}, figures{lagRecovery: never, fetchStall: 50, short: 1}},
+		"a dropped record": {func(s *scripted) {
+			s.Dropped(&history.Batch{Partition: history.At(0, 0), Due: []history.Due{{At: s.Now(), Count: 1}}}, "max.block.ms")
+		}, figures{failed: 1, short: 1}},
+		"an invariant": {func(s *scripted) { s.inside.violations = Violations{[]reports.Anomaly{{Kind: "x"}}, 2, true} }, figures{anomalies: 2}},
+		"a loss":       {lose(1), figures{rpo: 1, anomalies: 1, short: 1}},
+	} {
+		res := decide(t, nil, c.flaw)
+		got := figures{res.LagRecoverySeconds, res.Records.Failed, res.RPO.Records, res.Unavailability[0].FetchLongestSeconds, res.AnomaliesTotal, len(res.Shortfalls)}
+		if got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}

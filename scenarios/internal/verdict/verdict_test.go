@@ -23,9 +23,10 @@ import (
 type inside struct {
 	violations Violations
 	predicted  int64
+	noLetters  string // why the dead-letter queues cannot be read
 }
 
-func (i *inside) ReadDeadLetters() string { return "" }
+func (i *inside) ReadDeadLetters() string { return i.noLetters }
 func (i *inside) Violations() Violations  { return i.violations }
 func (i *inside) MissingData() Missing    { return Missing{} }
 
