@@ -130,7 +130,7 @@ type Configuration struct {
 	NoLettersYet    bool        // share.version is below 2, be it for a while
 	// LettersMistimed: clocks can differ by more than a dead-letter queue's limits on timestamps allow.
 	LettersMistimed bool
-	Unverified      bool        // a leader appends to a transaction without asking whether it is open
+	Unverified      bool // a leader appends to a transaction without asking whether it is open
 	Faults          FaultTraits
 	Compaction      CompactionTraits
 }

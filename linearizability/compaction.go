@@ -325,7 +325,6 @@ func (c *Checker) foundOther(p *partitionState, n *newestRecord, at placed) {
 func (c *Checker) shadowed(p *partitionState, b *pendingBatch) bool {
 	return c.superseded(p, b, func(n *newestRecord, index int) bool {
 		if b.told >= 0 {
-			mark.If(n.offset > b.told+int64(index) != (n.tick > b.tick), "compacted-in-another-order")
 			return n.offset > b.told+int64(index)
 		}
 		return n.tick > b.tick

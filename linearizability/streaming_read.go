@@ -2,8 +2,6 @@ package linearizability
 
 import (
 	"fmt"
-
-	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // InvokeRead says that a reader sends a strict request (ListOffsets under
@@ -322,7 +320,6 @@ func (c *Checker) jump(p *partitionState, r *readerState, to int64, event uint64
 	}
 	from := max(position, min(p.logStart, to))
 	if to == r.former { // a deposed leader still serves it, which has all that was cut off
-		mark.Hit("served-by-a-deposed-leader")
 		r.start(to)
 		r.generation++
 		return

@@ -3,7 +3,6 @@ package swarm
 import (
 	"flag"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -13,13 +12,6 @@ import (
 )
 
 var markSeeds = flag.Uint64("mark-seeds", 1, "how many seeds of a regression to try until one reaches its mark")
-
-// unreached lists the regressions for which no seed is known that reaches their mark. They need new scenarios.
-var unreached = []string{
-	"compacted-in-another-order",
-	"fenced-by-its-own-past", "known-brokers-all-gone",
-	"served-by-a-deposed-leader",
-}
 
 func eachRegression(t *testing.T, test func(t *testing.T, name, file string)) {
 	t.Helper()
@@ -51,15 +43,12 @@ func TestRegressions(t *testing.T) {
 			if !mark.Record(func() { tryRegression(t, s, file, seed) })[name] {
 				continue
 			}
-			if seed != first || slices.Contains(unreached, name) {
-				t.Errorf("%s reaches its mark with seed %d: put that in the file, and do not list it as unreached", file, seed)
+			if seed != first {
+				t.Errorf("%s reaches its mark with seed %d: put that in the file", file, seed)
 			}
 			return
 		}
-		if slices.Contains(unreached, name) {
-			t.Skip("it passes, but does not reach its mark")
-		}
-		t.Errorf("the run does not reach the mark %q; look for a seed that does with -mark-seeds 200", name)
+		t.Errorf("the run does not reach the mark %q; look for a seed that does with -mark-seeds 200, or for a scenario with a soak and -find-marks", name)
 	})
 }
 

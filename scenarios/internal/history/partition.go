@@ -122,7 +122,7 @@ func (h *History) DeletionRequested(p lin.Partition, offset int64) {
 // Diverged records that a new leader's log differs from what was acknowledged, from an offset on.
 func (h *History) Diverged(at lin.Partition, offset int64) {
 	p := h.Partition(at)
-	if offset >= max(p.AckedEnd, p.SeenEnd, p.LogStart) {
+	if offset >= max(p.AckedEnd, p.SeenEnd, p.LogStart) && !mark.If(offset < p.reportedEnd, "only-a-high-watermark-was-lost") {
 		return
 	}
 	mark.If(offset >= max(p.AckedEnd, p.SeenEnd), "log-start-behind-a-lost-marker")

@@ -290,7 +290,7 @@ func (p *predicted) replaced(id uint64, base int64, epoch int32) bool {
 }
 
 // overtook reports whether the newest leader was elected while the fetch of a delivery was in flight, and lacks its
-// records, and returns when that fetch was sent. The same goes for what the reader then gets from the deposed leader.
+// records, and returns when that fetch was sent. Whatever a reader gets from the deposed leader later counts as such.
 func (p *predicted) overtook(d *client.Delivery) (asked clock.Instant, overtaken bool) {
 	if len(p.epochs) == 0 {
 		return 0, false
@@ -306,8 +306,11 @@ func (p *predicted) overtook(d *client.Delivery) (asked clock.Instant, overtaken
 		newest.overtaken[d.Reader] = d.Asked
 		return d.Asked, true
 	}
-	asked, overtaken = newest.overtaken[d.Reader]
-	return asked, mark.If(overtaken, "second-fetch-across-election")
+	if asked, overtaken = newest.overtaken[d.Reader]; mark.If(overtaken, "second-fetch-across-election") {
+		return asked, true
+	}
+	mark.Hit("served-by-a-deposed-leader")
+	return newest.at - 1, true
 }
 
 // lost counts the records of a partition that must be lost.

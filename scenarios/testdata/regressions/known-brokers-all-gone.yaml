@@ -1,123 +1,98 @@
 # Rule: A consumer that restarts after all its bootstrap servers were decommissioned cannot find the cluster, which is
 # no liveness failure.
 name: known-brokers-all-gone
-description: "A consumer starts again when the only broker that it bootstraps from has been decommissioned."
-seed: 2
-duration: 38s
+description: "A random cluster under random load and random faults."
+seed: 104291
+duration: 20s
 settle: 75s
+
 cluster:
-  behavior: windtunnel
-  zones: [a, b]
-  controllers:
-    count: 1
+  zones: [a]
+  controllers: { count: 5 }
   brokers:
-    count: 1
+    nodes: [a]
     config:
       offsets.topic.replication.factor: 1
+      transaction.state.log.replication.factor: 1
+      transaction.state.log.min.isr: 1
+      transaction.state.log.num.partitions: 1
+      windtunnel.bootstrap.features: "transaction.version=1"
       offsets.topic.num.partitions: 3
       log.initial.task.delay.ms: 1000
       log.retention.check.interval.ms: 5000
+      broker.session.timeout.ms: 18000
       replica.lag.time.max.ms: 4000
       group.initial.rebalance.delay.ms: 1000
       replica.fetch.max.bytes: 262144
       replica.high.watermark.checkpoint.interval.ms: 1000
-      replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector
+      controlled.shutdown.enable: false
       max.incremental.fetch.session.cache.slots: 0
       connections.max.idle.ms: 5000
       log.cleaner.backoff.ms: 300
-      controller.quorum.election.timeout.ms: 300
-      replica.fetch.wait.max.ms: 50
+      group.consumer.min.session.timeout.ms: 6000
+      group.consumer.session.timeout.ms: 13000
+      group.consumer.min.heartbeat.interval.ms: 1000
+      group.consumer.heartbeat.interval.ms: 4333
+      group.consumer.assignment.interval.ms: 0
+      share.coordinator.state.topic.replication.factor: 1
+      share.coordinator.state.topic.min.isr: 1
+      share.coordinator.state.topic.num.partitions: 3
+      share.coordinator.state.topic.prune.interval.ms: 2000
+      share.coordinator.cold.partition.snapshot.interval.ms: 5000
+      group.share.min.session.timeout.ms: 6000
+      group.share.session.timeout.ms: 6000
+      group.share.min.heartbeat.interval.ms: 1000
+      group.share.heartbeat.interval.ms: 1200
+      replica.fetch.wait.max.ms: 2000
+      replica.socket.timeout.ms: 4000
       log.flush.start.offset.checkpoint.interval.ms: 1000
-      unclean.leader.election.interval.ms: 5000
-      producer.id.expiration.ms: 20000
-      producer.id.expiration.check.interval.ms: 3000
   network:
-    same_zone:
-      latency: 300us
-    cross_zone:
-      latency: 20ms
-      jitter: 16ms
-    links:
-      -
-        between: [a, a]
-        link:
-          latency: 22ms
-  disks:
-    write_latency: 0ns
-    sync_latency: 0ns
-    flush: "every 20"
+    same_zone: { latency: 300us, jitter: 2ms }
+    cross_zone: { latency: 3ms, p99: 5ms }
+    dns_cache: 0ns
+  disks: { write_latency: 0ns }
+
 topics:
   t1:
-    partitions: 4
+    partitions: 7
     replication.factor: 1
     config:
       min.insync.replicas: 1
-      segment.ms: 2000
       segment.jitter.ms: 1500
-      index.interval.bytes: 64
-      compression.type: producer
-      preallocate: true
-      segment.bytes: 4194304
+      segment.index.bytes: 400
+      flush.ms: 500
+      compression.type: zstd
+      message.timestamp.type: LogAppendTime
+      segment.bytes: 1048576
       max.message.bytes: 20000
   t2:
-    partitions: 3
+    partitions: 8
     replication.factor: 1
     config:
       min.insync.replicas: 1
-      unclean.leader.election.enable: false
+      unclean.leader.election.enable: true
       segment.ms: 10000
+      segment.jitter.ms: 1500
+      index.interval.bytes: 64
       segment.index.bytes: 48
-      cleanup.policy: compact
-      min.cleanable.dirty.ratio: 0.01
-      delete.retention.ms: 40000
-      compression.type: lz4
-      segment.bytes: 4194304
+      flush.messages: 50
+      flush.ms: 500
+      compression.type: producer
+      preallocate: true
       max.message.bytes: 20000
+  doomed: { partitions: 1, replication.factor: 1 }
+  doomed-copies: { partitions: 1, replication.factor: 1 }
+
 workload:
   producers:
-    -
-      name: p1
-      topic: t2
-      executor: ramping-arrival-rate
-      rate: 14/s
-      stages:
-        -
-          duration: 7s
-          target: 14/s
-      message_size: 100B
-      keys:
-        distribution: sequential
-        cardinality: 230
+    - name: p1
+      count: 3
+      topic: t1
+      executor: constant-arrival-rate
+      rate: 189/s
+      message_size: 32B
+      keys: { distribution: zipf, cardinality: 4 }
       tombstones: 40%
-      config:
-        acks: all
-        enable.idempotence: true
-        max.in.flight.requests.per.connection: 2
-        retries: 2147483647
-        linger.ms: 20
-        batch.size: 0
-        compression.type: gzip
-        request.timeout.ms: 6000
-        delivery.timeout.ms: 10000
-        max.block.ms: 10000
-        partitioner.class: org.apache.kafka.clients.producer.RoundRobinPartitioner
-        partitioner.adaptive.partitioning.enable: false
-        metadata.max.age.ms: 20000
-        connections.max.idle.ms: 3000
-        reconnect.backoff.max.ms: 50
-        socket.connection.setup.timeout.ms: 1000
-        metadata.recovery.rebootstrap.trigger.ms: 4000
-    -
-      name: p2
-      count: 2
-      zone: b
-      topic: t2
-      executor: shared-iterations
-      records: 44
-      message_size: 1kB
-      keys:
-        distribution: uniform
-        cardinality: 8
       batch_records: 1
       config:
         acks: all
@@ -125,114 +100,59 @@ workload:
         max.in.flight.requests.per.connection: 1
         linger.ms: 0
         batch.size: 65536
-        request.timeout.ms: 10000
-        delivery.timeout.ms: 14000
+        compression.type: none
+        request.timeout.ms: 5000
+        delivery.timeout.ms: 11000
         buffer.memory: 200000
-        max.block.ms: 10000
-        partitioner.adaptive.partitioning.enable: false
-        metadata.max.age.ms: 20000
-        connections.max.idle.ms: 3000
-        socket.connection.setup.timeout.ms: 1000
+        partitioner.class: org.apache.kafka.clients.producer.RoundRobinPartitioner
+        partitioner.ignore.keys: true
+        max.request.size: 30000
+        reconnect.backoff.max.ms: 50
+        retry.backoff.ms: 10
         metadata.recovery.rebootstrap.trigger.ms: 4000
+    - { name: doomed, topic: doomed, executor: constant-arrival-rate, rate: 10/s, message_size: 32B }
   consumers:
-    -
-      name: c1
+    - name: c1
       group: g1
+      count: 2
+      topic: [t1]
+      processing_time: 100us
+      stop_at: 2s
       racks: true
-      topic: [t1, t2]
-      pauses:
-        -
-          at: 14ms
-          for: 4218ms
-        -
-          at: 14232ms
-          for: 10s
-      instance_ids: true
       config:
-        session.timeout.ms: 6000
-        heartbeat.interval.ms: 1000
+        session.timeout.ms: 10000
+        heartbeat.interval.ms: 3333
+        partition.assignment.strategy: "org.apache.kafka.clients.consumer.StickyAssignor,org.apache.kafka.clients.consumer.RangeAssignor"
         auto.offset.reset: earliest
         enable.auto.commit: false
         auto.commit.interval.ms: 2000
-        max.partition.fetch.bytes: 10000
-        fetch.max.bytes: 20000
-        metadata.max.age.ms: 2000
-        reconnect.backoff.max.ms: 50
-        retry.backoff.ms: 10
-        max.poll.interval.ms: 15000
-    -
-      name: c2
-      group: g2
-      racks: true
-      count: 2
-      topic: [t1, t2]
-      stop_at: 5s
-      instance_ids: true
-      config:
-        session.timeout.ms: 7000
-        heartbeat.interval.ms: 1400
-        auto.offset.reset: latest
-        enable.auto.commit: true
-        auto.commit.interval.ms: 2000
-        partition.assignment.strategy: "org.apache.kafka.clients.consumer.RoundRobinAssignor,org.apache.kafka.clients.consumer.RangeAssignor"
         max.poll.records: 200
+        fetch.min.bytes: 1
+        max.partition.fetch.bytes: 60000
         fetch.max.bytes: 20000
-        fetch.max.wait.ms: 2000
+        fetch.max.wait.ms: 50
         metadata.max.age.ms: 2000
-        connections.max.idle.ms: 3000
         retry.backoff.ms: 10
         socket.connection.setup.timeout.ms: 1000
-        max.poll.interval.ms: 8000
+        max.poll.interval.ms: 15000
+    - name: doomed-reader
+      group: doomed
+      topic: [doomed]
+      copy_to: doomed-copies
+      processing_time: 400ms
+      start_at: 8s
+      config:
+        auto.offset.reset: earliest
+        enable.auto.commit: false
+        transaction.timeout.ms: 1000
+
 timeline:
-  -
-    at: 3003ms
-    operator: add_brokers
-    zones: [a]
-  -
-    at: 5546ms
-    operator: decommission
-    target:
-      node: broker-1
-  -
-    at: 3046ms
-    for: 15ms
-    fault: stress
-    target:
-      node: controller-1
-    cpu: 50%
-  -
-    at: 3003ms
-    for: 1ms
-    fault: link
-    zones: [a, b]
-    latency: 42ms
-    jitter: 439ms
-    loss: 17%
-    duplicate: 2%
-    reorder: 4%
-    corrupt: 3%
-  -
-    at: 15110ms
-    fault: reset_connections
-    target: brokers
-  -
-    at: 9050ms
-    for: 2ms
-    fault: link
-    zones: [a, b]
-    latency: 107ms
-    jitter: 22ms
-    duplicate: 4%
-    bandwidth: 1Mbit
+  - { at: 4713ms, for: 878ms, fault: hold_rpc, api: Fetch, from: { zone: a }, to: { node: broker-1 } }
+  - { at: 16459ms, operator: delete_records, partition: t1/1, offset: 238 }
+  - { at: 3842ms, operator: add_brokers, zones: [a] }
+  - { at: 3845ms, operator: decommission, target: { node: broker-1 } }
+  - { at: 3050ms, operator: recreate_topic, gap: 5s, topic: t2, partitions: 10 }
+
 expect:
   loss: predicted
-  after_heal:
-    online_partitions:
-      reach: 100%
-      within: 70s
-    in_sync_replicas:
-      reach: 100%
-      within: 70s
-  minimums:
-    acked: 0
-    faults: 4
+  minimums: { acked: 0, faults: 1 }
