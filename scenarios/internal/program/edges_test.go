@@ -1,6 +1,7 @@
 package program
 
 import (
+	"encoding/binary"
 	"testing"
 	"time"
 
@@ -51,12 +52,46 @@ func TestLossAtTheEdges(t *testing.T) {
 			c.endTransaction(true)
 			p.logs["out"] = nil
 		}, "lost 1 fail", "1 committed"},
+		{"the first write of a committed transaction", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.producer, c.txn = 7, true
+			c.attempt(c.batch("a"))(0)
+			c.produce("b")
+			c.endTransaction(true)
+		}, "lost 1 fail", "1 committed"},
+		{"a topic whose deletion was refused", Config{}, func(p *play, _ *Process, c *peer) {
+			c.produce("a")
+			refused := kmsg.DeleteTopicsResponseTopic{Topic: new("out"), ErrorCode: kerr.TopicAuthorizationFailed.Code}
+			c.call(kmsg.NewPtrDeleteTopicsRequest(), &kmsg.DeleteTopicsResponse{Topics: []kmsg.DeleteTopicsResponseTopic{refused}})
+			p.logs["out"] = nil
+		}, "lost 1 fail", "1 lost"},
 		{"producer id 0 aborts what it committed", Config{}, func(_ *play, _ *Process, c *peer) {
 			c.producer, c.txn = 0, true
 			c.produce("a")
 			c.endTransaction(true)
 			c.mark(false)
 		}, "lost 1 fail", "is aborted in the log"},
+		{"a marker in its place", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.attempt(c.batch("a"))(0)
+			c.producer = 7
+			c.mark(false)
+		}, "lost 1 fail", "another record is there"},
+		{"one of two equal records, one without an offset", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.produce("a")
+			c.answer(0, "a")
+		}, "lost 1 fail", "2 acked"},
+		{"a response that cannot be decoded", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.attempt(c.batch("a"))
+			c.conn.Response(binary.BigEndian.AppendUint32(nil, uint32(c.correlation)), c.now)
+		}, "incomplete 1 inconclusive", "could not be decoded"},
+		{"a write to a topic of an unknown id", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.send(&kmsg.ProduceRequest{Topics: []kmsg.ProduceRequestTopic{{TopicID: idOf("other"), Partitions: make([]kmsg.ProduceRequestTopicPartition, 1)}}})
+		}, "incomplete 1 inconclusive", "could not be decoded"},
+		{"a fetch from one", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.send(&kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{TopicID: idOf("other"), Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
+		}, "incomplete 1 inconclusive", "could not be decoded"},
+		{"work without a topic", Config{}, func(_ *play, process *Process, _ *peer) {
+			process.Processed("", 0, 0)
+		}, "incomplete 1 inconclusive", "could not be decoded"},
 		{"a request that cannot be decoded", Config{}, func(_ *play, _ *Process, c *peer) {
 			b := c.batch("a")
 			c.attempt(b[:len(b)-1])(0)
@@ -145,6 +180,22 @@ func TestSkipsAtTheEdges(t *testing.T) {
 			p.committed["g"] = 1
 			c.fetch(c.join("g", 1)+1, 3)
 		}, "skipped_by_seek 1 fail", "offsets 1 to 1"},
+		{"a jump behind its own commit", Config{}, func(p *play, _ *Process, c *peer) {
+			p.fill("a", "b", "c")
+			c.join("g", 1)
+			c.fetch(0, 1)
+			c.commit("g", 1)
+			c.fetch(c.join("g", 2)+1, 3)
+		}, "skipped_by_seek 1 fail", "offsets 1 to 1"},
+		{"deleted between the first fetches of two members", Config{}, func(p *play, _ *Process, c *peer) {
+			p.fill("a", "b", "c", "d")
+			c.join("g", 1)
+			c.fetch(1, 2)
+			c = p.connect(p.Process("program-2"))
+			c.join("g", 2)
+			c.fetch(3, 4)
+			p.logs["in"] = p.logs["in"][3:]
+		}, "skipped_by_seek 1 fail", "offsets 2 to 2"},
 		{"a position out of range", Config{}, func(p *play, _ *Process, c *peer) {
 			p.fill("a", "b", "c")
 			c.join("g", 1)
