@@ -38,12 +38,12 @@ func TestEveryProducer(t *testing.T) {
 		"bank-1 of bank ×2 since 30;": func(s *historytest.Script) { s.At(20).ProducerKilled(2); s.At(30).ProducerKilled(3) },
 		"":                            func(s *historytest.Script) { s.At(20).ProducerKilled(0); s.ProducerKilled(2) },
 		// Its records are too far apart in each partition, so only all of them together show it.
-		"shop-1 of shop ×1 since 51;": func(s *historytest.Script) {
+		"shop-1 of shop ×1 since 50.5;": func(s *historytest.Script) {
 			s.At(50).Write(0)
 			s.Read(0, 0)
 			s.Commit(0, 1)
-			failAs(s, 0, 0, 51)
-			failAs(s, 0, 1, 71)
+			failAs(s, 0, 0, 50.5)
+			failAs(s, 0, 1, 70.5)
 		},
 	} {
 		s := historytest.New(t, fault, two)

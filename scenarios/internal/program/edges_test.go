@@ -70,10 +70,12 @@ func TestLossAtTheEdges(t *testing.T) {
 			c.endTransaction(true)
 			c.mark(false)
 		}, "lost 1 fail", "is aborted in the log"},
-		{"a marker in its place", Config{}, func(_ *play, _ *Process, c *peer) {
-			c.attempt(c.batch("a"))(0)
+		{"a marker in its place", Config{}, func(p *play, _ *Process, c *peer) {
+			c.produce("deleted")
+			c.attempt(c.batch("a"))(1)
 			c.producer = 7
 			c.mark(false)
+			p.logs["out"] = p.logs["out"][1:]
 		}, "lost 1 fail", "another record is there"},
 		{"one of two equal records, one without an offset", Config{}, func(_ *play, _ *Process, c *peer) {
 			c.produce("a")
