@@ -45,8 +45,9 @@ expect:
   during_fault:
     # A producer waits while its coordinator is dead: a connection attempt takes 10 s ± 20 %.
     produce_unavailability: { per_partition: "max<=30s" }
-    # Consumers also wait for abandoned transactions to time out.
-    fetch_unavailability: { per_partition: "max<=45s" }
+    # Consumers also wait for open transactions. A leader that asked the dead coordinator to verify one waits for 30 s (the
+    # brokers' request.timeout.ms), and its producer may then need the 30 s above to find the next coordinator.
+    fetch_unavailability: { per_partition: "max<=60s" }
     produce_errors: { count: "==0" }
   after_heal:
     in_sync_replicas: { reach: 100%, within: 2m }
