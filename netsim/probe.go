@@ -147,6 +147,9 @@ func (n *Network) DegradationOf(p PipeID) (DegradeID, bool) {
 	return 0, false
 }
 
+// Pipes is the number of pipes. Their ids count from 0.
+func (n *Network) Pipes() int { return len(n.pipes) }
+
 // BusyTime is how long a pipe has been sending up to now.
 func (n *Network) BusyTime(now clock.Instant, p PipeID) time.Duration {
 	q := &n.pipes[p]

@@ -68,6 +68,9 @@ func (v *Variant) Add(r *Result, report string) {
 	v.runs = slices.Insert(v.runs, at, run)
 	v.builds = appendNew(v.builds, r.Build)
 	v.notes = appendNew(v.notes, r.Fidelity.Notes()...)
+	if r.Fast {
+		v.notes = appendNew(v.notes, "These are fast runs: short latencies are sampled.")
+	}
 	if r.Scale > 1 {
 		v.notes = appendNew(v.notes, "This is a "+ScaleText(r.Scale)+". "+r.ScaleNote())
 	}

@@ -34,6 +34,7 @@ const (
 	LaneNode      LaneKind = "node"
 	LanePartition LaneKind = "partition"
 	LaneGroup     LaneKind = "group"
+	LaneDetail    LaneKind = "detail" // of a fast run
 )
 
 // Span is a time in which a lane was in one state. An instant has ToSeconds equal to FromSeconds.
@@ -69,6 +70,9 @@ const (
 	StateRebalancing   SpanState = "rebalancing"
 	StateNoCoordinator SpanState = "no_coordinator"
 	StateStopped       SpanState = "stopped" // no member runs
+
+	StateFullDetail SpanState = "full_detail" // all producers of a fast run send single records
+	StateBursts     SpanState = "bursts"
 )
 
 // The states of marks.

@@ -52,6 +52,7 @@ const (
 	RecordsUnaccounted   ReasonKind = "records_unaccounted"   // a group's Account does not add up
 	CheckerUndecided     ReasonKind = "checker_undecided"
 	RecoveryUnproven     ReasonKind = "recovery_unproven" // a client's work failed after the faults, but its load ended soon
+	Approximated         ReasonKind = "approximated"      // a fast run or a scale model cannot decide what an exact run would
 	MachineStarved       ReasonKind = "machine_starved"   // the processes of a real run waited for a processor long enough to change it
 	NotSettled           ReasonKind = "not_settled"       // a real cluster or its clients did not come to rest in time
 )

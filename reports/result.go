@@ -50,6 +50,10 @@ type Result struct {
 	// Scale is the N of a 1/N scale model, whose counts of records and bytes are the model's; 0 at full size.
 	Scale int64 `json:"scale,omitempty"`
 
+	// Fast is set if the run was allowed to send in bursts, and Bursts then says how it did.
+	Fast   bool    `json:"fast,omitempty"`
+	Bursts *Bursts `json:"bursts,omitempty"`
+
 	// Fidelity is nil for a real run.
 	Fidelity *Fidelity `json:"fidelity,omitempty"`
 
@@ -212,7 +216,7 @@ type Threshold struct {
 	Phase    string `json:"phase"`    // before, during, after, outside, whole
 	Measured string `json:"measured"` // with unit
 	Held     bool   `json:"held"`
-	// Undecided is one that an interrupted or starved run has neither held nor missed.
+	// Undecided is one that an interrupted, starved or fast run has neither held nor missed.
 	Undecided bool   `json:"undecided,omitempty"`
 	Why       string `json:"why,omitempty"`
 }

@@ -20,6 +20,7 @@ type Summary struct {
 type scenarioSummary struct {
 	name                      string
 	scale                     int64
+	fast                      bool
 	notChecked                []string // of a scale model, the same for every seed
 	runs                      int
 	pass, fail, inconclusive  int
@@ -69,7 +70,7 @@ func (s *Summary) Add(r *Result) {
 	i := slices.IndexFunc(s.scenarios, func(c *scenarioSummary) bool { return c.name == r.Scenario })
 	if i < 0 {
 		i = len(s.scenarios)
-		s.scenarios = append(s.scenarios, &scenarioSummary{name: r.Scenario, scale: r.Scale, notChecked: r.NotChecked})
+		s.scenarios = append(s.scenarios, &scenarioSummary{name: r.Scenario, scale: r.Scale, fast: r.Fast, notChecked: r.NotChecked})
 	}
 	s.scenarios[i].add(r)
 }
@@ -209,8 +210,8 @@ func (t *terminal) scenario(c *scenarioSummary) {
 	v := c.verdict()
 	word := strings.ToUpper(string(v))
 	runs := plural(int64(c.runs), "run", "runs")
-	if c.scale > 1 {
-		runs = ScaleText(c.scale) + "  " + runs
+	if mode := modeText(c.scale, c.fast); mode != "" {
+		runs = mode + "  " + runs
 	}
 	t.line(t.paint(v.mark().style, t.paint(bold, word)), "  ",
 		t.paint(bold, ellipsis(clean(c.name), columnsMax-textWidth(word)-textWidth(runs)-4)), "  ", runs)

@@ -67,8 +67,8 @@ func Line(r *Result, color bool) string {
 	if r.Partial {
 		fact = join("partial", fact)
 	}
-	if r.Scale > 1 {
-		fact = join(ScaleText(r.Scale), fact)
+	if mode := modeText(r.Scale, r.Fast); mode != "" {
+		fact = join(mode, fact)
 	}
 	what = pad(what, 28)
 	fact = ellipsis(fact, columnsMax-len("INCONCLUSIVE")-2-textWidth(what)-2)
@@ -80,8 +80,8 @@ func Line(r *Result, color bool) string {
 func (t *terminal) headline(r *Result) {
 	word := ellipsis(clean(strings.ToUpper(string(r.Verdict))), 20)
 	facts := []string{"seed " + SeedText(r.Seed)}
-	if r.Scale > 1 {
-		facts[0] = ScaleText(r.Scale) + "  " + facts[0]
+	if mode := modeText(r.Scale, r.Fast); mode != "" {
+		facts[0] = mode + "  " + facts[0]
 	}
 	facts = append(facts, shortfallTexts(r.Shortfalls)...)
 	const nameMin = 12
@@ -113,6 +113,9 @@ func (r *Result) notices() (texts []string) {
 	}
 	if r.Scale > 1 {
 		texts = append(texts, r.ScaleNote())
+	}
+	if r.Fast {
+		texts = append(texts, r.FastNote())
 	}
 	return texts
 }

@@ -7,9 +7,9 @@ var timeline = (function () {
   var seconds = data.seconds || [];
   var end = Math.max(recorded.to_seconds || 0, seconds.length ? seconds[seconds.length - 1] : 0, 1);
   var NARROWEST = 0.01, PANEL_ROWS = 12;
-  var KINDS = { fault: "Faults", node: "Nodes", group: "Groups", partition: "Partitions" }; // the longest list last
+  var KINDS = { fault: "Faults", detail: "Fast run", node: "Nodes", group: "Groups", partition: "Partitions" }; // the longest list last
   var WORDS = { fault: "fault", in_sync: "in sync", under_replicated: "under-replicated", under_min_isr: "below min ISR",
-    offline: "no leader", produce_stall: "writes stall", fetch_stall: "reads stall", lost: "records lost" };
+    offline: "no leader", produce_stall: "writes stall", fetch_stall: "reads stall", lost: "records lost", full_detail: "full detail" };
   var RESOURCES = { disk: "disk", disk_space: "disk space", network_in: "network in", network_out: "network out", processor: "CPU" };
   var HEALTHY = { up: true, in_sync: true, stable: true };
 

@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/cause"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fast"
 	"github.com/windtunnel/windtunnel/scenarios/internal/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/liveness"
@@ -98,6 +99,7 @@ type run struct {
 	sampler    *metric.Sampler
 	recorder   *recorder.Recorder
 	liveness   liveness.Checker
+	pacer      *fast.Pacer // nil in an exact run
 	nextSample clock.Instant
 	evidence   verdict.Run // what the driver has noticed so far
 }
@@ -109,12 +111,19 @@ func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 	if !o.unrecorded {
 		observers = append(observers, r.recorder)
 	}
-	err := r.Start(simcluster.Options{
+	start := simcluster.Options{
 		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
 		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: observers,
-	})
-	if err != nil {
+	}
+	if s.Fast {
+		r.pacer = fast.New(r.Cluster)
+		start.Timelines, start.Pacer = append(start.Timelines, r.pacer), r.pacer.Of
+	}
+	if err := r.Start(start); err != nil {
 		return nil, err
+	}
+	if r.pacer != nil {
+		r.pacer.Start()
 	}
 	if !o.unrecorded {
 		r.recorder.Start()
@@ -170,6 +179,9 @@ func (r *run) outcome() *Outcome {
 				"backups, which no configuration survives",
 		})
 	}
+	if r.pacer != nil {
+		e.Blur = r.pacer.Blur()
+	}
 	files := verdict.Decide(e, res)
 	res.TempFileBytes = r.resources.temp.Size()
 	if !r.options.unrecorded {
@@ -178,6 +190,9 @@ func (r *run) outcome() *Outcome {
 			Cluster: r.Cluster, Scenario: s.FullSize, Recording: r.recorder, Sampler: r.sampler,
 			Faults: r.faults.Begun, Stuck: e.Liveness.Stuck, Damage: e.Damage,
 		}, res)
+	}
+	if r.pacer != nil {
+		r.pacer.Describe(res)
 	}
 	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints()}
 }

@@ -25,7 +25,7 @@ func (p *Producer) generate() {
 	}
 	p.blocked, p.paused = false, false
 	for !p.closing {
-		due := p.load.next()
+		due := p.nextDue()
 		if due > now {
 			break
 		}
@@ -36,6 +36,7 @@ func (p *Producer) generate() {
 			}
 			due = now
 		}
+		p.lastDue = due
 		b := p.room(due, wasBlocked)
 		switch {
 		case b != nil:
@@ -66,6 +67,16 @@ func (p *Producer) generate() {
 			break
 		}
 	}
+}
+
+// nextDue is when the application sends its next record.
+func (p *Producer) nextDue() clock.Instant {
+	due := p.load.next()
+	if p.cfg.Pacer == nil || due == clock.Never {
+		return due
+	}
+	due, p.burstBytes = p.cfg.Pacer.SendAt(due)
+	return max(due, p.lastDue)
 }
 
 // room returns the batch that takes the next record, if there is one, and else
@@ -103,7 +114,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 		p.paused = true
 		return nil
 	}
-	reserve := max(p.settings.BatchSizeBytes, int64(record.HeaderBytes+p.recordBytes))
+	reserve := max(p.settings.BatchSizeBytes, p.burstBytes, int64(record.HeaderBytes+p.recordBytes))
 	if n := p.cfg.Load.BatchRecords; n > 0 {
 		reserve = int64(record.HeaderBytes) + int64(n)*int64(p.recordBytes)
 	}
@@ -327,7 +338,7 @@ func (p *Producer) lingers() bool {
 // without a key may come into being unseen until their batch is full or its
 // linger has passed: nobody could tell the difference.
 func (p *Producer) loadWake() clock.Instant {
-	next := p.load.next()
+	next := p.nextDue()
 	if next == clock.Never || p.closing || p.paused || p.txn.awaited() {
 		return clock.Never
 	}
@@ -342,7 +353,7 @@ func (p *Producer) loadWake() clock.Instant {
 	}
 	l := &p.cfg.Load
 	if l.Keys.Distribution != NoKeys && !p.settings.PartitionerIgnoreKeys || p.settings.Partitioner != clientconfig.PartitionerDefault ||
-		len(p.partitions) == 0 || len(p.topics) > 1 || l.Kind == Replayed {
+		len(p.partitions) == 0 || len(p.topics) > 1 || l.Kind == Replayed || p.burstBytes > 0 {
 		return next
 	}
 	var open *batch

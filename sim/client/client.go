@@ -79,6 +79,15 @@ type ProducerConfig struct {
 	// Transactions has a meaning with a transactional.id only.
 	Transactions TransactionPlan
 	Observer     ProducerObserver
+	// Pacer is nil if the application sends each record when it is due. It is for open loops only.
+	Pacer Pacer
+}
+
+// Pacer lets an application hold records back and send them together.
+type Pacer interface {
+	// SendAt is when a record is sent that would be due at an instant. It then counts as due. If it is part of a burst,
+	// batchBytes replaces batch.size; otherwise that is 0. The answer may change, if the producer is woken.
+	SendAt(due clock.Instant) (at clock.Instant, batchBytes int64)
 }
 
 // LoadKind says when records come into being.

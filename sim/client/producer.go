@@ -77,6 +77,9 @@ type Producer struct {
 	txn        transactions
 	handed     []Origin // to a copier's producer, and in no batch yet
 
+	lastDue    clock.Instant // of the last record that the application tried to send
+	burstBytes int64         // see Pacer; of the next record
+
 	pendingKey   Key // drawn for the next record
 	pendingBytes int
 	hasPending   bool

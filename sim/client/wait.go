@@ -147,7 +147,7 @@ func (p *Producer) AppendOldestRequest(list []TopicPartition, broker int32) []To
 // Blocked returns what the application waits for in send or in a call about its transaction: WaitBuffer,
 // WaitMetadata, WaitTransaction or WaitNothing. due is when the record that waits was due.
 func (p *Producer) Blocked(now clock.Instant) (state WaitState, due clock.Instant) {
-	switch due = p.load.next(); {
+	switch due = p.nextDue(); {
 	case p.txn.awaited() && due <= now:
 		return WaitTransaction, due
 	case !p.blocked:

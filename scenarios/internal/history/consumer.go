@@ -118,7 +118,8 @@ func (h *History) recordEndToEnd(d *Delivery, again int64) {
 		if again -= skip; skip == int64(due.Count) {
 			continue
 		}
-		in, age, count := h.Faults.PhaseOf(due.At), now.Sub(due.At), due.Count-int32(skip)
+		in, count := h.Faults.PhaseOf(due.At), due.Count-int32(skip)
+		age := h.latency(int32(d.Batch.Producer()), h.GroupOf(d.Reader).Number, due.At, now)
 		h.EndToEnd.record(in, age, count)
 		if p.EndToEndLatency != nil {
 			p.EndToEndLatency.Record(in, age, count)

@@ -52,6 +52,8 @@ type Config struct {
 
 // History is everything that the clients of one run have observed.
 type History struct {
+	Resampler Resampler // nil in an exact run
+
 	Config
 	Guarantees lin.Claims
 	Faults     *Faults

@@ -88,7 +88,7 @@ func (h *History) Acked(b *Batch, ack Ack) {
 	h.noteAcked(b, now)
 	oldest := b.Due[0].At
 	for _, due := range b.Due {
-		d, in := now.Sub(due.At), h.Faults.PhaseOf(due.At)
+		d, in := h.latency(b.Producer, Acknowledgement, due.At, now), h.Faults.PhaseOf(due.At)
 		p.offered[in] = true
 		h.Produce.record(in, d, due.Count)
 		if p.ProduceLatency != nil {

@@ -161,10 +161,14 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 	if p.Transaction.Every > 0 && settings.TransactionalID == "" {
 		settings.TransactionalID = h.Name
 	}
+	var pacer client.Pacer
+	if c.pacer != nil {
+		pacer = c.pacer(h.Number)
+	}
 	return client.ProducerConfig{
 		Transactions: client.TransactionPlan{Start: startOf(p.StartAt), Every: p.Transaction.Every, AbortPPM: int64(p.Transaction.Abort)},
 		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load,
-		Observer: c.ProducerObserver(h.Number),
+		Observer: c.ProducerObserver(h.Number), Pacer: pacer,
 	}
 }
 

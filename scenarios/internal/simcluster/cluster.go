@@ -62,6 +62,7 @@ type Cluster struct {
 	metadata  metadata
 
 	eagerStorage bool
+	pacer        func(producer int32) client.Pacer
 }
 
 // New lays out the hosts of a scenario. Start builds the rest.
@@ -91,6 +92,8 @@ type Options struct {
 	// EagerStorage packs and spills everything at once, so that a small test covers what only large runs need.
 	EagerStorage bool
 	Observers    []sim.Observer // they see each step after the cluster
+	// Pacer gives the pace of the producer with a number; nil in an exact run.
+	Pacer func(producer int32) client.Pacer
 }
 
 // Start builds the world. Its hosts boot with its first step.
@@ -98,6 +101,7 @@ func (c *Cluster) Start(o Options) error {
 	if err := c.openTraces(); err != nil {
 		return err
 	}
+	c.pacer = o.Pacer
 	topology := c.Topology(c.Scenario)
 	if err := topology.Validate(); err != nil {
 		return fmt.Errorf("%s: cannot build the network: %w", c.Scenario.File, err)

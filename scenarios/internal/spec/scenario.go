@@ -29,6 +29,7 @@ type Scenario struct {
 	Duration    time.Duration `key:"duration" need:"yes" min:"1s" max:"720h" doc:"Virtual time in which load is offered and faults happen. With shared-iterations it is an upper limit: the run settles once all records are sent and the timeline is over."`
 	Settle      time.Duration `key:"settle" default:"0s" min:"0s" max:"24h" doc:"Virtual time after the duration in which the cluster must recover. 0s means twice the larger of replica.lag.time.max.ms and the longest session.timeout.ms; a large run then ends early once the cluster has recovered."`
 	Scale       Scale         `key:"scale" doc:"Runs a scale model, such as 1/20; see [model-your-cluster.md](model-your-cluster.md#run-a-scale-model). --scale sets it."`
+	Fast        bool          `key:"fast" default:"false" doc:"Lets producers send in bursts while nothing happens; see [speed.md](speed.md#fast-runs). --fast sets it."`
 	KnownBugs   []string      `key:"known_bugs" doc:"Bugs to switch on, from [museum.md](museum.md). Each breaks one rule of the protocol on purpose."`
 	Cluster     Cluster       `key:"cluster" need:"yes" doc:"The simulated machines and the network between them."`
 	Topics      []Topic       `key:"topics" need:"yes" named:"yes" doc:"The topics, by name."`

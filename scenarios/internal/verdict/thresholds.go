@@ -84,6 +84,7 @@ func (d *decision) threshold(a *scenarios.Assertion, period history.Period) (t r
 		t.Measured = "never"
 	}
 	d.allowForDelays(&t, a, v)
+	d.allowForBursts(&t, a, v)
 	return t, true
 }
 
@@ -106,6 +107,7 @@ func (d *decision) recovery(r *metric.Recovery) reports.Threshold {
 		t.Measured, t.Undecided = "not yet", true
 	}
 	d.allowForDelayedRecovery(&t, r.Took(heal), r.Want.Within)
+	d.allowForBurstsInRecovery(&t, r, r.Took(heal))
 	return t
 }
 

@@ -44,6 +44,9 @@ type Run struct {
 	// Starvation is how long the processes of a real run waited for a processor; nil in a simulation.
 	Starvation *starvation.Report
 
+	// Blur is by how much the bursts of a fast run can have changed its measurements.
+	Blur metric.Blur
+
 	// Liveness is the report of the driver's liveness.Checker, from before the history is closed. A partial run has none.
 	Liveness liveness.Report
 

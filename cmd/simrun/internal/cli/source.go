@@ -133,6 +133,10 @@ func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
 		return nil
 	})
+	set.BoolFunc("fast", "send in bursts while nothing happens: several times sooner, and every record is still checked", func(text string) error {
+		f.settings = append(f.settings, scenarios.Setting{Path: "fast", Value: text})
+		return nil
+	})
 }
 
 // apply returns the scenario with the flags applied. They become part of its text, so child
@@ -142,11 +146,14 @@ func (f *scenarioFlags) apply(src source) (loaded, error) {
 	var err error
 	if len(f.settings) > 0 {
 		for _, s := range f.settings {
-			if s.Path == "scale" {
+			switch {
+			case s.Path == "scale":
 				one.flags += " --scale " + shellQuote(s.Value)
-				continue
+			case s.Path == "fast" && s.Value == "true":
+				one.flags += " --fast"
+			default:
+				one.flags += " --set " + shellQuote(s.String())
 			}
-			one.flags += " --set " + shellQuote(s.String())
 		}
 		one.text, err = scenarios.Apply(src.text, src.name, f.settings)
 		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
