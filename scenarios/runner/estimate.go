@@ -3,6 +3,7 @@ package runner
 import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/estimate"
+	"github.com/windtunnel/windtunnel/scenarios/internal/fast"
 	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 )
 
@@ -12,3 +13,6 @@ type Cost = estimate.Cost
 // Estimate predicts what one run of a scenario costs, without running it. The figures tell seconds from hours and
 // megabytes from gigabytes, and no more.
 func Estimate(s *scenarios.Scenario) Cost { return estimate.Of(plan.Compile(s)) }
+
+// MayBurst reports whether a fast run of a scenario would differ from an exact one.
+func MayBurst(s *scenarios.Scenario) bool { return fast.MayBurst(plan.Compile(s)) }

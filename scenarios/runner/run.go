@@ -182,6 +182,7 @@ func (r *run) outcome() *Outcome {
 	if r.pacer != nil {
 		e.Blur = r.pacer.Blur()
 	}
+	e.Model = r.modelFlaws()
 	files := verdict.Decide(e, res)
 	res.TempFileBytes = r.resources.temp.Size()
 	if !r.options.unrecorded {

@@ -62,21 +62,25 @@ type totals struct {
 	seconds               float64 // of load
 	events, batches       float64
 	bytes, storedBytes    float64 // written once, and on all replicas
+	handled               float64 // bytes that brokers receive, write and send
 	time                  float64 // that does not depend on events
 	inFlight, temp, index float64
 }
 
-// Of estimates a run.
-func Of(s *plan.Plan) Cost {
-	var load totals
+func totalsOf(s *plan.Plan) (load totals) {
 	for i := range s.Workload.Producers {
 		load.add(s, &s.Workload.Producers[i])
 	}
-	brokers, replicas := float64(len(s.Nodes)), 0.0
+	return load
+}
+
+// sizeOf counts a cluster's replicas, and the connections on which followers and consumers poll.
+func sizeOf(s *plan.Plan) (replicas, connections float64) {
+	brokers := float64(len(s.Nodes))
 	for i := range s.Topics {
 		replicas += float64(s.Topics[i].Partitions * s.Topics[i].ReplicationFactor)
 	}
-	clients, connections := float64(len(s.Producers)+len(s.Consumers)), min(brokers*brokers*2/3, replicas+100)+brokers
+	connections = min(brokers*brokers*2/3, replicas+100) + brokers
 	for i := range s.Workload.Consumers {
 		c, partitions := &s.Workload.Consumers[i], 0.0
 		for _, name := range c.Topics {
@@ -87,6 +91,14 @@ func Of(s *plan.Plan) Cost {
 		count := float64(c.Count)
 		connections += count * brokers * (1 - math.Exp(-partitions/count/brokers))
 	}
+	return replicas, connections
+}
+
+// Of estimates an exact run.
+func Of(s *plan.Plan) Cost {
+	load := totalsOf(s)
+	replicas, connections := sizeOf(s)
+	brokers, clients := float64(len(s.Nodes)), float64(len(s.Producers)+len(s.Consumers))
 	seconds := (scenarios.WarmUp + s.Settle/2).Seconds() + load.seconds
 	events := load.events + seconds*(connections*idleEvents+(brokers+clients/10)*nodeEvents)
 	each := eventTime + (largeEventTime-eventTime)*min(1, connections/largeConnections)
@@ -135,6 +147,7 @@ func (t *totals) add(s *plan.Plan, p *scenarios.Producer) {
 	t.seconds = max(t.seconds, p.StartAt.Seconds()+seconds)
 	t.batches, t.bytes, t.storedBytes = t.batches+batches, t.bytes+bytes, t.storedBytes+bytes*factor
 	t.events += batches * share * (2 + 3*(factor-1) + 2*readers)
+	t.handled += bytes * (3*factor + readers)
 	t.time += bytes*byteTime*(factor+readers+1) + records*recordTime*(readers+1)
 	t.inFlight += count * min(held, buffer)
 	t.addStorage(p, topic, volume{records, batches, bytes}, share == 1)

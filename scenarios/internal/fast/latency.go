@@ -35,6 +35,12 @@ type sampler struct {
 	slowBursts int64
 	latencies  map[path]*latencies // only looked up
 	replaced   bool
+
+	// For a load that varies: the records offered up to an instant, and those offered in rateOver at a sample.
+	counted   int64
+	countedAt clock.Instant
+	rate      int64
+	rateOf    uint32
 }
 
 // path is a producer's records on their way to a group, or with history.Acknowledgement back to it.
@@ -58,6 +64,22 @@ func (s *sampler) planBy(at clock.Instant) {
 		at = at.Add(-afterEdge)
 	}
 	s.next = min(s.next, at)
+}
+
+// rateOver is the time over which the rate of a load that varies is measured.
+const rateOver = 2 * time.Second
+
+// followRate takes a sample at once if the rate has changed by a fifth since the last one. offered counts all records.
+func (s *sampler) followRate(now clock.Instant, offered int64) {
+	if now.Sub(s.countedAt) < rateOver {
+		return
+	}
+	records := offered - s.counted
+	if s.counted, s.countedAt = offered, now; s.rateOf != s.number {
+		s.rateOf, s.rate = s.number, records
+	} else if 5*max(records-s.rate, s.rate-records) > s.rate {
+		s.next = now
+	}
 }
 
 // advance reports whether a sample is being taken, and whether one has just ended. It lowers wake to its next change.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
@@ -36,6 +37,7 @@ type Pacer struct {
 	burst     time.Duration // the longest time for which a record is held back
 	producers []producer
 	edges     []history.Span // those that are not over, by their start
+	varies    bool           // the rate of some load does
 	samples   sampler
 	load      loadMeter
 
@@ -68,11 +70,12 @@ func (p *Pacer) Start() {
 		// Bursts lie early in their period, so that they are over when a second's lag is sampled.
 		share := float64(uint32(number)*goldenStep) / (1 << 32)
 		p.producers = append(p.producers, producer{
-			pacer: p, class: classify(c.History, entry, p.burst), phase: history.Origin.Add(time.Duration((0.02 + 0.7*share) * float64(p.burst))),
+			pacer: p, class: classify(s, c.History.Guarantees, entry, p.burst), phase: history.Origin.Add(time.Duration((0.02 + 0.7*share) * float64(p.burst))),
 			end: history.Origin.Add(s.LoadEnd(entry)), batches: batchBytesOf(s, entry),
 		})
 		if p.producers[number].class != exact {
 			rate += rateOf(s, entry).Records
+			p.varies = p.varies || !plan.Executes[*spec.ConstantRate](entry)
 		}
 	}
 	if rate > 0 {
@@ -119,6 +122,9 @@ func (p *Pacer) Act(now clock.Instant, w *sim.World) {
 		if p.changes = changes; !disturbed {
 			p.holdTo = max(p.holdTo, now.Add(hold))
 		}
+	}
+	if p.varies {
+		p.samples.followRate(now, p.cluster.History.Counts.Offered)
 	}
 	atEdge := p.atEdge(now)
 	sampling, sampled := p.samples.advance(now, &p.next)

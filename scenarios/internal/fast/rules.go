@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/metric"
 	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
@@ -28,9 +29,14 @@ const (
 // burstRecordsMin is the smallest burst that is worth its inaccuracy.
 const burstRecordsMin = 8
 
+// MayBurst reports whether any producer of a plan would send in bursts.
+func MayBurst(s *plan.Plan) bool {
+	burst := burstOf(s)
+	return slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return classify(s, nil, &p, burst) != exact })
+}
+
 // classify decides for an entry of the workload.
-func classify(h *history.History, p *spec.Producer, burst time.Duration) class {
-	s := h.Scenario
+func classify(s *plan.Plan, guarantees lin.Claims, p *spec.Producer, burst time.Duration) class {
 	rate := rateOf(s, p)
 	copied := slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.CopyTo != "" && slices.ContainsFunc(c.Topics, p.Writes) })
 	switch {
@@ -44,7 +50,7 @@ func classify(h *history.History, p *spec.Producer, burst time.Duration) class {
 		return exact
 	}
 	for _, topic := range p.TopicNames() {
-		if a := h.Guarantees.Asserted(topic); !a.NoLostAcks || !a.NoDuplicates || !a.NoReorder || len(s.KnownBugs) > 0 {
+		if a := guarantees.Asserted(topic); !a.NoLostAcks || !a.NoDuplicates || !a.NoReorder || len(s.KnownBugs) > 0 {
 			return fragile
 		}
 	}

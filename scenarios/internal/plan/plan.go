@@ -64,6 +64,15 @@ func Compile(s *spec.Scenario) *Plan {
 	return p
 }
 
+// Resized returns the plan of the same scenario at another scale; nil if its clients cannot be divided by that.
+func (p *Plan) Resized(n spec.Scale) *Plan {
+	s := *p.FullSize.Scenario
+	if s.Scale = n; !s.Divisible() {
+		return nil
+	}
+	return Compile(&s)
+}
+
 func compile(s *spec.Scenario) *Plan {
 	p := &Plan{Scenario: s, Incarnations: s.Lives()}
 	for _, n := range s.Cluster.Nodes() {

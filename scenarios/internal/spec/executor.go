@@ -26,7 +26,7 @@ type (
 	}
 	// scaleChecker cannot be divided by every scale.
 	scaleChecker interface {
-		checkScale(l *loader, p *Producer, n Scale) *Error
+		indivisible(p *Producer, n Scale) (why string)
 	}
 	// loadDrawer draws its keys for the swarm.
 	loadDrawer interface {

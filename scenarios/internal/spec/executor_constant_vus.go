@@ -20,11 +20,11 @@ func init() {
 // OffersMost implements Executor.
 func (*ConstantVUs) OffersMost(time.Duration) float64 { return math.Inf(1) }
 
-func (c *ConstantVUs) checkScale(l *loader, p *Producer, n Scale) *Error {
+func (c *ConstantVUs) indivisible(p *Producer, n Scale) (why string) {
 	if c.VUs%int64(n) != 0 {
-		return l.Refuse("scale", fmt.Sprintf("the %d vus of %s cannot be divided by %d; choose a scale that divides them, or give a rate", c.VUs, p.Name, int64(n)))
+		return fmt.Sprintf("the %d vus of %s cannot be divided by %d; choose a scale that divides them, or give a rate", c.VUs, p.Name, int64(n))
 	}
-	return nil
+	return ""
 }
 
 func (c *ConstantVUs) scale(n Scale) { divide(&c.VUs, n, 1) }

@@ -317,19 +317,32 @@ func (n Scale) assertion(a Assertion) (Assertion, bool) {
 	return a, false
 }
 
+// Divisible reports whether the scenario's scale is one that a file may have.
+func (s *Scenario) Divisible() bool {
+	n := max(1, int64(s.Scale))
+	return !slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool {
+		keys, checks := ExecutorOf(&p).(scaleChecker)
+		return checks && keys.indivisible(&p, Scale(n)) != ""
+	}) && !slices.ContainsFunc(s.Workload.Consumers, func(c Consumer) bool { return c.pollsLessThan(n) })
+}
+
+func (c *Consumer) pollsLessThan(n int64) bool {
+	return c.ProcessingTime > 0 && c.Settings.MaxPollRecords < n
+}
+
 // checkScale refuses a scale at which a single record would stand for more than a client has at a time.
 func (l *loader) checkScale(s *Scenario) *Error {
 	n := int64(s.Scale)
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
 		if keys, ok := ExecutorOf(p).(scaleChecker); ok && n > 1 {
-			if err := keys.checkScale(l, p, s.Scale); err != nil {
-				return err
+			if why := keys.indivisible(p, s.Scale); why != "" {
+				return l.Refuse("scale", why)
 			}
 		}
 	}
 	for i := range s.Workload.Consumers {
-		if c := &s.Workload.Consumers[i]; c.ProcessingTime > 0 && c.Settings.MaxPollRecords < n {
+		if c := &s.Workload.Consumers[i]; c.pollsLessThan(n) {
 			return l.Refuse("scale", fmt.Sprintf("one record would take %s longer than a whole poll does at full size; use a scale of at most 1/%d (its max.poll.records)",
 				c.Name, c.Settings.MaxPollRecords))
 		}

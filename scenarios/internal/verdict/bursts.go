@@ -10,8 +10,14 @@ import (
 
 // allowForBursts leaves a threshold undecided that an exact run may find on the other side of its limit.
 func (d *decision) allowForBursts(t *reports.Threshold, a *scenarios.Assertion, v metric.Value) {
-	if blur := d.Blur.Of(a, v); blur > 0 && v.Amount-blur <= a.Limit && a.Limit <= v.Amount+blur {
+	within := func(blur int64) bool {
+		return blur > 0 && v.Known && max(v.Amount, a.Limit)-min(v.Amount, a.Limit) <= blur
+	}
+	switch {
+	case within(d.Blur.Of(a, v)):
 		d.leaveToExactRun(t)
+	case metric.InBursts(a.Metric) == metric.Delayed && within(int64(d.Model.Gap)):
+		d.leaveToAnotherRun(t, "this scale model", d.Model.advice())
 	}
 }
 
@@ -23,8 +29,12 @@ func (d *decision) allowForBurstsInRecovery(t *reports.Threshold, r *metric.Reco
 }
 
 func (d *decision) leaveToExactRun(t *reports.Threshold) {
-	t.Held, t.Undecided, t.Why = false, true, "too close to its limit for a fast run"
+	d.leaveToAnotherRun(t, "a fast run", "run it without --fast")
+}
+
+func (d *decision) leaveToAnotherRun(t *reports.Threshold, this, advice string) {
+	t.Held, t.Undecided, t.Why = false, true, "too close to its limit for "+this
 	text := outcomeText(t) + ", which is " + t.Why
 	d.notChecked("the threshold " + text + ".")
-	d.doubt(reports.Approximated, text+": run it without --fast")
+	d.doubt(reports.Approximated, text+": "+advice)
 }

@@ -21,7 +21,7 @@ func (d *decision) checkLiveness() {
 			d.doubt(reports.MachineStarved, s.Text+", but the processes waited for a processor for most of that time")
 			continue
 		}
-		if s.Expected {
+		if s.Expected || d.Model.Overload > 0 && s.Obstacle == reports.ObstacleOverloaded { // which checkModel reports
 			continue
 		}
 		kind := reports.NoProgress

@@ -53,6 +53,7 @@ func outcomeText(t *reports.Threshold) string {
 
 // addThreshold lists a threshold, and notes the reason that it gives for the verdict if it was missed.
 func (d *decision) addThreshold(t reports.Threshold, measured bool) {
+	d.allowForOverload(&t)
 	d.result.Thresholds = append(d.result.Thresholds, t)
 	if t.Held || t.Undecided {
 		return

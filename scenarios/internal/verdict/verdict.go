@@ -45,7 +45,8 @@ type Run struct {
 	Starvation *starvation.Report
 
 	// Blur is by how much the bursts of a fast run can have changed its measurements.
-	Blur metric.Blur
+	Blur  metric.Blur
+	Model Model
 
 	// Liveness is the report of the driver's liveness.Checker, from before the history is closed. A partial run has none.
 	Liveness liveness.Report
@@ -125,6 +126,7 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 		return d.files
 	}
 	d.checkStarvation()
+	d.checkModel()
 	if !run.Partial {
 		d.checkLiveness()
 	}

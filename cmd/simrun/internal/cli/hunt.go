@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/shard"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/spf13/cobra"
 )
@@ -64,6 +65,11 @@ func (a *App) huntCommand() *cobra.Command {
 				return err
 			}
 			one, err := a.load(args[0])
+			if err == nil && one.scenario.Fast {
+				a.warn("simrun: a hunt is always exact, so fast is switched off\n")
+				a.scenarioFlags.settings = append(a.scenarioFlags.settings, scenarios.Setting{Path: "fast", Value: "false"})
+				one, err = a.load(args[0])
+			}
 			if err != nil {
 				return err
 			}

@@ -33,6 +33,9 @@ func (a *App) validateCommand() *cobra.Command {
 				a.warnOfOverloads(one)
 				if a.warnOfMemory(one, 0); !quiet {
 					a.print("%s: valid\n  %s\n", name, costText(runner.Estimate(one.scenario)))
+					if gainsByFast(one, fastWorthNaming) {
+						a.print("  %s\n", fastHint)
+					}
 				}
 			}
 			return nil

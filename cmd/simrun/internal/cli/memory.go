@@ -59,6 +59,17 @@ func (a *App) warnOfMemory(one loaded, flag memoryFlag) {
 		one.name, roughBytes(cost.Memory), reports.BytesText(limit), cure)
 }
 
+const (
+	fastHint = "--fast gives the answer several times sooner"
+	// fastWorthNaming is the CPU time from which validate says so.
+	fastWorthNaming = 2 * time.Second
+)
+
+// gainsByFast reports whether a run takes longer than some time, and would send in bursts if it were allowed to.
+func gainsByFast(one loaded, longerThan time.Duration) bool {
+	return !one.scenario.Fast && runner.Estimate(one.scenario).CPU > longerThan && runner.MayBurst(one.scenario)
+}
+
 // costText is the line that validate prints about a scenario.
 func costText(c runner.Cost) string {
 	text := fmt.Sprintf("one run needs about %s of CPU time and %s of memory", roughTime(c.CPU), roughBytes(c.Memory))

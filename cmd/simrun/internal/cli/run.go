@@ -3,10 +3,12 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/pool"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/verify"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/spf13/cobra"
 )
 
@@ -27,7 +29,9 @@ func (a *App) run(files []string, f *runFlags) error {
 		return errors.New("--brokerd needs --real")
 	}
 	for _, one := range all {
-		a.warnOfMemory(one, f.maxMemory)
+		if a.warnOfMemory(one, f.maxMemory); gainsByFast(one, time.Minute) {
+			a.warn("%s: a run takes about %s; %s\n", one.name, roughTime(runner.Estimate(one.scenario).CPU), fastHint)
+		}
 	}
 	jobs, err := jobsOf(all, f)
 	if err != nil {

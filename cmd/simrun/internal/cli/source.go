@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/spf13/pflag"
 )
 
@@ -129,7 +130,7 @@ type scenarioFlags struct {
 
 func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
-	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and timeouts", func(text string) error {
+	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and timeouts; auto picks N", func(text string) error {
 		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
 		return nil
 	})
@@ -142,6 +143,9 @@ func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 // apply returns the scenario with the flags applied. They become part of its text, so child
 // processes and the copy in a report need not know about them.
 func (f *scenarioFlags) apply(src source) (loaded, error) {
+	if i := slices.Index(f.settings, scenarios.Setting{Path: "scale", Value: "auto"}); i >= 0 {
+		return f.applyBestScale(src, i)
+	}
 	one := loaded{source: src}
 	var err error
 	if len(f.settings) > 0 {
@@ -179,4 +183,16 @@ func (s *settingsFlag) Set(text string) error {
 		*s = append(*s, setting)
 	}
 	return err
+}
+
+// applyBestScale replaces the i-th setting, --scale auto, by the scale that it stands for.
+func (f *scenarioFlags) applyBestScale(src source, i int) (loaded, error) {
+	chosen := scenarioFlags{settings: slices.Clone(f.settings)}
+	chosen.settings[i].Value = "1/1"
+	full, err := chosen.apply(src)
+	if err != nil {
+		return full, err
+	}
+	chosen.settings[i].Value = runner.BestScale(full.scenario).String()
+	return chosen.apply(src)
 }

@@ -1,0 +1,80 @@
+package estimate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
+	"github.com/windtunnel/windtunnel/sim"
+)
+
+// A scale model divides the load, but neither the requests that carry single records nor the polls of idle clients. Its
+// slower brokers pay for those, and its partitions go without records for longer.
+
+const (
+	// processorShareMax leaves room for the brokers that a fault takes away.
+	processorShareMax = 0.5
+	// gapMax is the longest mean time between a busy partition's records. A stall is measured shorter by about as much.
+	gapMax = time.Second
+	// atBrokers is the share of a run's events that brokers handle.
+	atBrokers = 0.6
+)
+
+// ProcessorShare is about how busy a broker's processor is under the load of a healthy cluster.
+func ProcessorShare(s *plan.Plan) float64 {
+	load, cost := totalsOf(s), sim.BrokerCost()
+	_, connections := sizeOf(s)
+	seconds := max(load.seconds, 1)
+	events := (load.events/seconds + connections*idleEvents) * atBrokers
+	busy := events*(cost.Frame+cost.Send).Seconds() + load.handled/seconds/1024*cost.KiB.Seconds()
+	brokers := slices.DeleteFunc(slices.Clone(s.Nodes), func(n plan.Node) bool { return n.Controller || n.AddedBy > 0 })
+	speed := float64(brokers[0].Machine.CPUSpeed) / 100
+	return busy * float64(max(1, s.Modelled.Scale)) / float64(len(brokers)) / speed
+}
+
+// Gap is the longest mean time between two records of a partition that a model leaves nearly idle, and its topic. It is
+// 0 if there is no such partition.
+func Gap(s *plan.Plan) (gap time.Duration, topic string) {
+	for i := range s.Topics {
+		t := &s.Topics[i]
+		full, model := partitionRate(s.FullSize, t), partitionRate(s, t)
+		if d := time.Duration(float64(time.Second) / max(model, 1e-6)); full*gapMax.Seconds() >= 1 && d > max(gap, gapMax) {
+			gap, topic = d, t.Name
+		}
+	}
+	return gap, topic
+}
+
+// partitionRate is the records that open loops offer to a partition of a topic in a second.
+func partitionRate(s *plan.Plan, t *scenarios.Topic) (rate float64) {
+	for i := range s.Workload.Producers {
+		p := &s.Workload.Producers[i]
+		if p.Writes(t.Name) && !plan.Executes[*spec.ConstantVUs](p) && !plan.Executes[*spec.SharedIterations](p) {
+			records, _ := offered(s, p)
+			rate += records / max((s.LoadEnd(p)-p.StartAt).Seconds(), 1) / partitionsOf(p, t)
+		}
+	}
+	return rate
+}
+
+// scales are those that BestScale tries, the smallest model first.
+var scales = []scenarios.Scale{1000, 500, 200, 100, 50, 20, 10, 5, 2}
+
+// BestScale is the smallest model of a plan that neither overloads its brokers nor leaves a busy partition nearly idle,
+// among those with an N below a bound; 1 if there is none.
+func BestScale(s *plan.Plan, below scenarios.Scale) scenarios.Scale {
+	full := s.Resized(1)
+	share := ProcessorShare(full)
+	for _, n := range scales {
+		model := s.Resized(n)
+		if n >= below || model == nil {
+			continue
+		}
+		if gap, _ := Gap(model); gap == 0 && ProcessorShare(model) <= max(processorShareMax, 1.2*share) {
+			return n
+		}
+	}
+	return 1
+}

@@ -1,0 +1,72 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// Model is how a scale model has differed from the full size. It is zero for any other run.
+type Model struct {
+	Scale scenarios.Scale
+	// Overload is the share of the time for which a broker's processor was busy, if at full size it would not be.
+	Overload float64
+	// Gap is the mean time between the records of a partition of IdleTopic, if that is busy at full size.
+	Gap       time.Duration
+	IdleTopic string
+	// Better is a scale without those flaws.
+	Better scenarios.Scale
+}
+
+// advice names a size that holds.
+func (m *Model) advice() string {
+	if m.Better <= 1 {
+		return "run it at full size"
+	}
+	return "use --scale " + m.Better.String()
+}
+
+// checkModel makes a run inconclusive whose model cannot show what the full size would do.
+func (d *decision) checkModel() {
+	m := &d.Model
+	if m.Scale <= 1 {
+		return
+	}
+	if m.Overload > 0 {
+		d.doubt(reports.Approximated, fmt.Sprintf("the %s model keeps a broker's processor %.0f%% busy, which the full size would not: %s",
+			m.Scale, 100*m.Overload, m.advice()))
+	}
+	if m.Gap > 0 {
+		d.result.Warnings = append(d.result.Warnings, fmt.Sprintf(
+			"In the %s model a partition of %s gets a record only every %s, so stalls are measured shorter; %s.", m.Scale, m.IdleTopic, tenths(m.Gap), m.advice()))
+	}
+	if len(d.History.Faults.Windows) == 0 {
+		return
+	}
+	expect, n := &d.History.Scenario.Expect, &d.result.Records
+	limited := func(metric string) bool {
+		return d.limits(slices.Concat(expect.DuringFault, expect.Thresholds), metric, "")
+	}
+	unseen := func(claim, what string, seen int64, unwanted bool) {
+		if unwanted && seen == 0 && !d.History.Guarantees.MadeOfAll(claim) {
+			d.notChecked(what + ": a scale model has too few records in flight.")
+			d.doubt(reports.Approximated, fmt.Sprintf(
+				"the configuration permits %s under these faults, and the %s model has too few records in flight to show it: run it at full size", what, m.Scale))
+		}
+	}
+	unseen(lin.ClaimNoLostAcks, "loss", n.Lost, expect.Loss == "none" || limited("lost_records"))
+	unseen(lin.ClaimNoBrokerDuplicates, "duplicates", n.Duplicated, limited("broker_duplicates"))
+	unseen(lin.ClaimNoReorder, "reordering", n.Reordered, limited("reordered_records"))
+}
+
+// allowForOverload leaves a threshold undecided that a model may have missed by an overload of its own.
+func (d *decision) allowForOverload(t *reports.Threshold) {
+	if d.Model.Overload > 0 && !t.Held {
+		t.Undecided, t.Why = true, "the scale model was overloaded"
+		d.notChecked("the threshold " + t.Name + ": " + t.Why + ".")
+	}
+}

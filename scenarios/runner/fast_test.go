@@ -1,0 +1,139 @@
+package runner
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+const approximable = `
+name: approximable
+duration: 50s
+settle: 20s
+cluster:
+  zones: [a, b, c]
+  controllers: 1
+  brokers: { count: 3, config: { min.insync.replicas: 2 } }
+  network: { cross_zone: { latency: 5ms } }
+topics: { orders: { partitions: 3, replication.factor: 3 } }
+workload:
+  producers:
+    - { name: shop, topic: orders, rate: 400/s, keys: { distribution: uniform, cardinality: 100 }, config: { request.timeout.ms: 5000 } }
+  consumers: [{ name: billing, group: billing, topic: orders }]
+timeline: [{ at: 20s, for: 15s, fault: power_loss, target: { leader_of: orders/0 } }]
+`
+
+// approximate runs that scenario with some changes, written as for --set.
+func approximate(t *testing.T, changes ...string) *reports.Result {
+	t.Helper()
+	var settings []scenarios.Setting
+	for _, change := range changes {
+		path, value, _ := strings.Cut(change, "=")
+		settings = append(settings, scenarios.Setting{Path: path, Value: value})
+	}
+	text, err := scenarios.Apply([]byte(approximable), "approximable.yaml", settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := Run(scenariotest.Parse(t, string(text)), Options{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Result
+}
+
+func approximated(res *reports.Result) bool {
+	return res.Verdict == reports.Inconclusive && slices.ContainsFunc(res.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.Approximated })
+}
+
+// Goal: with every open loop, a fast run has every record and the figures of the exact one, in far fewer events.
+func TestFastGivesTheSameAnswer(t *testing.T) {
+	t.Parallel()
+	trace := []byte("timestamp,key,size\n")
+	for i := range 4000 {
+		trace = fmt.Appendf(trace, "%d,k%d,100\n", 1_700_000_000_000+int64(i)*5/2, i%97)
+	}
+	file := filepath.Join(t.TempDir(), "trace.csv")
+	if err := os.WriteFile(file, trace, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for name, load := range map[string]string{
+		"constant": "description=constant",
+		"ramping":  "workload.producers.shop.stages=[{ duration: 50s, target: 800/s }]",
+		"replayed": fmt.Sprintf("workload.producers=[{ name: shop, topic: orders, trace: %q, loop: true, config: { request.timeout.ms: 5000 } }]", file),
+	} {
+		exact, fast := approximate(t, load), approximate(t, load, "fast=true")
+		if fast.Verdict != reports.Pass || !fast.Fast || exact.Fast || fast.Records.Delivered != exact.Records.Delivered || 2*fast.Events > exact.Events {
+			t.Errorf("%s: %s with %d records in %d events; exact: %d in %d", name, fast.Verdict, fast.Records.Delivered, fast.Events, exact.Records.Delivered, exact.Events)
+		}
+		got, want := fast.Latency.E2E.Before, exact.Latency.E2E.Before
+		if math.Abs(fast.RTOSeconds-exact.RTOSeconds) > 1 || math.Abs(got.P50-want.P50) > want.P50/10 {
+			t.Errorf("%s: RTO %v s and median %v ms, want %v and %v", name, fast.RTOSeconds, got.P50, exact.RTOSeconds, want.P50)
+		}
+	}
+}
+
+func TestFastRepeatsAndShowsItsDetail(t *testing.T) {
+	t.Parallel()
+	res := approximate(t, "fast=true")
+	if again := approximate(t, "fast=true"); again.TraceHash != res.TraceHash {
+		t.Errorf("trace %s, then %s", res.TraceHash, again.TraceHash)
+	}
+	lane := res.Timeline.Lanes[len(res.Timeline.Lanes)-1]
+	if lane.Kind != reports.LaneDetail || !slices.ContainsFunc(lane.Spans, func(s reports.Span) bool {
+		return s.State == reports.StateFullDetail && s.FromSeconds < 20 && s.ToSeconds > 20
+	}) {
+		t.Errorf("no detail around the fault: %+v", lane)
+	}
+	if line, _, _ := strings.Cut(reports.Brief(res, false), "\n"); !strings.Contains(line, "fast") {
+		t.Errorf("first line: %s", line)
+	}
+}
+
+// Goal: a fast run passes nothing that it cannot see.
+func TestFastSeesWhatFails(t *testing.T) {
+	t.Parallel()
+	if res := approximate(t, "fast=true", "cluster.network.cross_zone.latency=50ms", "workload.producers.shop.config={ acks: 1, enable.idempotence: false }"); res.Verdict != reports.Fail || res.Records.Lost == 0 {
+		t.Errorf("acks=1: %s with %d lost", res.Verdict, res.Records.Lost)
+	}
+	if res := approximate(t, "fast=true", "cluster.network.interface=150kB/s"); res.Bursts.DetailShare < 0.8 {
+		t.Errorf("a busy interface: %+v", res.Bursts)
+	}
+	p95 := approximate(t, "fast=true", "timeline=[]").Latency.Produce.Whole.P95
+	res := approximate(t, "fast=true", "timeline=[]", fmt.Sprintf("expect.thresholds.produce_latency=p95<%dus", int(p95*1050)))
+	if !approximated(res) || len(res.NotChecked) != 1 {
+		t.Errorf("a limit near the measurement: %s %q, not checked %q", res.Verdict, res.Reasons, res.NotChecked)
+	}
+	if res := approximate(t, "fast=true", "timeline=[]", "duration=5s", "expect.thresholds.cross_zone_bytes=<1GB"); res.Bursts.Producers > 0 {
+		t.Errorf("a limit on bytes: %+v", res.Bursts)
+	}
+}
+
+// Goal: a scale model says what it cannot show, and names a size that can.
+func TestModelKnowsItsLimits(t *testing.T) {
+	t.Parallel()
+	if res := approximate(t, "scale=1/100", "workload.producers.shop.config={ acks: 1, enable.idempotence: false }"); !approximated(res) {
+		t.Errorf("acks=1: %s %q", res.Verdict, res.Reasons)
+	}
+	if res := approximate(t, "scale=1/200"); len(res.Warnings) != 1 || !strings.Contains(res.Warnings[0], "only every 1.5s") {
+		t.Errorf("idle partitions: %q", res.Warnings)
+	}
+	overloaded := []string{"timeline=[]", "duration=20s", "workload.producers.shop.rate=30000/s", "expect.thresholds.produce_unavailability=max<100ms"}
+	res := approximate(t, append(overloaded, "scale=1/1000")...)
+	_, better, named := strings.Cut(strings.Join(res.Reasons, "\n"), "use --scale ")
+	if !approximated(res) || !named {
+		t.Fatalf("an overload of its own: %s %q", res.Verdict, res.Reasons)
+	}
+	better, _, _ = strings.Cut(better, "\n")
+	if res := approximate(t, append(overloaded, "scale="+better, "duration=5s")...); res.Verdict != reports.Pass {
+		t.Errorf("at %s: %s %q", better, res.Verdict, res.Reasons)
+	}
+}

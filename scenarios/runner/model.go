@@ -1,0 +1,43 @@
+package runner
+
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/estimate"
+	"github.com/windtunnel/windtunnel/scenarios/internal/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/verdict"
+)
+
+// BestScale is the smallest scale model of a scenario that is expected to hold; 1 if none is.
+func BestScale(s *scenarios.Scenario) scenarios.Scale {
+	return estimate.BestScale(plan.Compile(s), 1<<30)
+}
+
+// saturated is the share of the load's time from which a broker's processor holds a model back.
+const saturated = 0.8
+
+// modelFlaws says in which ways a scale model has differed from the full size.
+func (r *run) modelFlaws() (m verdict.Model) {
+	s := r.Scenario
+	if m.Scale = s.Modelled.Scale; m.Scale <= 1 {
+		return m
+	}
+	m.Gap, m.IdleTopic = estimate.Gap(s)
+	full := estimate.ProcessorShare(s.FullSize)
+	for _, id := range r.Brokers {
+		processor := &r.recorder.Hosts[id].Usage.Processor
+		const stretch = 10 * time.Second
+		for from := time.Duration(0); from < s.Duration; from += stretch {
+			span := history.Span{From: history.Origin.Add(from), To: history.Origin.Add(min(from+stretch, s.Duration))}
+			if busy := processor.Mean(span); busy >= saturated && full < saturated*busy {
+				m.Overload = max(m.Overload, busy)
+			}
+		}
+	}
+	if m.Gap > 0 || m.Overload > 0 {
+		m.Better = estimate.BestScale(s, m.Scale)
+	}
+	return m
+}
