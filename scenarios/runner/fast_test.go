@@ -74,6 +74,9 @@ func TestFastGivesTheSameAnswer(t *testing.T) {
 		if fast.Verdict != reports.Pass || !fast.Fast || exact.Fast || fast.Records.Delivered != exact.Records.Delivered || 2*fast.Events > exact.Events {
 			t.Errorf("%s: %s with %d records in %d events; exact: %d in %d", name, fast.Verdict, fast.Records.Delivered, fast.Events, exact.Records.Delivered, exact.Events)
 		}
+		if name == "ramping" { // whose latency is followed closely only for a threshold
+			fast = approximate(t, load, "fast=true", "expect.thresholds.e2e_latency=p50<5s")
+		}
 		got, want := fast.Latency.E2E.Before, exact.Latency.E2E.Before
 		if math.Abs(fast.RTOSeconds-exact.RTOSeconds) > 1 || math.Abs(got.P50-want.P50) > want.P50/10 {
 			t.Errorf("%s: RTO %v s and median %v ms, want %v and %v", name, fast.RTOSeconds, got.P50, exact.RTOSeconds, want.P50)
@@ -126,7 +129,7 @@ func TestModelKnowsItsLimits(t *testing.T) {
 	if res := approximate(t, "scale=1/200"); len(res.Warnings) != 1 || !strings.Contains(res.Warnings[0], "only every 1.5s") {
 		t.Errorf("idle partitions: %q", res.Warnings)
 	}
-	overloaded := []string{"timeline=[]", "duration=20s", "workload.producers.shop.rate=30000/s", "expect.thresholds.produce_unavailability=max<100ms"}
+	overloaded := []string{"timeline=[]", "duration=20s", "workload.producers.shop.rate=90000/s", "expect.thresholds.produce_unavailability=max<100ms"}
 	res := approximate(t, append(overloaded, "scale=1/1000")...)
 	_, better, named := strings.Cut(strings.Join(res.Reasons, "\n"), "use --scale ")
 	if !approximated(res) || !named {

@@ -30,10 +30,10 @@ var figures = []struct {
 	slack float64
 }{
 	{"longest stall of writes", func(r *reports.Result) float64 {
-		return longest(r, func(u reports.Unavailability) float64 { return u.LongestSeconds })
+		return longestStall(r, func(u reports.Unavailability) float64 { return u.LongestSeconds })
 	}, 1},
 	{"longest stall of reads", func(r *reports.Result) float64 {
-		return longest(r, func(u reports.Unavailability) float64 { return u.FetchLongestSeconds })
+		return longestStall(r, func(u reports.Unavailability) float64 { return u.FetchLongestSeconds })
 	}, 1},
 	{"RTO", func(r *reports.Result) float64 { return r.RTOSeconds }, 1},
 	{"lag recovery", func(r *reports.Result) float64 { return r.LagRecoverySeconds }, 1},
@@ -43,7 +43,7 @@ var figures = []struct {
 	{"end-to-end p99", func(r *reports.Result) float64 { return r.Latency.E2E.Whole.P99 / 1000 }, 1},
 }
 
-func longest(r *reports.Result, of func(reports.Unavailability) float64) (seconds float64) {
+func longestStall(r *reports.Result, of func(reports.Unavailability) float64) (seconds float64) {
 	for _, u := range r.Unavailability {
 		seconds = max(seconds, of(u))
 	}

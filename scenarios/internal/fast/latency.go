@@ -1,6 +1,7 @@
 package fast
 
 import (
+	"math"
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
@@ -69,15 +70,15 @@ func (s *sampler) planBy(at clock.Instant) {
 // rateOver is the time over which the rate of a load that varies is measured.
 const rateOver = 2 * time.Second
 
-// followRate takes a sample at once if the rate has changed by a fifth since the last one. offered counts all records.
-func (s *sampler) followRate(now clock.Instant, offered int64) {
+// followRate takes a sample at once if the rate has changed by some share since the last one. offered counts all records.
+func (s *sampler) followRate(now clock.Instant, offered int64, share float64) {
 	if now.Sub(s.countedAt) < rateOver {
 		return
 	}
 	records := offered - s.counted
 	if s.counted, s.countedAt = offered, now; s.rateOf != s.number {
 		s.rateOf, s.rate = s.number, records
-	} else if 5*max(records-s.rate, s.rate-records) > s.rate {
+	} else if math.Abs(float64(records-s.rate)) > share*float64(s.rate) {
 		s.next = now
 	}
 }

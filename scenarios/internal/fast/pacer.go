@@ -124,7 +124,7 @@ func (p *Pacer) Act(now clock.Instant, w *sim.World) {
 		}
 	}
 	if p.varies {
-		p.samples.followRate(now, p.cluster.History.Counts.Offered)
+		p.samples.followRate(now, p.cluster.History.Counts.Offered, rateShare(p.cluster.Scenario))
 	}
 	atEdge := p.atEdge(now)
 	sampling, sampled := p.samples.advance(now, &p.next)

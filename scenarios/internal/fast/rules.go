@@ -130,6 +130,16 @@ func watchesLatency(h *history.History, now clock.Instant, disturbed bool, burst
 	})
 }
 
+// rateShare is by which share a load may change before its latency is sampled again. Near a limit, a tenth more load can
+// double the latency, which matters if a threshold is about it.
+func rateShare(s *plan.Plan) float64 {
+	onLatency := func(a spec.Assertion) bool { return metric.InBursts(a.Metric) == metric.Resampled }
+	if slices.ContainsFunc(s.Expect.Thresholds, onLatency) || slices.ContainsFunc(s.Expect.DuringFault, onLatency) {
+		return 0.03
+	}
+	return 0.2
+}
+
 // roundTrip is about how long a replicated write takes on the scenario's slowest links.
 func roundTrip(s *plan.Plan) (longest time.Duration) {
 	n := &s.Cluster.Network
