@@ -71,11 +71,11 @@ func TestFastGivesTheSameAnswer(t *testing.T) {
 		"replayed": fmt.Sprintf("workload.producers=[{ name: shop, topic: orders, trace: %q, loop: true, config: { request.timeout.ms: 5000 } }]", file),
 	} {
 		exact, fast := approximate(t, load), approximate(t, load, "fast=true")
-		if fast.Verdict != reports.Pass || !fast.Fast || exact.Fast || fast.Records.Delivered != exact.Records.Delivered || 2*fast.Events > exact.Events {
+		if fast.Verdict != reports.Pass || !fast.Fast || exact.Fast || fast.Records.Delivered != exact.Records.Delivered || 3*fast.Events > 2*exact.Events {
 			t.Errorf("%s: %s with %d records in %d events; exact: %d in %d", name, fast.Verdict, fast.Records.Delivered, fast.Events, exact.Records.Delivered, exact.Events)
 		}
-		if name == "ramping" { // whose latency is followed closely only for a threshold
-			fast = approximate(t, load, "fast=true", "expect.thresholds.e2e_latency=p50<5s")
+		if name == "ramping" { // whose samples lag behind its latency, so that a threshold on that needs detail
+			fast = approximate(t, load, "fast=true", "expect.thresholds.e2e_latency=p50<90ms")
 		}
 		got, want := fast.Latency.E2E.Before, exact.Latency.E2E.Before
 		if math.Abs(fast.RTOSeconds-exact.RTOSeconds) > 1 || math.Abs(got.P50-want.P50) > want.P50/10 {

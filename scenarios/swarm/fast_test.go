@@ -7,6 +7,7 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -19,8 +20,8 @@ import (
 
 var (
 	fastSeeds  = flag.Uint64("fast-seeds", 2, "how many seeds to run in each mode")
-	fastRandom = flag.Int("fast-random", 4, "how many random scenarios to run in both modes")
-	fastFiles  = flag.String("fast-files", "", "a pattern of further scenario files to run in both modes")
+	fastRandom = flag.Int("fast-random", 12, "how many random scenarios to run in both modes")
+	fastFiles  = flag.String("fast-files", "", "patterns, with commas, of further scenario files to run in both modes")
 )
 
 // figures are what a fast run must measure as an exact one does, and by how much it may differ besides a tenth.
@@ -69,12 +70,12 @@ func (a *agreement) compare(t *testing.T, s *scenarios.Scenario) {
 		return out.Result
 	}
 	a.scenarios++
+	if !runner.MayBurst(s) {
+		return // both are the same run
+	}
 	var exact, fast []*reports.Result
 	for number := range *fastSeeds {
-		if fast = append(fast, run(true, number)); fast[0].Bursts.Producers == 0 {
-			return // it is the exact run
-		}
-		exact = append(exact, run(false, number))
+		exact, fast = append(exact, run(false, number)), append(fast, run(true, number))
 		a.events[0], a.events[1] = a.events[0]+exact[number].Events, a.events[1]+fast[number].Events
 	}
 	a.bursting++
@@ -101,12 +102,14 @@ func (a *agreement) compare(t *testing.T, s *scenarios.Scenario) {
 func TestFastAgreesWithExact(t *testing.T) {
 	t.Parallel()
 	a := agreement{within: map[string]int{}}
-	files, err := filepath.Glob(*fastFiles)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range files {
-		a.compare(t, scenariotest.Open(t, file))
+	for pattern := range strings.SplitSeq(*fastFiles, ",") {
+		files, err := filepath.Glob(pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range files {
+			a.compare(t, scenariotest.Open(t, file))
+		}
 	}
 	for number := range *fastRandom {
 		s := rapid.Custom(Draw).Example(number)

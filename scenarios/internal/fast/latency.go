@@ -1,7 +1,6 @@
 package fast
 
 import (
-	"math"
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
@@ -29,6 +28,7 @@ type sampler struct {
 	next    clock.Instant
 	current history.Span // the last sample
 	number  uint32       // of that sample
+	halves  [2]mean      // of its latencies
 	taking  bool
 	alone   bool // nothing else needs detail meanwhile
 	// drained is when a record of a burst last reached the end of its path. Records that were due before waited for it.
@@ -70,30 +70,59 @@ func (s *sampler) planBy(at clock.Instant) {
 // rateOver is the time over which the rate of a load that varies is measured.
 const rateOver = 2 * time.Second
 
-// followRate takes a sample at once if the rate has changed by some share since the last one. offered counts all records.
-func (s *sampler) followRate(now clock.Instant, offered int64, share float64) {
+// followRate takes a sample at once if the rate has changed by a fifth since the last one. offered counts all records.
+func (s *sampler) followRate(now clock.Instant, offered int64) {
 	if now.Sub(s.countedAt) < rateOver {
 		return
 	}
 	records := offered - s.counted
 	if s.counted, s.countedAt = offered, now; s.rateOf != s.number {
 		s.rateOf, s.rate = s.number, records
-	} else if math.Abs(float64(records-s.rate)) > share*float64(s.rate) {
+	} else if 5*max(records-s.rate, s.rate-records) > s.rate {
 		s.next = now
 	}
+}
+
+func (s *sampler) begin(now clock.Instant) {
+	s.taking, s.current, s.halves = true, history.Span{From: now, To: now.Add(s.length)}, [2]mean{}
+	s.number++
+	s.next = now.Add(sampleEvery/2 + time.Duration(float64(sampleEvery)*float64(s.number*goldenStep)/(1<<32)))
+}
+
+// risingBy is the factor between the halves of a sample from which another one follows at once.
+const risingBy = 1.05
+
+// mean is that of some latencies.
+type mean struct {
+	sum   time.Duration
+	count int64
+}
+
+func (m mean) mean() float64 { return float64(m.sum) / float64(max(1, m.count)) }
+
+// add keeps the latency of a record that was due in the current sample.
+func (s *sampler) add(p path, due clock.Instant, took time.Duration) {
+	s.of(p).add(s.number, took)
+	half := &s.halves[0]
+	if s.current.To.Sub(due) < s.length/2 {
+		half = &s.halves[1]
+	}
+	half.sum, half.count = half.sum+took, half.count+1
 }
 
 // advance reports whether a sample is being taken, and whether one has just ended. It lowers wake to its next change.
 func (s *sampler) advance(now clock.Instant, wake *clock.Instant) (taking, ended bool) {
 	if !s.taking && now >= s.next {
-		s.taking, s.current = true, history.Span{From: now, To: now.Add(s.length)}
-		s.number++
-		s.next = now.Add(sampleEvery/2 + time.Duration(float64(sampleEvery)*float64(s.number*goldenStep)/(1<<32)))
+		s.begin(now)
 	}
 	if s.taking {
 		s.current.To = min(max(s.current.To, s.settled().Add(s.length)), s.current.From.Add(s.length+2*time.Second))
 		ended = now >= s.current.To
 		s.taking = !ended
+	}
+	if ended && s.halves[1].mean() > risingBy*s.halves[0].mean() { // a queue is still building up
+		s.begin(now)
+		ended = false
 	}
 	if s.taking {
 		*wake = min(*wake, s.current.To)
@@ -123,7 +152,7 @@ func (p *Pacer) Latency(number, group int32, due, now clock.Instant) time.Durati
 	case !single:
 		s.drained = now
 	case sampled && due > s.settled():
-		s.of(path{number, group}).add(s.number, took)
+		s.add(path{number, group}, due, took)
 		return took
 	case !sampled || !s.alone:
 		return took

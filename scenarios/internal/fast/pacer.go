@@ -17,7 +17,6 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/scenarios/internal/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/spec"
 	"github.com/windtunnel/windtunnel/sim"
@@ -58,7 +57,7 @@ type producer struct {
 
 // New returns the pacer of a cluster that has not started.
 func New(c *simcluster.Cluster) *Pacer {
-	return &Pacer{cluster: c, burst: burstOf(c.Scenario), edges: edgesOf(c.Scenario), next: history.Origin}
+	return &Pacer{cluster: c, burst: burstOf(c.Scenario), edges: edgesOf(c.Scenario), varies: varies(c.Scenario), next: history.Origin}
 }
 
 // Start classifies the producers. It is called once the cluster has started, before its first step.
@@ -75,7 +74,6 @@ func (p *Pacer) Start() {
 		})
 		if p.producers[number].class != exact {
 			rate += rateOf(s, entry).Records
-			p.varies = p.varies || !plan.Executes[*spec.ConstantRate](entry)
 		}
 	}
 	if rate > 0 {
@@ -124,7 +122,7 @@ func (p *Pacer) Act(now clock.Instant, w *sim.World) {
 		}
 	}
 	if p.varies {
-		p.samples.followRate(now, p.cluster.History.Counts.Offered, rateShare(p.cluster.Scenario))
+		p.samples.followRate(now, p.cluster.History.Counts.Offered)
 	}
 	atEdge := p.atEdge(now)
 	sampling, sampled := p.samples.advance(now, &p.next)

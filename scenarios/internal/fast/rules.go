@@ -38,12 +38,16 @@ func MayBurst(s *plan.Plan) bool {
 // classify decides for an entry of the workload.
 func classify(s *plan.Plan, guarantees lin.Claims, p *spec.Producer, burst time.Duration) class {
 	rate := rateOf(s, p)
-	copied := slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.CopyTo != "" && slices.ContainsFunc(c.Topics, p.Writes) })
+	readBy := func(is func(*spec.Consumer) bool) bool {
+		return slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return is(&c) && slices.ContainsFunc(c.Topics, p.Writes) })
+	}
 	switch {
 	case rate.Records*burst.Seconds() < burstRecordsMin, p.BatchRecords > 0:
 		return exact // closed loops among them, which have no rate
-	case p.Transaction.Every > 0, copied:
+	case p.Transaction.Every > 0, readBy(func(c *spec.Consumer) bool { return c.CopyTo != "" }):
 		return exact // a transaction holds what happens to be sent while it is open
+	case readBy(func(c *spec.Consumer) bool { return c.Settings.FetchMinBytes > 1 }):
+		return exact // the rest of a burst would wait for the next one
 	case len(s.Quotas) > 0, s.AnyEvent(spec.ChangesQuotas):
 		return exact // they count requests, in short windows
 	case rate.Bytes*burst.Seconds() > float64(p.Settings.BufferMemoryBytes)/4:
@@ -68,6 +72,13 @@ func rateOf(s *plan.Plan, p *spec.Producer) (rate spec.Throughput) {
 		rate.Bytes = rate.Records * float64(p.MessageSize)
 	}
 	return spec.Throughput{Records: rate.Records / float64(p.Count), Bytes: rate.Bytes / float64(p.Count)}
+}
+
+// varies reports whether the rate of an open loop changes during the run.
+func varies(s *plan.Plan) bool {
+	return slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool {
+		return plan.Executes[*spec.RampingRate](&p) || plan.Executes[*spec.Replay](&p)
+	})
 }
 
 // totalRate is the records that all open loops offer in a second.
@@ -100,7 +111,8 @@ func burstOf(s *plan.Plan) time.Duration {
 				most = min(most, time.Duration(float64(a.Limit)/10/max(totalRate(s), 1)*float64(time.Second)))
 			}
 		case metric.Resampled:
-			if metric.IsTail(a.Stat) || a.Series != "" { // too few records decide it for a sample to find them
+			// Too few records decide a tail for a sample to find them. Near a limit, a tenth more load can double the latency.
+			if metric.IsTail(a.Stat) || a.Series != "" || varies(s) {
 				most = min(most, time.Duration(a.Limit))
 			}
 		}
@@ -128,16 +140,6 @@ func watchesLatency(h *history.History, now clock.Instant, disturbed bool, burst
 	return disturbed && slices.ContainsFunc(list, func(a spec.Assertion) bool {
 		return metric.InBursts(a.Metric) == metric.Resampled && time.Duration(a.Limit) < burst
 	})
-}
-
-// rateShare is by which share a load may change before its latency is sampled again. Near a limit, a tenth more load can
-// double the latency, which matters if a threshold is about it.
-func rateShare(s *plan.Plan) float64 {
-	onLatency := func(a spec.Assertion) bool { return metric.InBursts(a.Metric) == metric.Resampled }
-	if slices.ContainsFunc(s.Expect.Thresholds, onLatency) || slices.ContainsFunc(s.Expect.DuringFault, onLatency) {
-		return 0.03
-	}
-	return 0.2
 }
 
 // roundTrip is about how long a replicated write takes on the scenario's slowest links.
