@@ -13,6 +13,8 @@ import (
 const (
 	// sampleEvery is the mean time from one sample to the next.
 	sampleEvery = 20 * time.Second
+	// startWithin is how late in a second a sample may begin.
+	startWithin = 200 * time.Millisecond
 	// afterEdge is the latest time after an edge of the timeline at which the next one begins.
 	afterEdge = 2 * time.Second
 	// A sample lasts for sampleRecords of all producers together, within these limits.
@@ -112,7 +114,12 @@ func (s *sampler) add(p path, due clock.Instant, took time.Duration) {
 
 // advance reports whether a sample is being taken, and whether one has just ended. It lowers wake to its next change.
 func (s *sampler) advance(now clock.Instant, wake *clock.Instant) (taking, ended bool) {
-	if !s.taking && now >= s.next {
+	// A sample begins with a burst of everything that was held back, which must be over when the next second's lag is sampled.
+	start := s.next
+	if late := max(s.next, now).Sub(history.Origin) % time.Second; s.number > 0 && s.next != clock.Never && late > startWithin {
+		start = max(s.next, now).Add(time.Second - late)
+	}
+	if !s.taking && now >= start {
 		s.begin(now)
 	}
 	if s.taking {
@@ -127,7 +134,7 @@ func (s *sampler) advance(now clock.Instant, wake *clock.Instant) (taking, ended
 	if s.taking {
 		*wake = min(*wake, s.current.To)
 	} else {
-		*wake = min(*wake, max(s.next, now+1))
+		*wake = min(*wake, max(start, now+1))
 	}
 	return s.taking, ended
 }

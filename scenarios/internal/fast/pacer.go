@@ -42,6 +42,7 @@ type Pacer struct {
 
 	next     clock.Instant
 	holdTo   clock.Instant // all are in detail until then
+	unusual  bool          // at the last check, the cluster was disturbed or all were in detail for another reason than a sample
 	changes  int64         // see countChanges
 	detailed [classes]stretches
 }
@@ -130,6 +131,10 @@ func (p *Pacer) Act(now clock.Instant, w *sim.World) {
 		p.holdTo = max(p.holdTo, now.Add(2*hold))
 	}
 	all := atEdge || now < p.holdTo || p.limitsCapacity(now) || watchesLatency(p.cluster.History, now, disturbed, p.burst)
+	if p.unusual && !all && !disturbed { // the last sample may not stand for what follows
+		p.samples.next = min(p.samples.next, now)
+	}
+	p.unusual = all || disturbed
 	p.samples.alone = sampling && !all
 	p.setDetail(sturdy, all || sampling, now, w)
 	p.setDetail(fragile, all || sampling || disturbed, now, w)

@@ -50,6 +50,8 @@ func classify(s *plan.Plan, guarantees lin.Claims, p *spec.Producer, burst time.
 		return exact // the rest of a burst would wait for the next one
 	case len(s.Quotas) > 0, s.AnyEvent(spec.ChangesQuotas):
 		return exact // they count requests, in short windows
+	case s.AnyEvent(spec.ChangesPartitions):
+		return exact // in a new partition, the batches of a burst can overtake each other (first-sequence)
 	case rate.Bytes*burst.Seconds() > float64(p.Settings.BufferMemoryBytes)/4:
 		return exact
 	}
