@@ -256,10 +256,11 @@ func permitted(s *scenarios.Scenario, res *reports.Result, a *reports.Anomaly) b
 	if !made(res, a.Claim) || a.KafkaRule != "" {
 		return true
 	}
-	lostToDamage := a.Kind == lin.LostAck.String() && slices.ContainsFunc(res.Anomalies, func(other reports.Anomaly) bool {
+	follows := slices.Contains(afterDamage, a.Kind) && slices.ContainsFunc(res.Anomalies, func(other reports.Anomaly) bool {
 		return other.Partition == a.Partition && slices.Contains(ofDamage, other.Kind)
 	})
-	return damaged(s) && (slices.Contains(ofDamage, a.Kind) || mark.If(lostToDamage, "lost-to-a-flipped-bit"))
+	mark.If(follows && a.Kind == lin.NonMonotonicRead.String(), "bit-flipped-in-an-offset")
+	return damaged(s) && (slices.Contains(ofDamage, a.Kind) || mark.If(follows, "lost-to-a-flipped-bit"))
 }
 
 // made tells whether a claim was made, of one topic at least: what is found in others is not
@@ -287,6 +288,9 @@ var ofDamage = []string{
 	lin.NewestRemoved.String(), lin.TombstoneRemoved.String(), lin.Resurrected.String(), lin.CompactedTooYoung.String(),
 	"invariant: an elected leader holds the committed prefix", "invariant: an in-sync replica holds the committed prefix",
 }
+
+// afterDamage is what can follow in the same partition: a batch's base offset lies outside its CRC.
+var afterDamage = []string{lin.LostAck.String(), lin.InconsistentOffset.String(), lin.NonMonotonicRead.String()}
 
 // damaged tells whether the timeline destroys data under a running broker, which
 // then serves what its disk gives it: a corrupt batch is told to the reader by
