@@ -82,7 +82,7 @@ func (s *schema) keys(path string, root *schema, references int) (keys []string)
 		return nil
 	}
 	for name, value := range s.Properties {
-		keys = append(append(keys, path+"/"+name), value.keys(path+"/"+name, root, references)...)
+		keys = append(append(keys, path+"."+name), value.keys(path+"."+name, root, references)...)
 	}
 	for _, word := range s.Enum {
 		keys = append(keys, fmt.Sprintf("%s=%v", path, word))
@@ -93,7 +93,7 @@ func (s *schema) keys(path string, root *schema, references int) (keys []string)
 		}
 	}
 	if values := new(schema); json.Unmarshal(s.AdditionalProperties, values) == nil {
-		keys = append(keys, values.keys(path+"/*", root, references)...)
+		keys = append(keys, values.keys(path+".*", root, references)...)
 	}
 	if name, ok := strings.CutPrefix(s.Ref, "#/$defs/"); ok && references == 0 {
 		keys = append(keys, root.Definitions[name].keys(path, root, 1)...)
