@@ -70,8 +70,9 @@ func (p *Pacer) Start() {
 		// Bursts lie early in their period, so that they are over when a second's lag is sampled.
 		share := float64(uint32(number)*goldenStep) / (1 << 32)
 		p.producers = append(p.producers, producer{
-			pacer: p, class: classify(s, c.History.Guarantees, entry, p.burst), phase: history.Origin.Add(time.Duration((0.02 + 0.7*share) * float64(p.burst))),
-			end: history.Origin.Add(s.LoadEnd(entry)), batches: batchBytesOf(s, entry),
+			pacer: p, class: classify(s, c.History.Guarantees, entry, p.burst),
+			phase: history.Origin.Add(time.Duration((0.02 + 0.7*share) * float64(p.burst))),
+			end:   history.Origin.Add(s.LoadEnd(entry)), batches: batchBytesOf(s, entry),
 		})
 		if p.producers[number].class != exact {
 			rate += rateOf(s, entry).Records
