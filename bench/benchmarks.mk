@@ -24,7 +24,7 @@ bench/release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory bes
 bench/growth: ## what ten times the partitions, brokers or topics add, and the cost of a scale model, four minutes
 	$(GO) test -run '^$$' -bench '^Benchmark(Growth|ScaleModel)$$' -benchtime 1x -timeout 0 ./bench
 
-bench/memory: ## peak memory of the longest runs against their limits, an hour and a half
+bench/memory: ## peak memory of the longest runs against their limits, 30 to 90 minutes
 	$(GO) test -run '^$$' -bench '^BenchmarkPeak$$' -benchtime 1x -timeout 0 ./bench
 
 bench/console: ## the console's pages with 1,000 topics, 10,000 partitions and 200 groups
