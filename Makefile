@@ -272,6 +272,11 @@ calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: no
 	$(GO) run ./scenarios/internal/tools/calibrate -runs $(RUNS) $(CALIBRATE_FLAGS); status=$$?; \
 	  $(GO) test ./scenarios/internal/check/fidelity -run Page -update && exit $$status
 
+.PHONY: calibrate-mirror
+calibrate-mirror: RUNS ?= 3
+calibrate-mirror: ## RUNS more failovers of each set-up with the real MirrorMaker 2 (0: none), then the comparison; needs a quiet machine
+	KAFKA_HEAP_OPTS=-Xmx384M $(GO) run ./scenarios/internal/tools/calibratemirror -runs $(RUNS) $(CALIBRATE_FLAGS)
+
 .PHONY: client-diff
 DIFF_SEED := $(shell date +%s)
 client-diff: N = 40

@@ -105,8 +105,9 @@ func (in *Installation) readVersion() error {
 	return errors.New("there is no kafka_2.13-VERSION.jar in it or in its libs directory; name the directory of an unpacked binary release of Kafka")
 }
 
-func jarsFromMaven(ctx context.Context, version string, progress func(string)) ([]string, error) {
-	entry, err := usercache.Find("kafka-jars", version, sources)
+// jarsFromMaven returns the class path of pom.xml. options are further arguments of Maven, such as a profile.
+func jarsFromMaven(ctx context.Context, version string, progress func(string), options ...string) ([]string, error) {
+	entry, err := usercache.Find("kafka-jars", version+strings.Join(options, " "), sources)
 	if err != nil {
 		return nil, err
 	}
@@ -126,8 +127,8 @@ func jarsFromMaven(ctx context.Context, version string, progress func(string)) (
 	if err := os.RemoveAll(entry.Dir); err != nil {
 		return nil, fmt.Errorf("remove an outdated class path: %w", err)
 	}
-	err = entry.Build(exec.CommandContext(ctx, maven, "-q", "-B", "dependency:build-classpath",
-		"-Dkafka.version="+version, "-Dmdep.outputFile=classpath"))
+	args := []string{"-q", "-B", "dependency:build-classpath", "-Dkafka.version=" + version, "-Dmdep.outputFile=classpath"}
+	err = entry.Build(exec.CommandContext(ctx, maven, slices.Concat(args, options)...))
 	if err != nil {
 		return nil, fmt.Errorf("fetch Apache Kafka %s with Maven (or name an unpacked release with --kafka-home DIR): %w", version, err)
 	}

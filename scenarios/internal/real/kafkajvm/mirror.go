@@ -1,0 +1,25 @@
+package kafkajvm
+
+import (
+	"context"
+	"os/exec"
+)
+
+// FetchWithMirror returns an exact version of Kafka, such as 4.2.0, together with MirrorMaker 2. Maven fetches both on first use.
+func FetchWithMirror(ctx context.Context, version string, progress func(string)) (*Installation, error) {
+	jars, err := jarsFromMaven(ctx, version, progress, "-Pmirror")
+	if err != nil {
+		return nil, err
+	}
+	in := &Installation{jars: jars}
+	if err := in.readVersion(); err != nil {
+		return nil, err
+	}
+	return in, in.compile(ctx, progress)
+}
+
+// MirrorMaker returns the command of a dedicated MirrorMaker 2 worker, which runs only the flows into the target cluster.
+func (in *Installation) MirrorMaker(config, target string) *exec.Cmd {
+	flags := append([]string{"-Xmx384M", "-XX:+ExitOnOutOfMemoryError"}, lightFlags...)
+	return exec.Command(in.java, in.arguments(flags, "org.apache.kafka.connect.mirror.MirrorMaker", config, "--clusters", target)...)
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// setup is one failover. Its times count from the start of the mirror's source task, which is also when the load starts.
+type setup struct {
+	Name        string            `json:"name"`
+	Rate        int               `json:"rate"` // records per second
+	Partitions  int32             `json:"partitions"`
+	Latency     time.Duration     `json:"latency"` // one way, between the mirror and the source
+	CommitEvery time.Duration     `json:"commit_every"`
+	Mirror      map[string]string `json:"mirror,omitempty"` // MirrorMaker's properties, without a prefix
+	Outage      *outage           `json:"outage,omitempty"`
+	KillAt      time.Duration     `json:"kill_at"` // when the source gets SIGKILL
+	Offsets     offsetSource      `json:"offsets"`
+}
+
+// outage is a SIGKILL of the mirror's worker, which is launched again before the source dies.
+type outage struct {
+	At  time.Duration `json:"at"`
+	For time.Duration `json:"for"`
+}
+
+// offsetSource says where the group starts on the target. The values are those of a fail_over event's offsets key.
+type offsetSource string
+
+const (
+	fromCheckpoints offsetSource = "checkpoints"
+	fromSynced      offsetSource = "synced"
+)
+
+// All set-ups share these values.
+const (
+	kafkaVersion  = "4.2.0"
+	sourceAlias   = "main"
+	targetAlias   = "standby"
+	topic         = "orders"
+	remoteTopic   = sourceAlias + "." + topic
+	group         = "billing"
+	recordBytes   = 256
+	failOverAfter = 10 * time.Second // from the source's death
+)
+
+// setups run in this order, several at a time. Neighbors have different rates, which spreads the load.
+var setups = []setup{defaults(200), shortIntervals(1000), killedMirror(200), defaults(1000), shortIntervals(200), killedMirror(1000)}
+
+// defaults kills the source midway between two commits: the group joins after 3 s, and so commits at 98 s and 103 s.
+func defaults(rate int) setup {
+	return setup{
+		Name:        fmt.Sprintf("defaults-%d", rate),
+		Rate:        rate,
+		Partitions:  2,
+		Latency:     35 * time.Millisecond,
+		CommitEvery: 5 * time.Second,
+		KillAt:      101 * time.Second,
+		Offsets:     fromCheckpoints,
+	}
+}
+
+func shortIntervals(rate int) setup {
+	s := defaults(rate)
+	s.Name = fmt.Sprintf("short-intervals-%d", rate)
+	s.Offsets = fromSynced
+	s.Mirror = map[string]string{
+		"offset.lag.max":                      "0",
+		"emit.checkpoints.interval.seconds":   "1",
+		"sync.group.offsets.enabled":          "true",
+		"sync.group.offsets.interval.seconds": "1",
+	}
+	return s
+}
+
+// killedMirror kills the worker 12 s after it has stored its position, so the next worker copies those records again.
+func killedMirror(rate int) setup {
+	s := defaults(rate)
+	s.Name = fmt.Sprintf("killed-mirror-%d", rate)
+	s.Outage = &outage{At: 72 * time.Second, For: 5 * time.Second}
+	return s
+}
+
+// chooseSetups returns the set-ups in a comma-separated list of names, or all if the list is empty.
+func chooseSetups(names string) (chosen []setup, err error) {
+	if names == "" {
+		return setups, nil
+	}
+	for name := range strings.SplitSeq(names, ",") {
+		i := slices.IndexFunc(setups, func(s setup) bool { return s.Name == name })
+		if i < 0 {
+			return nil, fmt.Errorf("no set-up is named %q", name)
+		}
+		chosen = append(chosen, setups[i])
+	}
+	return chosen, nil
+}
+
+// hash identifies the set-up's values. A stored run counts only for the values that it ran with.
+func (s setup) hash() string {
+	text, _ := json.Marshal(s) // every field can be encoded
+	sum := sha256.Sum256(text)
+	return fmt.Sprintf("%x", sum[:6])
+}
