@@ -84,18 +84,22 @@ func (n *Network) addPipe(bytesPerSecond int64) int32 {
 func (n *Network) zoneLinks(t *Topology) []compiled {
 	zones := n.stats.Zones
 	links := make([]compiled, len(zones)*len(zones))
+	trunks := map[string]compiled{}
 	for i, from := range zones {
 		for j, to := range zones {
-			l := &t.CrossZone
+			l, trunk := &t.CrossZone, ""
 			if i == j {
 				l = &t.SameZone
 			}
 			for k := range t.ZoneLinks {
 				if t.ZoneLinks[k].From == from && t.ZoneLinks[k].To == to {
-					l = &t.ZoneLinks[k].Link
+					l, trunk = &t.ZoneLinks[k].Link, t.ZoneLinks[k].Trunk
 				}
 			}
-			links[i*len(zones)+j] = n.compile(l)
+			if _, known := trunks[trunk]; !known || trunk == "" {
+				trunks[trunk] = n.compile(l)
+			}
+			links[i*len(zones)+j] = trunks[trunk]
 		}
 	}
 	return links

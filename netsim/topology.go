@@ -91,6 +91,8 @@ type Link struct {
 type ZoneLink struct {
 	From, To string
 	Link     Link
+	// Trunk, if set, names a line that several pairs of zones use. They share the rate of the first pair's link.
+	Trunk string
 }
 
 // Validate returns the first mistake of the topology.

@@ -33,6 +33,7 @@ func Brief(r *Result, color bool) string {
 	s.blank()
 	s.missed(r)
 	s.records(r)
+	s.failovers(r)
 	if r.LoadTest != nil {
 		s.loadTest(r)
 	}

@@ -141,6 +141,10 @@ const (
 	CauseAuthentication     CauseKind = "authentication"
 	CauseBrokerHung         CauseKind = "broker_hung"
 	CauseIdleMembers        CauseKind = "idle_members"
+	CauseReplicasGone       CauseKind = "replicas_gone"
+	CauseMirror             CauseKind = "mirror"
+	CauseOffsetTranslation  CauseKind = "offset_translation"
+	CauseFailover           CauseKind = "failover"
 	CauseSetting            CauseKind = "setting" // only an experiment found it
 )
 
@@ -154,7 +158,7 @@ func CauseKinds() []CauseKind {
 		CauseApplication, CauseUnreplicated, CauseDiskDamage, CauseRetry, CauseRejected, CauseBrokerBug,
 		CauseCrossZone, CauseLoad, CauseNotProvoked, CauseTransactionTimeout,
 		CauseOffsetsExpired, CauseOffsetReset, CauseStaleMetadata, CauseSkew, CauseIdleMembers, CauseSetting,
-		CauseAuthentication, CauseBrokerHung,
+		CauseAuthentication, CauseBrokerHung, CauseReplicasGone, CauseMirror, CauseOffsetTranslation, CauseFailover,
 	}
 }
 

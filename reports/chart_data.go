@@ -29,6 +29,7 @@ type chartData struct {
 	E2E       []maybe   `json:"e2e"`
 	Lag       []int64   `json:"lag"` // nil, as Under, if it was not measured
 	Under     []int     `json:"under"`
+	MirrorLag []int64   `json:"mirror_lag,omitempty"`
 
 	Faults []chartFault `json:"faults"`
 	Curves []curves     `json:"curves"`
@@ -83,6 +84,9 @@ func newChartData(r *Result) chartData {
 		d.E2E = append(d.E2E, maybe(p.E2EP99))
 		if r.hasLag() {
 			d.Lag = append(d.Lag, p.Lag)
+		}
+		if len(r.Mirrors) > 0 {
+			d.MirrorLag = append(d.MirrorLag, p.MirrorLag)
 		}
 		if r.hasReplicas() {
 			d.Under = append(d.Under, p.UnderReplicated)
@@ -162,6 +166,7 @@ func thin(points []SeriesPoint, most int) (out []SeriesPoint, every int64) {
 			merged.ProduceP99 = max(merged.ProduceP99, p.ProduceP99)
 			merged.ProduceMax = max(merged.ProduceMax, p.ProduceMax)
 			merged.E2EP99 = max(merged.E2EP99, p.E2EP99)
+			merged.MirrorLag = max(merged.MirrorLag, p.MirrorLag)
 			merged.Lag = max(merged.Lag, p.Lag)
 			merged.UnderReplicated = max(merged.UnderReplicated, p.UnderReplicated)
 		}

@@ -208,7 +208,7 @@ const (
 )
 
 // operatorKeys are the keys of an event that say how an operator does the work.
-var operatorKeys = []string{"wait_for", "gap", "throttle", "surge", "config", "quota"}
+var operatorKeys = []string{"wait_for", "gap", "throttle", "surge", "config", "quota", "offsets", "by_duration"}
 
 // ClassOf classifies the change of a path.
 func ClassOf(path string) ChangeClass {
@@ -219,11 +219,13 @@ func ClassOf(path string) ChangeClass {
 		return ClassSetting
 	case keys[0] == "timeline" || keys[0] == "known_bugs":
 		return ClassQuestion
-	case keys[0] == "quotas" || slices.Contains(keys, "config") || strings.HasSuffix(path, ".replication.factor"):
+	case keys[0] == "quotas" || keys[0] == "mirrors" ||
+		slices.Contains(keys, "config") || strings.HasSuffix(path, ".replication.factor"):
 		return ClassSetting
 	case slices.Contains([]string{"replicas", "flush", "dns_cache", "kill_unless_serving_after", "instance_ids", "racks", "on_poison_pill", "renew"}, last):
 		return ClassSetting
-	case keys[0] == "cluster" && last != "latency" && last != "loss", last == "partitions", last == "count" && keys[1] == "consumers":
+	case strings.HasPrefix(keys[0], "cluster") && last != "latency" && last != "loss",
+		last == "partitions", last == "count" && keys[1] == "consumers":
 		return ClassCapacity
 	}
 	return ClassQuestion

@@ -197,6 +197,7 @@ func newPageView(r *Result) *pageView {
 	v.judgements(r)
 	v.faults(r)
 	v.tiles(r)
+	v.failovers(r)
 	v.latency(r)
 	v.gaps(r)
 	v.partitions(r)

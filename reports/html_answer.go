@@ -18,6 +18,7 @@ var tileOfMetric = map[string]string{
 	"produce_unavailability": outageLabel, "fetch_unavailability": outageLabel, "recovery_time": "RTO",
 	"produce_latency": produceLabel, "e2e_latency": endToEndLabel,
 	"lost_records": "lost", "broker_duplicates": "duplicated", "reordered_records": "reordered",
+	"recovery_point": "recovery point", "redelivered_records": "read again",
 	"kafka_produce_stall": outageLabel, "kafka_fetch_stall": outageLabel, "kafka_end_to_end_seconds": endToEndLabel,
 	"kafka_records_lost": "lost", "kafka_records_duplicated": "duplicated", "kafka_records_reordered": "reordered",
 }

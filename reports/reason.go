@@ -24,6 +24,7 @@ const (
 	ThresholdMissed   ReasonKind = "threshold_missed"
 	InvariantViolated ReasonKind = "invariant_violated" // a finding that no configuration permits
 	RecordsLost       ReasonKind = "records_lost"       // and expect.loss is none
+	RecordsSkipped    ReasonKind = "records_skipped"    // a failover or a mirror has kept records from a group
 	LossMispredicted  ReasonKind = "loss_mispredicted"  // the elections explain more or less loss than there is
 	MetadataLost      ReasonKind = "metadata_lost"
 	InjectedDamage    ReasonKind = "injected_damage" // the timeline changed stored bytes, and readers or replicas met them

@@ -82,6 +82,10 @@ type Result struct {
 	// LoadTest is set for a run of k6 or bench.
 	LoadTest *LoadTest `json:"load_test,omitempty"`
 
+	// Failovers and Mirrors are those of a scenario with several clusters.
+	Failovers []Failover `json:"failovers,omitempty"`
+	Mirrors   []Mirror   `json:"mirrors,omitempty"`
+
 	// Stuck lists the clients that got no more work done once the faults were over.
 	Stuck []Stuck `json:"stuck,omitempty"`
 	// Shortfalls stand beside the verdict.
@@ -397,6 +401,7 @@ type SeriesPoint struct {
 	E2EP99          float64 `json:"e2e_p99_ms"`
 	Lag             int64   `json:"lag"`
 	WorstLag        int64   `json:"worst_partition_lag"`
+	MirrorLag       int64   `json:"mirror_lag,omitempty"` // of all mirrors
 	UnderReplicated int     `json:"under_replicated"`
 	Errors          int64   `json:"errors"`
 }

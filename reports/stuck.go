@@ -24,6 +24,7 @@ const (
 	StuckProducer     StuckRole = "producer"     // gets no acknowledgement
 	StuckTransactions StuckRole = "transactions" // commits no transaction
 	StuckGroup        StuckRole = "group"        // receives nothing new, or commits nothing
+	StuckMirror       StuckRole = "mirror"
 )
 
 // Obstacle is a known reason why a client cannot work. It is empty if the run does not show one.

@@ -33,6 +33,7 @@ func Text(r *Result, color bool) string {
 	t.claims(r)
 	t.thresholds(r)
 	t.records(r)
+	t.failovers(r)
 	t.faults(r)
 	t.halts(r)
 	t.latency(r)

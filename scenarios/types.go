@@ -106,6 +106,10 @@ type (
 type (
 	// Event is one line of the timeline: a fault or an operator action.
 	Event = spec.Event
+	// Mirror is a MirrorMaker 2 worker between two clusters.
+	Mirror = spec.Mirror
+	// ClusterLink is the network between two clusters.
+	ClusterLink = spec.ClusterLink
 	// Target is what an event hits.
 	Target = spec.Target
 	// TargetKind says how a target is resolved.
@@ -239,6 +243,7 @@ const (
 	TargetAll              = spec.TargetAll
 	TargetBrokers          = spec.TargetBrokers
 	TargetControllers      = spec.TargetControllers
+	TargetCluster          = spec.TargetCluster
 )
 
 // The kinds of unit. Values are nanoseconds, whole numbers, parts per million and bytes.

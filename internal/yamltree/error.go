@@ -124,3 +124,6 @@ func clip(s string) string {
 }
 
 func nearest(word string, candidates []string) string { return spelling.Nearest(word, candidates) }
+
+// WithoutErrors returns the same parsed file for another decoder.
+func (s *Source) WithoutErrors() Source { return Source{File: s.File, lines: s.lines} }

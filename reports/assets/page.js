@@ -200,6 +200,8 @@
     place(time, overTime("Records per second", each, flow, flowLines));
     place(time, overTime("Latency", "by second of acknowledgement or delivery, log scale", [data.p50, data.p99, data.max, data.e2e],
       [["produce p50", "c2"], ["produce p99", "c1"], ["produce max", "c5", { width: 1 }], ["end to end p99", "c4"]], { log: true, spell: ms }));
+    if (data.mirror_lag)
+      place(time, overTime("Mirror lag", "records", [data.mirror_lag], [["not yet copied", "c4", { fill: color("fault") }]]));
     if (data.lag && data.lag.some(Boolean))
       place(time, overTime("Consumer lag", "records", [data.lag], [["lag", "c4", { fill: color("fault") }]]));
     if (data.under && data.under.some(Boolean))

@@ -53,6 +53,9 @@ func Load(data []byte, name string, settings []scenarios.Setting) (*scenarios.Sc
 
 // New prepares a hunt. The faults of the scenario's timeline are dropped; its operator's actions stay.
 func New(s *scenarios.Scenario, o Options, simulate Simulator) (*Hunt, error) {
+	if len(s.Clusters) > 0 {
+		return nil, errors.New("a hunt searches one cluster; for several, use simrun check, or write a timeline and use --runs")
+	}
 	base := *s
 	base.Runs, base.Expect.Minimums.Faults = 1, 0
 	if slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Fault != "" }) {

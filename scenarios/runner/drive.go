@@ -21,16 +21,10 @@ func (r *run) drive() {
 	if !r.until(history.Origin) {
 		return
 	}
-	if !r.Admin.Ready() {
-		why := fmt.Sprintf("the topics were not ready %s after the cluster started", scenarios.WarmUp)
-		if problem := r.unhealthy(); problem != "" {
-			why += " (" + problem + ")"
-		}
-		r.evidence.NotStarted = why + ": the network or disks are too slow or too small for it to start; use a fault in the " +
-			"timeline to degrade them later"
+	if !r.inAll((*run).started)() {
 		return
 	}
-	if !r.await(func() bool { return r.loadSent() && r.faults.Done() }, history.Origin.Add(s.Duration)) {
+	if !r.await(r.inAll(func(c *run) bool { return c.loadSent() && c.faults.Done() && c.faults.Moved() }), history.Origin.Add(s.Duration)) {
 		return
 	}
 	settled := r.World.Now().Add(s.Settle)
@@ -40,16 +34,30 @@ func (r *run) drive() {
 		}
 	}
 	// A state that after_heal waits for may be reached in time although the run would be over by then.
-	if r.settle(settled) && r.await(func() bool { return !r.sampler.Awaiting() }, clock.Never) {
+	if r.settle(settled) && r.await(r.inAll(func(c *run) bool { return !c.sampler.Awaiting() }), clock.Never) {
 		r.drain()
 	}
+}
+
+// started reports whether the cluster is ready for the scenario, and otherwise notes why not.
+func (r *run) started() bool {
+	if r.Admin.Ready() {
+		return true
+	}
+	why := fmt.Sprintf("the topics were not ready %s after the cluster started", scenarios.WarmUp)
+	if problem := r.unhealthy(); problem != "" {
+		why += " (" + problem + ")"
+	}
+	r.evidence.NotStarted = why + ": the network or disks are too slow or too small for it to start; use a fault in the " +
+		"timeline to degrade them later"
+	return false
 }
 
 // await runs second by second until something is done, but not beyond an instant. It returns false if the run was
 // interrupted.
 func (r *run) await(done func() bool, last clock.Instant) bool {
 	for !done() && r.World.Now() < last {
-		if !r.until(min(last, r.World.Now().Add(time.Second))) {
+		if !r.all[0].until(min(last, r.World.Now().Add(time.Second))) {
 			return false
 		}
 	}
@@ -62,7 +70,7 @@ func (r *run) until(at clock.Instant) bool {
 	for w.Now() < at {
 		next := w.Trace().Events() + ProgressEvents
 		for w.Next() <= at && w.Trace().Events() < next {
-			r.recorder.Advance(w.Next())
+			r.advanceRecorders(w.Next())
 			w.StepOne()
 			if o.StopAtEvent != 0 && w.Trace().Events() >= o.StopAtEvent {
 				r.evidence.Partial = true
@@ -74,7 +82,7 @@ func (r *run) until(at clock.Instant) bool {
 			}
 		}
 		if w.Next() > at {
-			r.recorder.Advance(at)
+			r.advanceRecorders(at)
 			w.Run(at)
 		}
 		if o.Progress != nil && !o.Progress(r.progress()) {
@@ -85,11 +93,19 @@ func (r *run) until(at clock.Instant) bool {
 	return true
 }
 
-func (r *run) progress() Progress {
-	return Progress{
-		Events: r.World.Trace().Events(), Virtual: time.Duration(r.World.Now()),
-		Total: scenarios.WarmUp + r.Plan.Duration + r.Plan.Settle, Acked: r.History.Counts.Acked,
+func (r *run) advanceRecorders(next clock.Instant) {
+	for _, c := range r.all {
+		c.recorder.Advance(next)
 	}
+}
+
+func (r *run) progress() Progress {
+	p := Progress{Events: r.World.Trace().Events(), Virtual: time.Duration(r.World.Now())}
+	p.Total = scenarios.WarmUp + r.Plan.Duration + r.Plan.Settle
+	for _, c := range r.all {
+		p.Acked += c.History.Counts.Acked
+	}
+	return p
 }
 
 func (r *run) doubt(kind reports.ReasonKind, text string) {
@@ -102,28 +118,36 @@ func (r *run) loadSent() bool {
 	return !slices.ContainsFunc(r.Plan.Workload.Producers, endless) && r.ProducersIdle()
 }
 
-// allCopied reports whether no batch is in flight, and every group that copies has copied everything.
+// allCopied reports whether no batch is in flight, and every mirror and every group that copies has copied everything.
 func (r *run) allCopied() bool {
-	hasWork := func(g *history.Group) bool { return g.Writes && r.History.Unread(g) > 0 }
-	return !slices.ContainsFunc(r.History.Groups, hasWork) && r.ProducersIdle()
+	hasWork := func(g *history.Group) bool {
+		return g.Writes && r.History.Unread(g) > 0 && !(g.Moves && g.Presence.Over(r.World.Now()))
+	}
+	return !slices.ContainsFunc(r.History.Groups, hasWork) && r.ProducersIdle() && r.mirrorsIdle()
 }
 
 // drain waits until every batch is decided, the cluster is healthy, and the final read is complete.
 func (r *run) drain() {
-	if !r.await(r.allCopied, r.World.Now().Add(drainMax)) {
+	if !r.await(r.inAll((*run).allCopied), r.World.Now().Add(drainMax)) {
 		return
 	}
-	r.checkLoadFinished()
-	r.FinalRead.Begin()
+	for _, c := range r.all {
+		c.checkLoadFinished()
+		c.FinalRead.Begin()
+	}
 	settled := r.World.Now()
-	read := func() bool { return r.FinalRead.Done(settled) }
+	read := r.inAll(func(c *run) bool { return c.FinalRead.Done(settled) })
 	if !r.await(read, r.World.Now().Add(drainMax)) {
 		return
 	}
-	r.awaitLiveness()
+	for _, c := range r.all {
+		c.awaitLiveness()
+	}
 	// A batch that its producer gave up may have arrived meanwhile over a slow link. No time passes after this.
 	if r.await(read, r.World.Now().Add(drainMax)) {
-		r.evidence.Doubts = append(r.evidence.Doubts, r.FinalRead.Finish(settled)...)
+		for _, c := range r.all {
+			c.evidence.Doubts = append(c.evidence.Doubts, c.FinalRead.Finish(settled)...)
+		}
 	}
 }
 

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"time"
+
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/estimate"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
@@ -13,6 +15,16 @@ type Cost = estimate.Cost
 // Estimate predicts what one run of a scenario costs, without running it. The figures tell seconds from hours and
 // megabytes from gigabytes, and no more.
 func Estimate(s *scenarios.Scenario) Cost {
+	if len(s.Clusters) > 0 { // a mirror gives each cluster about the load of the busiest
+		var most Cost
+		for _, c := range plan.Compile(s).Clusters {
+			if cost := estimate.Of(c); cost.CPU > most.CPU {
+				most = cost
+			}
+		}
+		n := int64(len(s.Clusters))
+		return Cost{CPU: most.CPU * time.Duration(n), Memory: most.Memory * n, InFlight: most.InFlight, TempBytes: most.TempBytes * n}
+	}
 	p := plan.Compile(s).Only()
 	if p.Fast && fast.MayBurst(p) {
 		return estimate.InBursts(p)
@@ -21,4 +33,6 @@ func Estimate(s *scenarios.Scenario) Cost {
 }
 
 // MayBurst reports whether a fast run of a scenario would differ from an exact one.
-func MayBurst(s *scenarios.Scenario) bool { return fast.MayBurst(plan.Compile(s).Only()) }
+func MayBurst(s *scenarios.Scenario) bool {
+	return len(s.Clusters) == 0 && fast.MayBurst(plan.Compile(s).Only())
+}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 )
@@ -55,7 +54,7 @@ func (r *run) candidatesGone(p *meta.Partition) bool {
 
 // permanentlyHurt reports whether a node stays down, or a disk holds other bytes than were written.
 func (r *run) permanentlyHurt() bool {
-	return r.damaged() || slices.ContainsFunc(r.Controllers, r.gone) || slices.ContainsFunc(r.Brokers, r.gone)
+	return r.damaged() || slices.ContainsFunc(r.Controllers, r.StaysDown) || slices.ContainsFunc(r.Brokers, r.StaysDown)
 }
 
 // permanentlyUnavailable reports whether that leaves partitions without a leader, or below min.insync.replicas.
@@ -64,16 +63,13 @@ func (r *run) permanentlyUnavailable() bool {
 	return r.permanentlyHurt() && (r.damaged() || r.quorumLost() || h.UnderMinISR > 0 || r.Online() < h.Partitions)
 }
 
-func (r *run) quorumLost() bool { return 2*count(r.Controllers, r.gone) >= len(r.Controllers) }
+func (r *run) quorumLost() bool { return 2*count(r.Controllers, r.StaysDown) >= len(r.Controllers) }
 
 func (r *run) damaged() bool { return r.History.Faults.Any(plan.With(spec.DamagesData)) }
 
-// gone reports whether a fault has taken a node down for good.
-func (r *run) gone(h netsim.HostID) bool { return !r.Alive(h) && slices.Contains(r.DownForGood, h) }
-
 func (r *run) brokerGone(id int32) bool {
 	host, known := r.Broker(id)
-	return known && r.gone(host)
+	return known && r.StaysDown(host)
 }
 
 func count[T any](list []T, is func(T) bool) (n int) {

@@ -12,6 +12,9 @@ import (
 
 // BestScale is the smallest scale model of a scenario that is expected to hold; 1 if none is.
 func BestScale(s *scenarios.Scenario) scenarios.Scale {
+	if len(s.Clusters) > 0 {
+		return 1
+	}
 	return estimate.BestScale(plan.Compile(s).Only(), 1<<30)
 }
 

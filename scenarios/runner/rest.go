@@ -33,7 +33,7 @@ func (r *run) settle(until clock.Instant) bool {
 // maySettleEarly is false if the scenario chose its settle time, or if a check depends on that time.
 func (r *run) maySettleEarly() bool {
 	s, h := r.Plan, r.History
-	return r.Large() && s.Settle == s.DefaultSettle() && len(r.sampler.Recoveries) == 0 &&
+	return r.Joint == nil && r.Large() && s.Settle == s.DefaultSettle() && len(r.sampler.Recoveries) == 0 &&
 		!s.Compacts() && h.Guarantees.MadeOfAll(lin.ClaimNoLostAcks) && // else an auditor starts when the time is over
 		!slices.ContainsFunc(h.Groups, func(g *history.Group) bool { return g.Share || g.Writes })
 }

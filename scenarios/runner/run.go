@@ -24,6 +24,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
 	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 // Options are what one run needs besides its scenario.
@@ -42,6 +43,7 @@ type Options struct {
 	MaxMemory int64
 
 	eagerStorage bool // see simcluster.Options
+	mirrorBug    client.MirrorBug
 	unrecorded   bool // no causes and no timeline, so that tests can measure what they cost
 }
 
@@ -80,8 +82,10 @@ func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
 	r.resources.guard = memory.NewGuard(o.MaxMemory)
 	defer func() { r.resources.release(recover(), &err) }()
 	r.drive()
-	if r.TraceError != nil {
-		return nil, r.TraceError
+	for _, c := range r.all {
+		if c.TraceError != nil {
+			return nil, c.TraceError
+		}
 	}
 	return r.outcome(), nil
 }
@@ -94,8 +98,9 @@ const RestartAfterExit = plan.RestartAfterExit
 // anything was written.
 func RefusedAcknowledgement(code int16) bool { return history.RefusedAcknowledgement(code) }
 
-// run is one run of a scenario.
+// run is one run of one cluster. That of the first cluster drives all others.
 type run struct {
+	all []*run
 	*simcluster.Cluster
 	options    Options
 	resources  resources
@@ -109,7 +114,20 @@ type run struct {
 }
 
 func newRun(s *scenarios.Scenario, o Options) (*run, error) {
-	r := &run{Cluster: simcluster.New(plan.Compile(s).Only()), options: o, nextSample: history.Origin}
+	if len(s.Clusters) > 0 {
+		return newJointRun(s, o)
+	}
+	r, start := prepareRun(simcluster.New(plan.Compile(s).Only()), o)
+	if err := r.Start(start); err != nil {
+		return nil, err
+	}
+	r.begin([]*run{r})
+	return r, nil
+}
+
+// prepareRun returns a run, and the options with which its cluster must be started.
+func prepareRun(c *simcluster.Cluster, o Options) (*run, simcluster.Options) {
+	r := &run{Cluster: c, options: o, nextSample: history.Origin}
 	r.faults, r.recorder = simfault.New(r.Cluster, o.Seed), recorder.New(r.Cluster)
 	var observers []sim.Observer
 	if !o.unrecorded {
@@ -119,23 +137,25 @@ func newRun(s *scenarios.Scenario, o Options) (*run, error) {
 		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
 		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: withRequestTap(observers, r.Cluster, o.Requests),
 	}
-	if s.Fast {
+	if c.Plan.Fast {
 		r.pacer = fast.New(r.Cluster)
 		start.Timelines, start.Pacer = append(start.Timelines, r.pacer), r.pacer.Of
 	}
-	if err := r.Start(start); err != nil {
-		return nil, err
-	}
+	return r, start
+}
+
+// begin follows the start of the cluster.
+func (r *run) begin(all []*run) {
+	r.all = all
 	if r.pacer != nil {
 		r.pacer.Start()
 	}
-	if !o.unrecorded {
+	if !r.options.unrecorded {
 		r.recorder.Start()
 	}
 	r.sampler = metric.NewSampler(r.History)
 	r.liveness = liveness.Checker{History: r.History, Cluster: r, Settled: clock.Never}
 	r.evidence = verdict.Run{History: r.History, Sampler: r.sampler, Inside: r.Cluster, Measures: metric.Inside}
-	return r, nil
 }
 
 // Next implements sim.Timeline.
@@ -150,11 +170,31 @@ func (r *run) Act(now clock.Instant, _ *sim.World) {
 		health.Online = r.Online()
 	}
 	health.LoadOver = now > history.Origin.Add(r.Plan.Duration.Truncate(time.Second)) && r.ProducersIdle()
+	if r.Joint != nil && r == r.all[0] {
+		health.MirrorLag = r.Joint.Tracker.Sample(now)
+	}
 	r.sampler.Sample(now, health)
 }
 
-// outcome collects what the simulator knows about the run, and gets the verdict.
+// outcome gets the verdict and its causes.
 func (r *run) outcome() *Outcome {
+	if r.Joint != nil {
+		return r.jointOutcome()
+	}
+	out := &Outcome{Result: r.collect(), Checkpoints: r.World.Trace().Checkpoints()}
+	out.Files = verdict.Decide(&r.evidence, out.Result)
+	out.Result.TempFileBytes = r.resources.temp.Size()
+	if !r.options.unrecorded {
+		out.Candidates = cause.Explain(r.recording(), out.Result)
+	}
+	if r.pacer != nil {
+		r.pacer.Describe(out.Result)
+	}
+	return out
+}
+
+// collect completes the evidence, and returns a result with what only the simulator knows.
+func (r *run) collect() *reports.Result {
 	s, trace, e := r.Plan, r.World.Trace(), &r.evidence
 	r.Finish()
 	r.sampler.Close(r.CommittedHealth())
@@ -187,18 +227,14 @@ func (r *run) outcome() *Outcome {
 		e.Blur = r.pacer.Blur()
 	}
 	e.Model = r.modelFlaws()
-	files := verdict.Decide(e, res)
-	res.TempFileBytes = r.resources.temp.Size()
-	var candidates []reports.Candidate
-	if !r.options.unrecorded {
-		r.recorder.Finish()
-		candidates = cause.Explain(cause.Run{
-			Cluster: r.Cluster, Plan: s.FullSize, Recording: r.recorder, Sampler: r.sampler,
-			Faults: r.faults.Begun, Stuck: e.Liveness.Stuck, Damage: e.Damage,
-		}, res)
+	return res
+}
+
+// recording ends the recording.
+func (r *run) recording() cause.Run {
+	r.recorder.Finish()
+	return cause.Run{
+		Cluster: r.Cluster, Plan: r.Plan.FullSize, Recording: r.recorder, Sampler: r.sampler,
+		Faults: r.faults.Begun, Stuck: r.evidence.Liveness.Stuck, Damage: r.evidence.Damage,
 	}
-	if r.pacer != nil {
-		r.pacer.Describe(res)
-	}
-	return &Outcome{Result: res, Files: files, Checkpoints: trace.Checkpoints(), Candidates: candidates}
 }

@@ -104,7 +104,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 		p.drawRecord()
 	}
 	partition := p.choose(&p.topics[topic])
-	if (len(p.cfg.Load.Sizes) > 0 || p.cfg.Load.Kind == Handed) && p.exceedsRecordLimit(partition) {
+	if (len(p.cfg.Load.Sizes) > 0 || p.cfg.Load.Kind == Handed || p.cfg.Load.feed != nil) && p.exceedsRecordLimit(partition) {
 		p.tooLarge, p.blockedBy = true, partition
 		return nil
 	}
@@ -147,7 +147,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 		return nil
 	}
 	created := due
-	if wasBlocked {
+	if wasBlocked || p.cfg.Load.feed != nil { // a copy keeps the time of its source
 		created = p.net.now
 	}
 	b := p.newBatch(partition, created)
@@ -262,6 +262,8 @@ func (p *Producer) append(b *batch, due clock.Instant) (count int64) {
 	p.pending.add(b, 1)
 	if p.cfg.Load.Kind == Handed {
 		p.originate(b, int32(count))
+	} else if f := p.cfg.Load.feed; f != nil {
+		b.addOrigin(f.origin)
 	}
 	keyed, sticky := p.keyed() || p.pinned(), &p.topics[b.topic].sticky
 	p.hasPending = false

@@ -160,6 +160,9 @@ type Load struct {
 	// (the last one of a load may have fewer); linger.ms and batch.size then have
 	// no say.
 	BatchRecords int32
+
+	// feed is the Source of a Replayed load to which a mirror adds records as it goes.
+	feed *feed
 }
 
 // OutstandingDefault is Load.Outstanding's: twice what a producer has in flight to three

@@ -133,7 +133,7 @@ type Consumer struct {
 	partitions    []readPartition // by topic, then number
 	first         []int           // of each topic in partitions
 	taken         int             // partitions there were when assignAll took them
-	restores      bool            // it is the reader of a stateStore, which chooses its partitions
+	chosen        bool            // a stateStore or a mirror chooses its partitions
 	known         int             // partitions that there are by the last metadata
 	settled       bool            // every assigned partition has a valid position, and none waits
 	unsettled     []int32         // places of those that maintainPositions may ask about
@@ -150,6 +150,8 @@ type Consumer struct {
 	commit        commitState
 	share         sharing                              // instead of positions and commits, of a member of a share group
 	output        *Producer                            // of a copier
+	needsSizes    bool                                 // its application copies records
+	blocked       bool                                 // a mirror's task is in send(), and does not poll
 	commitsCopies bool                                 // a copier without transactions is in commitSync
 	extraWork     time.Duration                        // of the slow records of this poll
 	phased        struct{ heartbeat, autoCommit bool } // the timers that have had their first period
@@ -387,7 +389,7 @@ func (c *Consumer) run() {
 				c.set(timerApplication, to)
 				return
 			}
-			if !c.poll() {
+			if c.blocked || !c.poll() {
 				return
 			}
 		case appClosing:
@@ -541,7 +543,7 @@ func (c *Consumer) public(p *readPartition) TopicPartition {
 
 // assignAll takes all partitions, without a group.
 func (c *Consumer) assignAll() {
-	if c.taken == len(c.partitions) || c.restores {
+	if c.taken == len(c.partitions) || c.chosen {
 		return
 	}
 	c.taken = len(c.partitions)

@@ -61,6 +61,7 @@ func NewCopier(cfg CopierConfig) *Copier {
 	cfg.Consumer.Observer = copying{cfg.Consumer.Observer, c.producer, bytes}
 	c.consumer = NewConsumer(cfg.Consumer)
 	c.consumer.output = c.producer
+	c.consumer.needsSizes = true
 	return c
 }
 
@@ -153,16 +154,20 @@ func (p *Producer) originate(b *batch, count int32) {
 	for count > 0 {
 		from := &p.handed[0]
 		n := min(count, from.Count)
-		list := b.view.Origins
-		if k := len(list) - 1; k >= 0 && list[k].TopicPartition == from.TopicPartition && list[k].Offset+int64(list[k].Count) == from.Offset {
-			list[k].Count += n
-		} else {
-			b.view.Origins = append(list, Origin{from.TopicPartition, from.Offset, n})
-		}
+		b.addOrigin(Origin{from.TopicPartition, from.Offset, n})
 		from.Offset, from.Count, count = from.Offset+int64(n), from.Count-n, count-n
 		if from.Count == 0 {
 			p.handed = cut(p.handed, 0)
 		}
+	}
+}
+
+func (b *batch) addOrigin(o Origin) {
+	list := b.view.Origins
+	if k := len(list) - 1; k >= 0 && list[k].TopicPartition == o.TopicPartition && list[k].Offset+int64(list[k].Count) == o.Offset {
+		list[k].Count += o.Count
+	} else {
+		b.view.Origins = append(list, o)
 	}
 }
 

@@ -193,7 +193,7 @@ func (c *Consumer) give(d *Delivery, rec *record.Record, offset int64) bool {
 	if c.cfg.Keys {
 		c.keys = append(c.keys, keyOf(rec.Key, rec.Value))
 	}
-	if c.output != nil {
+	if c.needsSizes {
 		d.Sizes = append(d.Sizes, int32(len(identityOf(rec))))
 	}
 	return true
@@ -219,7 +219,7 @@ func (c *Consumer) handOutAlike(d *Delivery, limit int) int {
 			c.keys = append(c.keys, keyOf(run.Key(i), run.Value(i)))
 		}
 	}
-	for i := int32(0); c.output != nil && i < run.Count; i++ {
+	for i := int32(0); c.needsSizes && i < run.Count; i++ {
 		d.Sizes = append(d.Sizes, int32(len(run.Value(i))))
 	}
 	return int(run.Count)

@@ -25,3 +25,14 @@ func (ignoringObserver) Corrupt(int32, TopicPartition, int64, string)           
 func (ignoringObserver) ListedEnd(*ListedEnd)                                     {}
 func (ignoringObserver) ListInvoked(int32, TopicPartition, clock.Instant)         {}
 func (ignoringObserver) Stopped(int32, int16, string)                             {}
+
+// ignoringProducerObserver is the same for inner producers.
+type ignoringProducerObserver struct{}
+
+func (ignoringProducerObserver) Began(TopicPartition, clock.Instant)   {}
+func (ignoringProducerObserver) Invoked(*Batch)                        {}
+func (ignoringProducerObserver) Dropped(TopicPartition, []Due, string) {}
+func (ignoringProducerObserver) Retried(*Batch, int16)                 {}
+func (ignoringProducerObserver) Split(*Batch, bool)                    {}
+func (ignoringProducerObserver) Produced(Exchange)                     {}
+func (ignoringProducerObserver) Transaction(*Transaction)              {}

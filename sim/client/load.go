@@ -97,7 +97,7 @@ func (a *arrivals) next() clock.Instant { return a.head }
 // over tells whether no record will ever come again. A closed model gets users
 // back when outcomes come in, until its end.
 func (a *arrivals) over(now clock.Instant) bool {
-	return a.head == clock.Never && a.load.Kind != Handed && (a.load.Kind != ConstantVUs || now >= a.load.End)
+	return a.head == clock.Never && a.load.Kind != Handed && a.load.feed == nil && (a.load.Kind != ConstantVUs || now >= a.load.End)
 }
 
 // refusedWait is how long a virtual user whose send failed at once waits at

@@ -57,6 +57,7 @@ type Operation struct {
 	Latest bool             // to the end
 	Ago    time.Duration    // to the first record that is no older, or the end
 	Shift  int64            // by so many offsets from what is committed, back if negative
+	To     []int64          // to these offsets, in the order of Of
 	reset  *offsetsReset
 
 	tries int32

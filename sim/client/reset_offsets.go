@@ -42,6 +42,8 @@ func (a *Admin) timestamps(o *Operation) []int64 {
 func (p *resetPartition) offset(o *Operation) int64 {
 	first, end := p.listed[0], p.listed[1]
 	switch {
+	case o.To != nil:
+		return min(max(o.To[slices.Index(o.Of, p.TopicPartition)], first), end)
 	case o.Latest, o.Ago > 0 && p.listed[2] < 0:
 		return end
 	case o.Ago > 0:
@@ -70,7 +72,7 @@ func (a *Admin) resetOffsets(o *Operation) {
 	}
 	if o.Shift != 0 && !r.fetched {
 		if p := a.member(r.coordinator); p != nil {
-			a.sendReset(p, a.committedRequest(p, o))
+			a.sendReset(p, committedRequest(p, o.Group, true))
 		}
 		return
 	}
@@ -111,12 +113,12 @@ func (a *Admin) resetFailed(code int16) {
 	a.operationEnded(code)
 }
 
-func (a *Admin) committedRequest(p *peer, o *Operation) kmsg.Request {
+func committedRequest(p *peer, group string, stable bool) kmsg.Request {
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.SetVersion(max(min(p.version(kmsg.OffsetFetch), offsetsByName), 1))
-	req.Group, req.RequireStable = o.Group, true // without topics it is all of them
+	req.Group, req.RequireStable = group, stable // without topics it is all of them
 	g := kmsg.NewOffsetFetchRequestGroup()
-	g.Group = o.Group
+	g.Group = group
 	req.Groups = append(req.Groups, g)
 	return req
 }
@@ -137,9 +139,7 @@ func (a *Admin) listRequest(p *peer, about *resetPartition, timestamp int64) kms
 func (a *Admin) resetRequest(p *peer, o *Operation) kmsg.Request {
 	r := a.reset
 	r.partitions = slices.DeleteFunc(r.partitions, func(q resetPartition) bool { return o.Shift != 0 && q.committed < 0 })
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.SetVersion(max(min(p.version(kmsg.OffsetCommit), offsetsByName), 2))
-	req.Group, req.Generation = o.Group, -1
+	req := adminCommitRequest(p, o.Group)
 	for i := range r.partitions {
 		q := &r.partitions[i]
 		a.resets++
@@ -152,21 +152,32 @@ func (a *Admin) resetRequest(p *peer, o *Operation) kmsg.Request {
 				q.commit.Asked = q.asked
 			}
 		}
-		name := a.cfg.Topics[q.Topic].Name
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != name {
-			t := kmsg.NewOffsetCommitRequestTopic()
-			t.Topic = name
-			req.Topics = append(req.Topics, t)
-		}
-		x := kmsg.NewOffsetCommitRequestTopicPartition()
-		x.Partition, x.Offset, x.LeaderEpoch, x.Metadata = q.Partition, q.commit.Offset, -1, kmsg.StringPtr(strconv.FormatUint(q.commit.Token, 16))
-		t := &req.Topics[len(req.Topics)-1]
-		t.Partitions = append(t.Partitions, x)
+		addAdminCommit(req, a.cfg.Topics[q.Topic].Name, &q.commit)
 		if a.cfg.Observer != nil {
 			a.cfg.Observer.Resetting(o.Group, &q.commit)
 		}
 	}
 	return req
+}
+
+func adminCommitRequest(p *peer, group string) *kmsg.OffsetCommitRequest {
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.SetVersion(max(min(p.version(kmsg.OffsetCommit), offsetsByName), 2))
+	req.Group, req.Generation = group, -1
+	return req
+}
+
+func addAdminCommit(req *kmsg.OffsetCommitRequest, topic string, c *Commit) {
+	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != topic {
+		t := kmsg.NewOffsetCommitRequestTopic()
+		t.Topic = topic
+		req.Topics = append(req.Topics, t)
+	}
+	x := kmsg.NewOffsetCommitRequestTopicPartition()
+	x.Partition, x.Offset, x.LeaderEpoch = c.Partition, c.Offset, -1
+	x.Metadata = kmsg.StringPtr(strconv.FormatUint(c.Token, 16))
+	t := &req.Topics[len(req.Topics)-1]
+	t.Partitions = append(t.Partitions, x)
 }
 
 // resetToken marks the tokens of an administrator's commits: readers' begin with their number.

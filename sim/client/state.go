@@ -65,7 +65,7 @@ func newStateStore(member *ConsumerConfig) *stateStore {
 	cfg.Settings.GroupID = ""
 	cfg.Settings.AutoOffsetReset = clientconfig.ResetEarliest
 	s.reader = NewConsumer(cfg)
-	s.reader.restores = true
+	s.reader.chosen = true
 	s.reader.net.dials = restoreDials
 	return s
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/lists"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/probe"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
 	"github.com/windtunnel/windtunnel/internal/tuning"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -66,7 +67,8 @@ func (g *Guard) permits(base, variant *scenarios.Scenario, changes []reports.Cha
 	return !lab.Weakens(base, variant) && !slices.ContainsFunc(changes, func(c reports.Change) bool {
 		p := setting.PropertyOf(variant, c)
 		value, err := strconv.ParseInt(p.Value, 10, 64)
-		if err != nil || g.Ranges == nil || c.Value == "null" || p.Name == "acks" || !strings.Contains(c.Path, ".config.") {
+		isNoAmount := p.Name == "acks" || p.Name == mirrorconfig.ReplicationFactor
+		if err != nil || g.Ranges == nil || c.Value == "null" || isNoAmount || !strings.Contains(c.Path, ".config.") {
 			return false
 		}
 		documented := g.Ranges.Find(p.Property)

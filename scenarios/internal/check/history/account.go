@@ -102,6 +102,9 @@ func (h *History) Account(g *Group, log *lin.Report) (sum reports.Account, misma
 			}
 		}
 		a.Unacked = surplus
+		if p.Gone {
+			a.Lost, a.Unread = a.Lost+a.Unread, 0
+		}
 		sum.Add(a)
 	}
 	return sum, mismatches

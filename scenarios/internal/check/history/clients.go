@@ -134,6 +134,12 @@ func (h *History) addClients() {
 			g = h.addGroup(c.Group)
 		}
 		h.subscribe(g, c)
+		g.Moves = g.Moves || slices.Contains(s.Moving, c.Name)
+		if !slices.ContainsFunc(s.Workload.Consumers, func(o scenarios.Consumer) bool {
+			return o.Group == c.Group && !slices.Contains(s.Guests, o.Name)
+		}) {
+			g.Presence = nil // until it arrives
+		}
 		clients := &Clients{Name: c.Name, From: Origin.Add(c.StartAt), To: Origin.Add(cmp.Or(c.StopAt, s.Duration))}
 		for n := range int(c.Count + s.Spares(c)) {
 			g.Members = append(g.Members, int32(len(h.Readers)))

@@ -111,8 +111,7 @@ func (h *History) ResetSent(g *Group, c Commit) {
 // ResetReturned records the outcome of that commit, as CommitReturned does, and returns the group.
 func (h *History) ResetReturned(c Commit, outcome lin.Verdict) *Group {
 	g := h.commits.resets[c.Token]
-	g.renewed = h.mayBeForgotten(g)
-	h.commitReturned(g, c, outcome)
+	h.SyncReturned(g, c, outcome)
 	return g
 }
 
@@ -129,6 +128,7 @@ type FetchedOffset struct {
 	OK        bool   // false for an error or a lost response
 	Offset    int64  // -1 if none is committed
 	Token     uint64 // of the commit that stored it
+	Synced    bool   // a mirror made that commit
 	// Coordinator is the broker that coordinates the group, and CoordinatorSince since when.
 	Coordinator      int32
 	CoordinatorSince clock.Instant
@@ -152,7 +152,7 @@ func (h *History) OffsetFetched(o FetchedOffset) {
 	}
 	x := g.Partition(o.Partition)
 	x.rewound.reader = o.Reader
-	if _, byOperator := h.commits.resets[o.Token]; byOperator {
+	if _, byOperator := h.commits.resets[o.Token]; byOperator || o.Synced {
 		x.rewound.on, x.rewound.at = o.Offset < x.Frontier, o.Offset
 		h.OperatorMoved(g, o.Partition, o.Offset)
 	}

@@ -177,6 +177,9 @@ func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why Po
 	if h.trackCarried(reader, p, offset, why); offset < 0 {
 		return
 	}
+	if g := h.GroupOf(reader); g != nil && g.WaitingSince > 0 {
+		h.endMove(&g.WaitingSince, &g.Partition(p).Fetch)
+	}
 	if g := h.GroupOf(reader); g != nil && why == FromReset {
 		g.Partition(p).skips.to = offset
 		h.endWaitIfCaughtUp(g, p)

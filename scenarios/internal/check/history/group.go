@@ -12,6 +12,9 @@ import (
 // Group is what has been observed of a consumer group or a share group.
 type Group struct {
 	Writes bool // its members copy their records, in transactions or not
+	Moves  bool // it fails over to or from another cluster
+	// WaitingSince is when a group that has arrived was last served in its old cluster; 0 once it has a position here.
+	WaitingSince clock.Instant
 
 	Name       string
 	Number     int32

@@ -48,6 +48,8 @@ type Config struct {
 	// Store and ResidentPages are those of the checker of logs (lin.Config).
 	Store         lin.Store
 	ResidentPages int
+	// Beside is the history of the first cluster, if this is that of another. All share their faults and their latencies.
+	Beside *History
 }
 
 // History is everything that the clients of one run have observed.
@@ -83,6 +85,7 @@ type History struct {
 type Checkers struct {
 	Log          *lin.Checker
 	Windows      []*lin.Recorder // the partitions that porcupine checks as well
+	Sampled      []lin.Partition // of each of Windows
 	Owners       *lin.OwnershipChecker
 	Offsets      *lin.OffsetChecker
 	ProducerIDs  *lin.ProducerIDChecker
@@ -137,6 +140,9 @@ func New(c Config) *History {
 		Config: c, Guarantees: s.Guarantees(c.CleanerSlack), Faults: &Faults{Recovery: s.Expect.Recovery, Planned: clock.Never},
 		Produce: NewLatency(), EndToEnd: NewLatency(), Counts: Counts{Errors: map[string]int64{}},
 		transactions: newTransactions(), commits: newCommits(s.OffsetsRetention()),
+	}
+	if first := c.Beside; first != nil {
+		h.Faults, h.Produce, h.EndToEnd = first.Faults, first.Produce, first.EndToEnd
 	}
 	h.Checkers = Checkers{
 		Owners: lin.NewOwnershipChecker(), Offsets: lin.NewOffsetChecker(), ProducerIDs: lin.NewProducerIDChecker(),
@@ -215,6 +221,7 @@ func (h *History) SampleWindows() {
 		}
 		for p := range h.Topics[t].Partitions {
 			if n*share/1_000_000 != (n+1)*share/1_000_000 || n == 0 {
+				h.Checkers.Sampled = append(h.Checkers.Sampled, At(t, p))
 				h.Checkers.Windows = append(h.Checkers.Windows, h.Checkers.Log.Sample(At(t, p), lin.WindowConfig{Start: h.Topics[t].Partitions[p].Preloaded.End, WindowOperations: int(s.Checks.Window)}))
 			}
 			n++

@@ -37,7 +37,29 @@ func (f *Faults) Outages() (all []Span) {
 		all = append(all, w.outages...)
 	}
 	slices.SortStableFunc(all, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	for _, w := range f.Windows {
+		if w.Event != nil && w.Event.Has(spec.MovesClients) {
+			all = joinOutages(all, Span{w.From, w.To})
+		}
+	}
 	return all
+}
+
+// joinOutages makes one outage of those that touch a failover, which is part of the recovery from them.
+func joinOutages(all []Span, failover Span) (joined []Span) {
+	first := -1
+	for _, o := range all {
+		touches := o.From <= failover.To && o.To >= failover.From
+		if touches && first >= 0 {
+			joined[first].To = max(joined[first].To, o.To)
+			continue
+		}
+		if touches {
+			first = len(joined)
+		}
+		joined = append(joined, o)
+	}
+	return joined
 }
 
 // LongestOutage is the outage that sets the recovery time; the zero Span without one.

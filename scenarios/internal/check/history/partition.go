@@ -23,6 +23,7 @@ type Partition struct {
 	reportedEnd int64
 	strict      endRequest
 	Truncation  Truncation
+	Gone        bool // all of its replicas are down for good
 	Preloaded   Preloaded
 	availability
 	// Leaderless measures the time in which no running broker led the partition, so that no consumer could have read it.

@@ -72,15 +72,7 @@ type Ack struct {
 // Acked records the acknowledgement of a batch.
 func (h *History) Acked(b *Batch, ack Ack) {
 	p, now := h.Partition(b.Partition), h.Now()
-	if ack.Overruled {
-		h.Checkers.Log.AckedInVain(b.Partition, b.ID, ack.Base, 0, h.Event())
-	} else {
-		h.Checkers.Log.Acked(b.Partition, b.ID, ack.Reported, h.Event())
-	}
-	if h.Topics[b.Partition.Topic].Compacted {
-		h.Checkers.Copies.Stored(b.ID) // compaction may remove it before the final read
-	}
-	p.sent.acked += int64(b.Count)
+	h.checkAck(b, ack)
 	h.Counts.Acked += int64(b.Count)
 	h.Counts.AckedBytes += int64(b.Bytes)
 	h.Counts.Second.Acked += int64(b.Count)
@@ -105,6 +97,18 @@ func (h *History) Acked(b *Batch, ack Ack) {
 	if !ack.Overruled && ack.Base >= 0 {
 		h.Appended(b.Partition, ack.Base+int64(b.Count))
 	}
+}
+
+func (h *History) checkAck(b *Batch, ack Ack) {
+	if ack.Overruled {
+		h.Checkers.Log.AckedInVain(b.Partition, b.ID, ack.Base, 0, h.Event())
+	} else {
+		h.Checkers.Log.Acked(b.Partition, b.ID, ack.Reported, h.Event())
+	}
+	if h.Topics[b.Partition.Topic].Compacted {
+		h.Checkers.Copies.Stored(b.ID) // compaction may remove it before the final read
+	}
+	h.Partition(b.Partition).sent.acked += int64(b.Count)
 }
 
 // Appended records that a partition holds acknowledged records up to an offset.

@@ -58,6 +58,9 @@ type ProducerProgress struct {
 	InvalidAt     clock.Instant // the last failure with Failure.Invalid
 	InvalidReason string
 	PrematureAt   clock.Instant // the last failure with Failure.Premature
+	// WaitingSince is when a producer that has arrived was last served in its old cluster; 0 once it has an acknowledgement here.
+	WaitingSince clock.Instant
+
 	// Busy is set if it still had records to send, or a transaction to end, when the run ended.
 	Busy     bool
 	KilledAt clock.Instant // it was killed for good before the end of its load; 0 otherwise
@@ -87,6 +90,9 @@ func (h *History) ProducerName(number int32) string {
 func (h *History) noteAcked(b *Batch, now clock.Instant) {
 	p := h.Producer(b.Producer)
 	p.AckedAt = now
+	if p.WaitingSince > 0 {
+		h.endMove(&p.WaitingSince, &h.Partition(b.Partition).Produce)
+	}
 	p.LastDue = max(p.LastDue, b.Due[len(b.Due)-1].At)
 	if len(p.Failing) > 0 {
 		topic := h.current(b.Partition.Topic)

@@ -23,18 +23,19 @@ type Sampler struct {
 	last      clock.Instant // of the last sample
 	baseline  []int64       // the lags before the first fault
 	peakAcked int64         // the most records of a second before the first fault
-	total     amounts       // the lag of all partitions
-	worst     amounts       // the lag of the partition that is worst at the time
-	groups    []*amounts    // by group; nil unless a threshold needs it
+	total     Amounts       // the lag of all partitions
+	worst     Amounts       // the lag of the partition that is worst at the time
+	groups    []*Amounts    // by group; nil unless a threshold needs it
 }
 
 // Health is the state of the cluster at a sample. A real run knows less of it, and leaves the rest zero.
 type Health struct {
 	Partitions, Replicas         int
-	Online                       int // partitions whose leader runs and knows that it leads
-	Preferred                    int // partitions that their preferred replica leads
-	InSync                       int // replicas
-	UnderReplicated, UnderMinISR int // partitions
+	Online                       int   // partitions whose leader runs and knows that it leads
+	Preferred                    int   // partitions that their preferred replica leads
+	InSync                       int   // replicas
+	UnderReplicated, UnderMinISR int   // partitions
+	MirrorLag                    int64 // of all mirrors, in records
 	// LoadOver is set once the duration is over and no batch is in flight.
 	LoadOver bool
 }
@@ -42,7 +43,7 @@ type Health struct {
 // NewSampler prepares a history, which must still be empty, for the thresholds of its scenario.
 func NewSampler(h *history.History) *Sampler {
 	addHistograms(h)
-	s := &Sampler{history: h, last: history.Origin, total: newAmounts(), worst: newAmounts(), groups: make([]*amounts, len(h.Groups))}
+	s := &Sampler{history: h, last: history.Origin, total: NewAmounts(), worst: NewAmounts(), groups: make([]*Amounts, len(h.Groups))}
 	s.Lag = NewRecovery(scenarios.Recovery{Name: consumerLag, Baseline: true, Within: lagWithin})
 	for _, want := range h.Plan.Expect.AfterHeal {
 		if s.Recoveries = append(s.Recoveries, NewRecovery(want)); want.Name == consumerLag {
@@ -51,7 +52,7 @@ func NewSampler(h *history.History) *Sampler {
 	}
 	for i, g := range h.Groups {
 		if Asserted(h.Plan, "consumer_lag", g.Name) {
-			s.groups[i] = new(newAmounts())
+			s.groups[i] = new(NewAmounts())
 		}
 	}
 	return s
@@ -62,14 +63,14 @@ func (s *Sampler) Sample(now clock.Instant, health Health) {
 	h := s.history
 	s.last = now
 	p, in := s.point(now, health), h.Faults.PhaseOf(now)
-	s.total.record(in, p.Lag)
-	s.worst.record(in, p.WorstLag)
+	s.total.Record(in, p.Lag)
+	s.worst.Record(in, p.WorstLag)
 	for i, lags := range s.groups {
 		if lags == nil {
 			continue
 		}
 		if lag, _, counts := h.Lag(h.Groups[i]); counts {
-			lags.record(in, lag)
+			lags.Record(in, lag)
 		}
 	}
 	if now <= h.Faults.First() {
@@ -98,6 +99,7 @@ func (s *Sampler) PeakLag() int64 { return s.total.sum(phase.Before, phase.Durin
 func (s *Sampler) point(now clock.Instant, health Health) reports.SeriesPoint {
 	h := s.history
 	p := reports.SeriesPoint{Second: int64(now.Sub(history.Origin)-1) / int64(time.Second), UnderReplicated: health.UnderReplicated}
+	p.MirrorLag = health.MirrorLag
 	for _, g := range h.Groups {
 		total, worst, _ := h.Lag(g)
 		p.Lag, p.WorstLag = p.Lag+total, max(p.WorstLag, worst)
@@ -108,30 +110,34 @@ func (s *Sampler) point(now clock.Instant, health Health) reports.SeriesPoint {
 	second := &h.Counts.Second
 	p.Acked, p.Delivered, p.Errors = second.Acked, second.Delivered, second.Errors
 	second.Acked, second.Delivered, second.Errors = 0, 0, 0
-	p.ProduceP50, p.ProduceP99, p.ProduceMax = h.Produce.EndSecond(p.Second)
-	_, p.E2EP99, _ = h.EndToEnd.EndSecond(p.Second)
+	if h.Beside == nil {
+		p.ProduceP50, p.ProduceP99, p.ProduceMax = h.Produce.EndSecond(p.Second)
+		_, p.E2EP99, _ = h.EndToEnd.EndSecond(p.Second)
+	}
 	if len(s.Series) < secondsMax {
 		s.Series = append(s.Series, p)
 	}
 	return p
 }
 
-// amounts is the distribution of a number over the seconds of a run.
-type amounts [phase.Count]*phase.Histogram
+// Amounts is the distribution of a number over the seconds of a run.
+type Amounts [phase.Count]*phase.Histogram
 
 // amountMax is the largest amount that is distinguished from larger ones.
 const amountMax = 1_000_000_000_000
 
-func newAmounts() (a amounts) {
+// NewAmounts returns an empty distribution.
+func NewAmounts() (a Amounts) {
 	for i := range a {
 		a[i] = phase.NewHistogramOf(1, amountMax)
 	}
 	return a
 }
 
-func (a *amounts) record(p phase.Phase, n int64) { a[p].Record(min(n, amountMax), 1) }
+// Record adds the number of one second.
+func (a *Amounts) Record(p phase.Phase, n int64) { a[p].Record(min(n, amountMax), 1) }
 
-func (a *amounts) sum(of ...phase.Phase) *phase.Histogram {
+func (a *Amounts) sum(of ...phase.Phase) *phase.Histogram {
 	h := phase.NewHistogramOf(1, amountMax)
 	for _, p := range of {
 		h.Add(a[p])

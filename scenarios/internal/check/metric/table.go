@@ -65,6 +65,12 @@ var table = map[string]struct {
 	"broker_start_time":          {Inside, (*query).brokerStartTime},
 	"produce_errors":             {Waits, (*query).produceErrors},
 	"lost_records":               {Records, func(q *query) Value { return known(q.result.Records.Lost) }},
+	"recovery_point":             {Waits, func(q *query) Value { return known(int64(q.result.RecoveryPoint().Seconds * 1e9)) }},
+	"recovery_point_records":     {Records, func(q *query) Value { return known(q.result.RecoveryPoint().Records) }},
+	"redelivered_records":        {Waits, (*query).redeliveredRecords},
+	"skipped_records":            {Records, (*query).skippedRecords},
+	mirrorLag:                    {Inside, (*query).mirrorLag},
+	mirrorDelay:                  {Inside, (*query).mirrorLag},
 	"reordered_records":          {Records, func(q *query) Value { return known(q.result.Records.Reordered) }},
 	"broker_duplicates":          {Records, func(q *query) Value { return known(q.result.Records.Duplicated) }},
 	"consumer_lag":               {Waits, (*query).consumerLag},
@@ -111,16 +117,21 @@ type query struct {
 	period  history.Period
 	sampler *Sampler
 	result  *reports.Result
+	mirrors []MirrorSamples
 }
 
 // Measure measures what a threshold is about, once the run is over. The result must have its records, its recovery
 // time and its zone traffic.
 func (s *Sampler) Measure(a *scenarios.Assertion, period history.Period, result *reports.Result) Value {
 	q := &query{Assertion: a, History: s.history, period: period, sampler: s, result: result}
+	return q.measure()
+}
+
+func (q *query) measure() Value {
 	if !q.touches(history.Span{From: history.Origin, To: q.Now()}) {
 		return Value{} // zero of nothing would keep any limit
 	}
-	return table[a.Metric].measure(q)
+	return table[q.Metric].measure(q)
 }
 
 // touches reports whether any of a span lies in the period.

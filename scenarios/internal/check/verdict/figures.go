@@ -42,7 +42,9 @@ func (d *decision) reportCounts() {
 // reportMachines adds the warnings about the load, and what became of the topics' history.
 func (d *decision) reportMachines() {
 	h := d.History
-	d.result.Warnings = append(d.result.Warnings, h.Plan.ClusterWarnings()...)
+	if h.Plan.ClusterName == "" { // the plan of several clusters has theirs
+		d.result.Warnings = append(d.result.Warnings, h.Plan.ClusterWarnings()...)
+	}
 	if records, lost := h.PreloadedCounts(); records > 0 {
 		d.log.Lost += lost
 		d.result.History = &reports.History{Records: records, Delivered: h.Counts.PreloadedDelivered}

@@ -39,13 +39,14 @@ func (d *decision) collectFindings() {
 		}
 	}
 	for i, w := range c.Windows {
-		d.checkWindow(w, fmt.Sprintf("porcupine-%d.html", i))
+		picture := strings.Replace(h.Plan.Qualified(fmt.Sprintf("porcupine-%d.html", i)), "/", "-", 1)
+		d.checkWindow(w, picture, h.Partition(c.Sampled[i]).Gone)
 	}
 }
 
 func (d *decision) finishTransactions() {
 	h := d.History
-	transactions := h.Checkers.Transactions.Finish(d.Partial)
+	transactions := h.Checkers.Transactions.Finish(d.incomplete())
 	d.addFindings(transactions.Findings)
 	if h.Guarantees.Made(lin.ClaimReadCommitted) {
 		d.doubt(reports.CheckerUndecided, transactions.Inconclusive...)
@@ -53,7 +54,7 @@ func (d *decision) finishTransactions() {
 			d.doubt(reports.MinimumNotReached, "no transaction was committed, so the run proves nothing about transactions")
 		}
 	}
-	if h.Guarantees.Made(lin.ClaimExactlyOnce) && !d.Partial {
+	if h.Guarantees.Made(lin.ClaimExactlyOnce) && !d.incomplete() {
 		switch {
 		case h.CheckCopies():
 		case h.Real && !h.Plan.Compacts():
@@ -130,7 +131,7 @@ func (d *decision) anomaly(f *lin.Finding, picture string) reports.Anomaly {
 }
 
 // checkWindow has porcupine check the history of one partition.
-func (d *decision) checkWindow(w *lin.Recorder, picture string) {
+func (d *decision) checkWindow(w *lin.Recorder, picture string, gone bool) {
 	got, res := w.Check(), d.result
 	switch {
 	case got.Verdict == lin.Violation:
@@ -145,7 +146,7 @@ func (d *decision) checkWindow(w *lin.Recorder, picture string) {
 		if res.AnomaliesTotal += len(res.Anomalies) - before; got.HTML != nil && len(res.Anomalies) > before {
 			d.files[picture] = got.HTML
 		}
-	case got.Verdict == lin.Inconclusive && !d.Partial:
+	case got.Verdict == lin.Inconclusive && !d.Partial && !(gone && got.Undrained):
 		kind := reports.CheckerUndecided
 		if got.Undrained {
 			kind = reports.NotFullyRead

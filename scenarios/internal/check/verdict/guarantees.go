@@ -38,13 +38,19 @@ func (d *decision) checkGuarantees() {
 		}
 		// A record that compaction should have kept is lost too, though its finding names another guarantee.
 		lost := c.Name == lin.ClaimNoLostAcks && c.Made && d.log.Lost > d.log.PermittedLost && h.Guarantees.MadeOfAll(c.Name)
-		res.Claims = append(res.Claims, reports.Claim{Name: c.Name, Topics: c.Topics, Made: c.Made, Held: !lost && !d.contradicted(c.Name), Why: why})
+		claim := reports.Claim{Name: c.Name, Topics: c.Topics, Made: c.Made, Held: !lost && !d.contradicted(c.Name), Why: why}
+		res.Claims = append(res.Claims, d.withoutReplicas(claim))
 	}
-	for _, name := range h.Plan.Expect.Safety {
-		switch name {
-		case lin.ClaimNoPhantomReads:
-			res.Claims = append(res.Claims, d.noPhantomReads())
-		case allRead:
+	if slices.Contains(h.Plan.Expect.Safety, lin.ClaimNoPhantomReads) {
+		res.Claims = append(res.Claims, d.noPhantomReads())
+	}
+}
+
+// checkNamedGuarantees enforces expect.safety.
+func (d *decision) checkNamedGuarantees() {
+	res := d.result
+	for _, name := range d.History.Plan.Expect.Safety {
+		if name == allRead {
 			res.Claims = append(res.Claims, d.allRead())
 		}
 		if !slices.ContainsFunc(res.Claims, func(c reports.Claim) bool { return c.Name == name && c.Made }) {
@@ -93,8 +99,12 @@ func (d *decision) noPhantomReads() reports.Claim {
 // everything.
 func (d *decision) allRead() reports.Claim {
 	left := int64(0)
-	for _, g := range d.History.Groups {
-		left += d.History.Unread(g)
+	for i := range d.result.Groups {
+		if d.clusters == nil {
+			left += d.History.Unread(d.History.Groups[i])
+		} else {
+			left += d.result.Groups[i].Unread
+		}
 	}
 	why := []string{fmt.Sprintf("Every group must read every acknowledged record by the end of the run; %d were unread", left)}
 	for _, p := range d.result.PassedOver {

@@ -30,12 +30,16 @@ func (d *decision) checkLiveness() {
 		}
 		d.failures = append(d.failures, reports.Reason{Kind: kind, Text: s.Text, Client: clientOf(&s), SinceSeconds: s.SinceSeconds})
 	}
+	d.doubt(reports.RecoveryUnproven, d.Liveness.Unproven...)
+}
+
+func (d *decision) checkExpectedStuck() {
+	res := d.result
 	for _, name := range d.History.Plan.Expect.Stuck {
 		if !slices.ContainsFunc(res.Stuck, func(s reports.Stuck) bool { return s.Name == name }) {
 			d.doubt(reports.MinimumNotReached, fmt.Sprintf("%s was not stuck, but expect.stuck says that it should be", name))
 		}
 	}
-	d.doubt(reports.RecoveryUnproven, d.Liveness.Unproven...)
 }
 
 func clientOf(s *liveness.Stuck) string {

@@ -63,6 +63,9 @@ func (d *decision) reportRPO() {
 	missing := Missing{Window: d.LossWindow}
 	if d.Inside != nil {
 		missing = d.Inside.MissingData()
+		if len(d.gone) > 0 && d.History.Plan.ClusterName == "" {
+			missing.Window = max(missing.Window, d.Inside.GoneAcked().Length())
+		}
 	}
 	if missing.Records == 0 { // no election explains the loss: assume records of the mean size
 		missing.Records, missing.Bytes = d.History.Counts.Acked, d.History.Counts.AckedBytes
@@ -75,7 +78,7 @@ func (d *decision) reportRPO() {
 // checkExpectedLoss enforces expect.loss.
 func (d *decision) checkExpectedLoss() {
 	switch loss := d.History.Plan.Expect.Loss; {
-	case loss == "none" && d.log.Lost > 0:
+	case loss == "none" && d.log.Lost > 0 && !d.limitsLoss():
 		d.fail(reports.RecordsLost, fmt.Sprintf("%d acknowledged records were lost, but the scenario expects none%s",
 			d.log.Lost, d.explainLoss()))
 	case loss == "some" && d.log.Lost == 0:
@@ -85,6 +88,9 @@ func (d *decision) checkExpectedLoss() {
 
 // explainLoss says why the configuration does not prevent a loss; "" if it should have.
 func (d *decision) explainLoss() string {
+	if len(d.gone) > 0 {
+		return ". Their replicas are all down for good. To accept such a loss, set a threshold on recovery_point."
+	}
 	permitted := d.result.PermittedLoss
 	if permitted == nil {
 		return ""

@@ -52,6 +52,10 @@ func (d *decision) measure(a *scenarios.Assertion, period history.Period) metric
 	if d.isOfProgram(a) {
 		return d.MeasureProgram(a, period)
 	}
+	if d.clusters != nil {
+		v, _ := d.clusters.Measure(a, period)
+		return v
+	}
 	return d.Sampler.Measure(a, period, d.result)
 }
 

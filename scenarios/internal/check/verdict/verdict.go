@@ -74,6 +74,8 @@ type Inside interface {
 	PredictedLoss(p lin.Partition) int64
 	// MissingData sums that over all partitions.
 	MissingData() Missing
+	// GoneAcked is when the records were acknowledged whose replicas are all down for good.
+	GoneAcked() history.Span
 }
 
 // Violations are those of the cluster's invariants.
@@ -106,34 +108,25 @@ type decision struct {
 	missed      []reports.Reason // thresholds
 	doubts      []reports.Reason
 	files       map[string][]byte
-	unaccounted []string // partitions whose records do not add up
-	starved     bool     // the machine has changed the run as a whole
+	unaccounted []string         // partitions whose records do not add up
+	starved     bool             // the machine has changed the run as a whole
+	gone        []lin.Partition  // whose replicas are all down for good
+	clusters    *metric.Clusters // set in the decision on several clusters together
 }
 
 // Decide completes a result, which has what only the driver knows: faults, nodes and zone traffic. It returns further
 // files for the report, by name.
 func Decide(run *Run, result *reports.Result) map[string][]byte {
-	d := &decision{Run: run, result: result, log: run.History.Checkers.Log.Finish(), doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
-	run.History.Close()
-	d.withdrawGuarantees()
-	d.countUnseenLoss()
-	d.reportMachines()
-	d.reportCounts()
-	d.reportGroups()
-	d.reportStalls()
-	d.reportLatencies()
-	d.collectFindings()
-	d.checkLoss()
-	d.checkGuarantees()
-	if run.NotStarted != "" && result.AnomaliesTotal == 0 { // everything else follows from it
-		result.Verdict = reports.Inconclusive
-		result.AddReason(reports.Reason{Kind: reports.NotStarted, Text: run.NotStarted})
+	d := examine(run, result)
+	d.checkNamedGuarantees()
+	if d.neverStarted() {
 		return d.files
 	}
 	d.checkStarvation()
 	d.checkModel()
 	if !run.Partial {
 		d.checkLiveness()
+		d.checkExpectedStuck()
 	}
 	d.checkThresholds()
 	d.reportAftermath()
@@ -145,6 +138,34 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 	}
 	d.conclude()
 	return d.files
+}
+
+// examine finishes the checkers of one cluster, and reports what they have found.
+func examine(run *Run, result *reports.Result) *decision {
+	d := &decision{Run: run, result: result, log: run.History.Checkers.Log.Finish(), doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
+	run.History.Close()
+	d.withdrawGuarantees()
+	d.countUnseenLoss()
+	d.countGone()
+	d.reportMachines()
+	d.reportCounts()
+	d.reportGroups()
+	d.reportStalls()
+	d.reportLatencies()
+	d.collectFindings()
+	d.checkLoss()
+	d.checkGuarantees()
+	return d
+}
+
+// neverStarted concludes a run that could not begin, from which everything else follows.
+func (d *decision) neverStarted() bool {
+	if d.NotStarted == "" || d.result.AnomaliesTotal > 0 {
+		return false
+	}
+	d.result.Verdict = reports.Inconclusive
+	d.result.AddReason(reports.Reason{Kind: reports.NotStarted, Text: d.NotStarted})
+	return true
 }
 
 func (d *decision) fail(kind reports.ReasonKind, text string) {
@@ -218,7 +239,7 @@ func (d *decision) checkMinimums() {
 			d.doubt(kind, fmt.Sprintf("only %d %s, and expect.minimums requires %d, so the run proves nothing", have, what, want))
 		}
 	}
-	least(reports.MinimumNotReached, "records were acknowledged", h.Counts.Acked, m.Acked)
+	least(reports.MinimumNotReached, "records were acknowledged", d.result.Records.Acked, m.Acked)
 	least(reports.MinimumNotReached, "records were delivered", d.result.Records.Delivered, m.Delivered)
 	least(reports.TooFewFaults, "faults were injected", int64(d.FaultsInjected), m.Faults)
 	least(reports.MinimumNotReached, "leaders were elected", int64(d.result.Elections), m.Elections)

@@ -46,7 +46,10 @@ func (x *explainer) explainLosses() {
 		x.add(c, reports.Symptom{Kind: reports.SymptomLoss, Name: name})
 	}
 	if lost > 0 {
-		c := x.unpredictedLoss(lost)
+		c, gone := x.goneCause(lost)
+		if !gone {
+			c = x.unpredictedLoss(lost)
+		}
 		x.losses = append(x.losses, explainedLoss{cause: c})
 		x.add(c, reports.Symptom{Kind: reports.SymptomLoss, Name: "records"})
 	}
@@ -202,7 +205,7 @@ func (x *explainer) withoutPower(brokers []int32, first netsim.HostID, within hi
 // explainSkippedRecords explains records that a group never received.
 func (x *explainer) explainSkippedRecords() {
 	for _, g := range x.History.Groups {
-		if c, found := x.skippedCause(g); found {
+		if c, found := x.skippedCause(g); found && !g.Moves {
 			x.add(c, reports.Symptom{Kind: reports.SymptomLoss, Name: g.Name})
 		}
 	}
@@ -294,4 +297,37 @@ func (x *explainer) describeFullDisk(id netsim.HostID) description {
 		}
 	}
 	return d
+}
+
+// goneCause explains the loss of partitions whose replicas are all down for good, if there are any.
+func (x *explainer) goneCause(records int64) (reports.Cause, bool) {
+	for t := range x.History.Topics {
+		p := slices.IndexFunc(x.History.Topics[t].Partitions, func(p history.Partition) bool { return p.Gone && p.Retained() > 0 })
+		if p < 0 || x.Joint != nil {
+			continue
+		}
+		var holders []string
+		for _, id := range x.Registration(history.At(t, p)).Replicas {
+			holders = append(holders, x.brokerName(id))
+		}
+		acked, name := x.GoneAcked(), x.History.Name(history.At(t, p))
+		return reports.Cause{
+			Kind: reports.CauseReplicasGone, Partition: name, Count: 1, FromSeconds: seconds(acked.From), ToSeconds: seconds(acked.To),
+			Effect: fmt.Sprintf("The cluster lost %s that had been acknowledged between %s and %s.",
+				plural(records, "record"), clockText(acked.From), clockText(acked.To)),
+			Text: fmt.Sprintf("The replicas of %s were on %s, and none of them returns.", name, strings.Join(holders, ", ")),
+		}, true
+	}
+	return reports.Cause{}, false
+}
+
+func (x *explainer) ofLoss(*miss) []reports.Cause { return x.lossCauses() }
+
+func (x *explainer) ofSkippedRecords(m *miss) (causes []reports.Cause) {
+	for _, g := range x.History.Groups {
+		if c, found := x.skippedCause(g); found && cmp.Or(m.Series, g.Name) == g.Name {
+			causes = append(causes, c)
+		}
+	}
+	return causes
 }

@@ -56,6 +56,10 @@ var costs = map[string]string{
 	"on_error":                   "The application must handle a failed send or commit itself.",
 	"termination_grace_period":   "A process that hangs while it stops holds up a rollout for longer.",
 	"log.cleaner.enable":         "The first compaction reads and rewrites the whole backlog.",
+	"sync.group.offsets.enabled": "The mirror commits offsets in the target for each group that has no members there.",
+	"consumer.isolation.level":   "The mirror copies a record only when its transaction has committed.",
+	"topics":                     "The copies take disk space in the target, and traffic between the clusters.",
+	"by_duration":                "The groups read more records again.",
 	"max.request.size":           "Brokers and consumers must hold the larger records in memory.",
 }
 

@@ -64,9 +64,10 @@ func shorter(value int64, waited time.Duration, least int64) int64 {
 	return min(value, max(try, least))
 }
 
-// machine is the hardware and the settings of a node, as the scenario has them. The nodes are the first hosts.
+// machine is the hardware and the settings of a node, as the scenario has them. The nodes of a cluster are consecutive hosts,
+// and the brokers come first.
 func (x *explainer) machine(id netsim.HostID) *scenarios.Machine {
-	return &x.Plan.Nodes[id].Machine
+	return &x.Plan.Nodes[id-x.Brokers[0]].Machine
 }
 
 // settingsOf is the configuration of a node; that of all brokers for any other host.
@@ -84,7 +85,7 @@ func (x *explainer) machinePath(id netsim.HostID, key, otherwise string, sets fu
 	}
 	overrides := x.Plan.Brokers.Overrides
 	for i := len(overrides) - 1; i >= 0; i-- {
-		if o := &overrides[i]; (o.Zone == x.Hosts[id].Zone || slices.Contains(o.Nodes, x.Hosts[id].Name)) && sets(o) {
+		if o := &overrides[i]; (o.Zone == x.Hosts[id].Zone || slices.Contains(o.Nodes, x.Hosts[id].LocalName())) && sets(o) {
 			return fmt.Sprintf("cluster.brokers.overrides.%d.%s", i, key)
 		}
 	}

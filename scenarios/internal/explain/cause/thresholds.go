@@ -53,7 +53,10 @@ type method struct {
 // methods is in the order in which misses are explained. The first miss with a cause supplies its text, so those that
 // name one partition and one time come first.
 var methods = []method{
-	{"lost_records", func(x *explainer, _ *miss) []reports.Cause { return x.lossCauses() }},
+	{"lost_records", (*explainer).ofLoss},
+	{"recovery_point", (*explainer).ofLoss},
+	{"recovery_point_records", (*explainer).ofLoss},
+	{"skipped_records", (*explainer).ofSkippedRecords},
 	{"produce_unavailability", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.produceStalls()) }},
 	{"fetch_unavailability", (*explainer).ofFetchUnavailability},
 	{"group_unavailability", func(x *explainer, m *miss) []reports.Cause { return x.ofStall(m, x.groupStalls(m.Series)) }},
@@ -83,6 +86,7 @@ var methods = []method{
 	{"cross_zone_bytes", (*explainer).ofCrossZoneBytes},
 	{"rebalances", (*explainer).ofRebalances},
 	{"duplicate_ratio", (*explainer).ofRedeliveries},
+	{"redelivered_records", (*explainer).ofRedeliveries},
 	{"reordered_records", (*explainer).ofRetries},
 	{"broker_duplicates", (*explainer).ofRetries},
 	{"leader_moves", func(x *explainer, m *miss) []reports.Cause { return x.ofChanges(m, recorder.LeaderChanged) }},

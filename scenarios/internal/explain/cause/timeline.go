@@ -54,7 +54,7 @@ func (x *explainer) timeline() *reports.Timeline {
 		t.Lanes = append(t.Lanes, reports.Lane{Kind: reports.LaneFault, Name: f.Name + " " + f.Target, Spans: []reports.Span{span}})
 	}
 	nodes := slices.Concat(x.Controllers, x.Brokers)
-	for _, id := range nodes {
+	for _, id := range slices.Concat(nodes, x.Mirrors) {
 		t.Lanes = append(t.Lanes, x.nodeLane(id))
 	}
 	partitions := x.worstPartitions()
@@ -66,7 +66,7 @@ func (x *explainer) timeline() *reports.Timeline {
 	for _, g := range groups[:min(len(groups), groupLanesMax)] {
 		t.Lanes = append(t.Lanes, x.groupLane(g))
 	}
-	t.LanesOmitted = len(faults) + len(nodes) + len(partitions) + len(groups) - len(t.Lanes)
+	t.LanesOmitted = len(faults) + len(nodes) + len(x.Mirrors) + len(partitions) + len(groups) - len(t.Lanes)
 	t.Utilisation = x.utilisation(nodes)
 	return t
 }

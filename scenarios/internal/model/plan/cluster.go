@@ -15,6 +15,9 @@ type Cluster struct {
 	*Run
 	Layout
 	Rules
+	spec.Part
+	// Name is the scenario's, and ClusterName the cluster's own if it is one of several.
+	Name, ClusterName string
 	// FullSize is the cluster as the user wrote it, with the values that a sweep must change. Without a scale it is this cluster.
 	FullSize *Cluster
 
@@ -70,7 +73,7 @@ func compileScaled(s *spec.Scenario) *Cluster {
 
 func compileCluster(s *spec.Scenario) *Cluster {
 	c := &Cluster{
-		Run: compileRun(s), Layout: s.Cluster, Rules: s, source: s,
+		Run: compileRun(s), Layout: s.Cluster, Rules: s, source: s, Part: spec.PartOf(s), Name: s.Name, ClusterName: s.Cluster.Name,
 		Topics: s.Topics, Incarnations: s.Lives(), Quotas: s.Quotas, Groups: s.Groups, Workload: s.Workload,
 	}
 	if !s.Cluster.HasRacks() {

@@ -20,6 +20,11 @@ const RestartAfterExit = 5 * time.Second
 type Plan struct {
 	*Run
 	Clusters []*Cluster
+	// Links has an entry for each pair of clusters.
+	Links   []spec.ClusterLink
+	Mirrors []Mirror
+	// Warnings are those of a scenario with several clusters.
+	Warnings []string
 }
 
 // Run has the settings that all clusters of a plan share. spec.Scenario describes them.
@@ -40,6 +45,9 @@ type Run struct {
 
 // Compile returns the plan of a loaded scenario, which must not change afterwards. With a scale it is the plan of the model.
 func Compile(s *spec.Scenario) *Plan {
+	if len(s.Clusters) > 0 {
+		return compileSeveral(s)
+	}
 	c := compileScaled(s)
 	return &Plan{Run: c.Run, Clusters: []*Cluster{c}}
 }

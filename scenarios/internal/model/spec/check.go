@@ -37,6 +37,11 @@ func (l *loader) check(s *Scenario) {
 		s.Duration = forEver
 	}
 	l.Step("name", func() *Error { return l.checkName("name", "a scenario", s.Name) })
+	if l.Has("clusters") {
+		l.checkClusters(s)
+		return
+	}
+	l.checkOneCluster(s)
 	l.checkCluster(s)
 	l.Step("known_bugs", func() *Error { return l.checkBugs(s) })
 	l.checkTopics(s)
@@ -328,7 +333,7 @@ func (l *loader) knownZone(s *Scenario, zone, path string) *Error {
 
 func (l *loader) checkTopics(s *Scenario) {
 	switch {
-	case len(s.Topics) > 0, s.Program != nil && !l.Has("workload"), l.Failed("?"):
+	case len(s.Topics) > 0, s.part.OfProgram, s.Program != nil && !l.Has("workload"), l.Failed("?"):
 	case l.Has("topics"):
 		l.Step("topics", func() *Error { return l.Refuse("topics", "topics must name at least one topic") })
 	default:

@@ -55,7 +55,7 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 		return err
 	}
 	for _, key := range []string{"expect/thresholds/cross_zone_bytes", "expect/during_fault/cross_zone_bytes"} {
-		if l.Has(key) && len(s.Cluster.Zones) < 2 {
+		if l.Has(key) && len(s.Cluster.Zones) < 2 && len(s.Clusters) == 0 {
 			return l.Fail(l.At(key), "cross_zone_bytes has no meaning: there is one zone", "")
 		}
 	}
@@ -66,7 +66,7 @@ func (l *loader) checkExpect(s *Scenario) *Error {
 }
 
 func (l *loader) checkStuck(s *Scenario) *Error {
-	known := s.groupNames()
+	known := append(s.groupNames(), s.mirrorNames()...)
 	for i := range s.Workload.Producers {
 		known = append(known, s.Workload.Producers[i].Name)
 	}
@@ -114,6 +114,8 @@ func (l *loader) checkSeries(s *Scenario, list []Assertion, path string) *Error 
 			for i := range s.Workload.Consumers {
 				known = append(known, s.Workload.Consumers[i].Name)
 			}
+		case "mirrors":
+			known = append(known, s.mirrorNames()...)
 		case "groups":
 			known = append(known, s.groupNames()...)
 		}
@@ -146,6 +148,9 @@ func (l *loader) checkReaders(s *Scenario) *Error {
 // lacks says why the scenario does not meet a need; "" if it does.
 func (s *Scenario) lacks(need readerNeed) string {
 	switch {
+	case need == needsMirrors && len(s.Mirrors) == 0:
+		return "cannot be measured without mirrors"
+	case need == needsMirrors:
 	case need != 0 && len(s.Workload.Consumers) == 0:
 		return "cannot be measured without consumers"
 	case need == needsDeliveries && !s.ReadsWhatIsWritten():
@@ -154,9 +159,9 @@ func (s *Scenario) lacks(need readerNeed) string {
 	return ""
 }
 
-// written tells whether a producer or a copier writes a topic.
+// written tells whether a producer, a copier or a mirror writes a topic.
 func (s *Scenario) written(topic string) bool {
-	return s.produced(topic) || s.copied(topic)
+	return s.produced(topic) || s.copied(topic) || len(s.part.mirrorsInto(topic)) > 0
 }
 
 func (s *Scenario) produced(topic string) bool {
@@ -171,7 +176,7 @@ func (s *Scenario) produced(topic string) bool {
 // ReadsWhatIsWritten tells whether records reach a consumer.
 func (s *Scenario) ReadsWhatIsWritten() bool {
 	return slices.ContainsFunc(s.Workload.Consumers, func(c Consumer) bool {
-		return slices.ContainsFunc(c.Topics, s.written)
+		return slices.ContainsFunc(c.Topics, s.written) || len(s.Mirrors) > 0
 	})
 }
 
@@ -193,6 +198,8 @@ func (l *loader) checkRecovery(s *Scenario, r *Recovery, path string) *Error {
 		return l.FailAt(n, r.Name+" reaches a percentage", "100%")
 	case r.Baseline && slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.At == 0 }):
 		return l.FailAt(n, "there is no baseline, because the first event is at 0s")
+	case r.Name == "produce_latency" && len(s.Clusters) > 0:
+		return l.FailAt(n, "cannot be measured with several clusters; set a threshold on produce_latency instead")
 	case r.Name == "produce_latency" && !s.sendsBeforeEvents():
 		return l.FailAt(n, "there is no baseline: no producer starts before the first event")
 	case r.Name == "produce_latency" && !s.sendsAfterEvents():
@@ -245,7 +252,7 @@ func (l *loader) checkClaims(s *Scenario) *Error {
 	}
 	var claims lin.Claims
 	if len(x.Safety) > 0 {
-		claims = append(s.Claims(0), s.NoPhantomReads())
+		claims = l.claimsOf(s)
 	}
 	for i, claim := range x.Safety {
 		n := l.At(fmt.Sprintf("expect/safety[%d]", i))

@@ -42,6 +42,9 @@ func (l *loader) checkEvent(s *Scenario, e *Event, path string) *Error {
 	if (e.Fault == "") == (e.Operator == "") {
 		return l.FailAt(n, `an event needs either the key "fault" or the key "operator"`)
 	}
+	if e.has(MovesClients) {
+		return l.Refuse(path+"/operator", needsClusters)
+	}
 	v := FindVerb(e.Verb())
 	parts := []func(*Scenario, *Event, *Verb, string) *Error{l.checkKeys, l.checkSpan, l.checkProgramEvent}
 	if !l.Failed(nodePaths...) && !(l.Failed("timeline") && s.anyEvent(AddsBrokers)) {
@@ -173,6 +176,8 @@ func (l *loader) checkTarget(s *Scenario, t *Target, path string) *Error {
 	switch t.Kind {
 	case TargetZone:
 		return l.knownZone(s, t.Zone, place)
+	case TargetCluster:
+		return l.FailAt(n, needsClusters)
 	case TargetNodes:
 		for i, name := range t.Nodes {
 			if err := l.knownNode(s, name, l.item(place, i)); err != nil {

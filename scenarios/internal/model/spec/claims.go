@@ -26,6 +26,8 @@ func (s *Scenario) Claims(slower time.Duration) (claims lin.Claims) {
 	for i, claim := range compute(written) {
 		about, ofLogs := s.about(claim.Name)
 		switch {
+		case claim.Name == lin.ClaimExactlyOnce && slices.ContainsFunc(s.Workload.Consumers, s.movesCopier):
+			claims = append(claims, lin.Claim{Name: claim.Name, Why: "A group that copies fails over, and no transaction spans two clusters."})
 		case len(about) == 0:
 			claims = append(claims, claim)
 		case !ofLogs:

@@ -67,6 +67,14 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Co
 			OffsetsExpire: s.OffsetsRetention() <= runLimit(s),
 		})
 	}
+	for _, topic := range topics {
+		for _, m := range s.part.mirrorsInto(topic) {
+			p := &m.producer
+			c.Producers = append(c.Producers, lin.ProducerTraits{
+				Acks: int(p.Acks), Idempotent: p.EnableIdempotence, MaxInFlight: int(p.MaxInFlight), Library: libraryTraits(p),
+			})
+		}
+	}
 	b := &s.Cluster.Brokers.Settings
 	c.Groups = lin.GroupTraits{
 		ReplicationFactor: int(b.OffsetsTopicReplicationFactor), MinInsyncReplicas: int(b.TopicDefaults.MinInsyncReplicas),

@@ -16,6 +16,7 @@ type Event struct {
 	Fault    string        `key:"fault" enum:"@fault" doc:"The fault; see [Faults](#faults)."`
 	Operator string        `key:"operator" enum:"@operator" doc:"The operator action; see [Operator actions](#operator-actions)."`
 	Target   Target        `key:"target" doc:"What it affects; see [Targets](#targets)."`
+	Cluster  string        `key:"cluster" doc:"With clusters: the cluster in which it happens, unless a name such as main/broker-1, a topic or a client tells. Without any of these it is the first."`
 
 	When   string        `key:"when" enum:"before_produce|after_produce|before_commit|after_commit|after_fetch" doc:"simrun exec only: from 'at' on, wait for this moment on one of the program's connections; see [test-your-own-service.md](test-your-own-service.md#hit-the-exact-moment)."`
 	Within time.Duration `key:"within" default:"0s" min:"0s" max:"720h" doc:"simrun exec only: begin up to this much later than 'at', as the seed decides."`

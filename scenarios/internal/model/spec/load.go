@@ -21,6 +21,8 @@ type loader struct {
 	clients map[string]bool
 	// faultsFollow is set if a hunt will add the faults.
 	faultsFollow bool
+	root         *yamltree.Node // with everything written out
+	parts        []*Scenario    // of a scenario with several clusters
 }
 
 func newLoader(name string) *loader {
@@ -53,6 +55,7 @@ func (l *loader) load(data []byte, name string) (*Scenario, error) {
 		l.Record(err)
 		return nil, l.Errors()
 	}
+	l.root = root
 	s := &Scenario{File: name}
 	l.Decode(root, "", "the scenario", s)
 	if root.Kind == yamltree.Mapping {
@@ -71,7 +74,7 @@ func Marshal(s *Scenario) []byte { return yamltree.Print(s.encode()) }
 
 // Apply returns the text of a scenario file with the settings applied in order; see [yamltree.Schema.Apply].
 func Apply(data []byte, name string, settings []Setting) ([]byte, error) {
-	return schema.Apply(data, name, settings, func(text []byte) error {
+	return schema.Apply(data, name, inFirstCluster(data, settings), func(text []byte) error {
 		_, err := Load(text, name)
 		return err
 	})
@@ -93,6 +96,9 @@ func (s *Scenario) Warnings() []string {
 
 // ClusterWarnings are those of Warnings that a report repeats: the cluster is weaker than it seems.
 func (s *Scenario) ClusterWarnings() []string {
+	if len(s.Clusters) > 0 {
+		return s.warningsOfClusters()
+	}
 	return slices.Concat(s.guessWarnings(), s.minISRWarnings(), s.transactionWarnings(), s.sizeWarnings(), s.releaseWarnings(),
 		s.libraryWarnings(), s.machineWarnings(), s.throttleWarnings(), s.Overloads())
 }

@@ -134,16 +134,28 @@ func (c *Cluster) hasVolumes() bool { return machineSize(c.Brokers.Machine).Disk
 func (s *Scenario) encode() *yamltree.Node {
 	s = new(*s)
 	s.Topics = slices.DeleteFunc(slices.Clone(s.Topics), func(t Topic) bool { return t.Implied })
+	if len(s.Clusters) > 0 && s.Cluster.Name == s.Clusters[0].Name {
+		s.Clusters = append([]Cluster{s.Cluster}, s.Clusters[1:]...)
+	}
 	root := schema.Encode(s)
-	if !s.Cluster.hasVolumes() || s.Cluster.Disks.Bandwidth != diskBandwidthDefault {
+	if len(s.Clusters) == 0 {
+		s.Cluster.encodeDefaultBandwidth(root.Get("cluster"))
 		return root
 	}
-	cluster := root.Get("cluster")
+	for i := range s.Clusters {
+		s.Clusters[i].encodeDefaultBandwidth(root.Get("clusters").Values[i])
+	}
+	return root.With("cluster", nil)
+}
+
+func (c *Cluster) encodeDefaultBandwidth(cluster *yamltree.Node) {
+	if !c.hasVolumes() || c.Disks.Bandwidth != diskBandwidthDefault {
+		return
+	}
 	if cluster.Get("disks") == nil {
 		cluster.Add("disks", yamltree.Map())
 	}
 	cluster.Get("disks").Add("bandwidth", yamltree.Text(sizeText(diskBandwidthDefault)))
-	return root
 }
 
 // machineWarnings name what the data of a broker size leaves open.

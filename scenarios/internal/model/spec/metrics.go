@@ -30,6 +30,7 @@ type readerNeed uint8
 const (
 	needsGroups     readerNeed = iota + 1 // any consumer
 	needsDeliveries                       // a consumer of a topic that is written
+	needsMirrors
 )
 
 // longest is the only statistic of what there is one of.
@@ -77,6 +78,20 @@ var metrics = []metric{
 		doc: "Records whose send finally failed."},
 	{name: "lost_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
 		doc: "Acknowledged records that are gone."},
+	{name: "recovery_point", unit: UnitDuration, scales: keepsItsValue, stats: longest, whole: true,
+		doc: "The RPO: the time in which the records were acknowledged that are lost, or that the other cluster lacked at a fail_over."},
+	{name: "recovery_point_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
+		doc: "The number of those records."},
+	{name: "redelivered_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
+		clients: "groups", needs: needsDeliveries,
+		doc: "Deliveries of records that the group had received before, from any cluster."},
+	{name: "skipped_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
+		clients: "groups", needs: needsDeliveries,
+		doc: "Acknowledged records that are not lost, and that the group will never receive."},
+	{name: "mirror_lag", unit: UnitCount, series: []string{"total"}, clients: "mirrors", stats: stats, needs: needsMirrors,
+		doc: "Records that a mirror's source has acknowledged and its target has not, sampled every second. The worst mirror counts."},
+	{name: "mirror_delay", unit: UnitDuration, clients: "mirrors", stats: stats, needs: needsMirrors,
+		doc: "The age of the oldest of those records."},
 	{name: "reordered_records", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,
 		doc: "Records that follow a later record of the same producer in their partition."},
 	{name: "broker_duplicates", unit: UnitCount, scales: followsTheLoad, series: []string{"count"}, whole: true,

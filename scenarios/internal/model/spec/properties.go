@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
@@ -63,7 +64,7 @@ func isPropertyName(name string) bool {
 	}
 	_, ofProducers := clientconfig.RoleProducer.LibraryOf(name)
 	_, ofConsumers := clientconfig.RoleConsumer.LibraryOf(name)
-	return ofProducers || ofConsumers
+	return ofProducers || ofConsumers || slices.Contains(mirrorconfig.Names(), name)
 }
 
 func canonicalPropertyName(owner reflect.Type, entry *yamltree.Node, name string) string {
@@ -101,6 +102,9 @@ func encodeLevels(levels Levels) *yamltree.Node { return yamltree.EncodeProperti
 // decodeConfig reads Kafka properties and leaves them as Kafka and its Java clients take them:
 // without units, under Java's names, and without those that cannot matter.
 func decodeConfig(d *yamltree.Decoder, n *yamltree.Node, path string, f *yamltree.Field, out *[]KV) *Error {
+	if f.Owner == reflect.TypeFor[Mirror]() {
+		return yamltree.DecodeProperties(d, n, path, "config", out)
+	}
 	kind := configKinds()[f.Owner]
 	if kind.client != 0 {
 		n = yamltree.Flatten(n)
@@ -121,7 +125,7 @@ func decodeConfig(d *yamltree.Decoder, n *yamltree.Node, path string, f *yamltre
 		noteLibrdkafka(d, entry, kind.client, written)
 	}
 	applied, ignored := kind.split(written)
-	if metadata := d.At("cluster").Get("metadata"); f.Owner == reflect.TypeFor[Brokers]() &&
+	if metadata := d.At(strings.TrimSuffix(path, "/brokers/config")).Get("metadata"); f.Owner == reflect.TypeFor[Brokers]() &&
 		metadata != nil && strings.EqualFold(metadata.Text, "zookeeper") {
 		if at := slices.IndexFunc(written, func(kv KV) bool { return kv.Name == zooKeeperSession }); at >= 0 {
 			applied = append(applied, written[at])

@@ -21,6 +21,8 @@ type Scenario struct {
 	// PropertyWarnings name the Kafka properties that were ignored or translated, and what was assumed about traces.
 	PropertyWarnings []string
 	Modelled         Modelled
+	// part is set in the scenarios that Parts returns.
+	part Part
 
 	Name        string        `key:"name" need:"yes" doc:"The scenario's name: letters, digits, dots, dashes and underscores."`
 	Description string        `key:"description" doc:"One sentence that says what happens."`
@@ -32,23 +34,29 @@ type Scenario struct {
 	Scale       Scale         `key:"scale" doc:"Runs a scale model, such as 1/20; see [model-your-cluster.md](model-your-cluster.md#run-a-scale-model). --scale sets it."`
 	Fast        bool          `key:"fast" default:"false" doc:"Lets producers send in bursts while nothing happens; see [speed.md](speed.md#fast-runs). --fast sets it."`
 	KnownBugs   []string      `key:"known_bugs" doc:"Bugs to switch on, from [museum.md](museum.md). Each breaks one rule of the protocol on purpose."`
-	Cluster     Cluster       `key:"cluster" need:"yes" doc:"The simulated machines and the network between them."`
-	Topics      []Topic       `key:"topics" named:"yes" doc:"The topics, by name. At least one is required, unless a program creates its own."`
-	Quotas      []Quota       `key:"quotas" doc:"Client quotas at the start; alter_quota changes them."`
-	Groups      []Group       `key:"groups" named:"yes" doc:"Kafka group properties, by group name. Other groups use the brokers' config."`
-	Workload    Workload      `key:"workload" doc:"The built-in producers and consumers. Only simrun exec runs without producers."`
-	Program     *Program      `key:"program" doc:"Your own program under simrun exec; see [test-your-own-service.md](test-your-own-service.md)."`
-	Timeline    []Event       `key:"timeline" doc:"Faults and operator actions, in any order."`
-	Expect      Expect        `key:"expect" doc:"What the run must show to pass."`
-	Checks      Checks        `key:"checks" doc:"How often the expensive checks run."`
-	NotRead     []Unread      `key:"not_read" doc:"Files that concern Kafka and that simrun import could not apply. simrun check passes no drill while any is listed."`
-	Origins     []Origin      `key:"origins" doc:"Where each value comes from. simrun import writes it, so that advice can point to your own files. It has no effect on a run."`
+	Cluster     Cluster       `key:"cluster" doc:"The simulated machines and the network between them. A scenario has either this key or clusters."`
+	// With Clusters, Cluster is a copy of the first, and the place to change that one.
+	Clusters []Cluster     `key:"clusters" named:"yes" doc:"Two to four clusters by name, each with the keys of cluster; see [failover.md](failover.md)."`
+	Links    []ClusterLink `key:"links" doc:"The network between clusters. Two clusters without an entry are 35ms apart."`
+	Mirrors  []Mirror      `key:"mirrors" doc:"MirrorMaker 2 workers, each of which copies from one cluster to another; see [mirrors.md](mirrors.md)."`
+	Topics   []Topic       `key:"topics" named:"yes" doc:"The topics, by name. At least one is required, unless a program creates its own."`
+	Quotas   []Quota       `key:"quotas" doc:"Client quotas at the start; alter_quota changes them."`
+	Groups   []Group       `key:"groups" named:"yes" doc:"Kafka group properties, by group name. Other groups use the brokers' config."`
+	Workload Workload      `key:"workload" doc:"The built-in producers and consumers. Only simrun exec runs without producers."`
+	Program  *Program      `key:"program" doc:"Your own program under simrun exec; see [test-your-own-service.md](test-your-own-service.md)."`
+	Timeline []Event       `key:"timeline" doc:"Faults and operator actions, in any order."`
+	Expect   Expect        `key:"expect" doc:"What the run must show to pass."`
+	Checks   Checks        `key:"checks" doc:"How often the expensive checks run."`
+	NotRead  []Unread      `key:"not_read" doc:"Files that concern Kafka and that simrun import could not apply. simrun check passes no drill while any is listed."`
+	Origins  []Origin      `key:"origins" doc:"Where each value comes from. simrun import writes it, so that advice can point to your own files. It has no effect on a run."`
 
 	ImportedFrom *Import `key:"imported_from" doc:"What simrun import read. check and fix read it again to verify a patch."`
 }
 
 // Cluster is the simulated hardware.
 type Cluster struct {
+	Name string // "" unless it is one of several
+
 	Behavior    string      `key:"behavior" default:"apache-kafka" enum:"apache-kafka|windtunnel" doc:"Which rules the nodes follow where Apache Kafka and Windtunnel's broker differ; see [fidelity.md](fidelity.md)."`
 	Release     string      `key:"release" doc:"The Apache Kafka release, 3.6 to 4.4, also written as 3.9.1. It sets the brokers' defaults and rules, and those of Java clients that name no release; see [clients.md](clients.md#kafka-releases). Without this key it is 4.4."`
 	Metadata    string      `key:"metadata" default:"kraft" enum:"kraft|zookeeper" doc:"zookeeper, with a release up to 3.9, gives the brokers ZooKeeper's session timeout. The controllers then stand for the ZooKeeper nodes, and its controller is not modelled."`
@@ -164,10 +172,13 @@ type Topic struct {
 	ReplicationFactor int64        `key:"replication.factor" need:"yes" min:"1" max:"100" doc:"Replicas of each partition, spread over the zones."`
 	Config            []KV         `key:"config" doc:"Kafka topic properties, by their Kafka names; see config.md."`
 	Settings          config.Topic // Config on top of the brokers' defaults
-	Implied           bool         // the loader has added it, as the changelog of a group with state
+	Implied           bool         // the loader has added it, as a changelog or as a mirror's copy
 
 	Replicas Assignment `key:"replicas" doc:"The brokers of each partition, the preferred leader first. Without this key the controller places them."`
 	History  History    `key:"history" short:"size" doc:"Records that the topic holds when the scenario begins; see [machines.md](machines.md#topics-with-history)."`
+
+	Clusters  []string      `key:"cluster" doc:"With clusters: the cluster that has the topic, or a list of clusters that each have such a topic. Without this key it is the first."`
+	CreatedAt time.Duration `key:"created_at" default:"0s" min:"0s" max:"720h" doc:"With mirrors: when the topic is created. A mirror finds it at its next refresh, and its producers cannot start before."`
 }
 
 // Group is what a group of consumers has for itself from the start.
@@ -215,6 +226,7 @@ type Producer struct {
 	Count    int64    `key:"count" default:"1" min:"1" max:"10000" doc:"How many producers."`
 	Spread   string   `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
 	Zone     string   `key:"zone" doc:"Puts all of them in one zone instead."`
+	Cluster  string   `key:"cluster" doc:"With clusters: the cluster beside which they run until a fail_over. Without this key it is that of their topic."`
 	Topic    string   `key:"topic" doc:"The topic that they write, or a list of topics, which each producer writes in turn with one buffer.memory. It is required unless a trace names the topics."`
 	Topics   []string // all of them, if there are several; Topic is then the first
 	Executor string   `key:"executor" enum:"@executor" doc:"How load is generated. Without this key it follows from trace, stages, rate, records or vus. Arrival rates and replay are open models: a stall does not lower the offered load."`
@@ -288,6 +300,7 @@ type Consumer struct {
 	Count          int64         `key:"count" default:"1" min:"1" max:"10000" doc:"How many consumers."`
 	Spread         string        `key:"spread" enum:"zones" doc:"zones assigns the clients to the zones in turn, which is the default."`
 	Zone           string        `key:"zone" doc:"Puts all of them in one zone instead."`
+	Cluster        string        `key:"cluster" doc:"With clusters: the cluster beside which they run until a fail_over. Without this key it is that of their topic."`
 	Topics         []string      `key:"topic" need:"yes" doc:"The topic that they read, or a list of topics."`
 	CopyTo         string        `key:"copy_to" doc:"A topic to which each consumer copies every record: in the transaction that commits its offsets, or as copy_mode says. A copy has the size of its source. It sets enable.auto.commit: false and auto.offset.reset: earliest. config may also set the producer's transaction.timeout.ms (10000 otherwise), max.request.size, buffer.memory, batch.size and max.block.ms."`
 	CopyMode       string        `key:"copy_mode" enum:"exactly_once|at_least_once" doc:"at_least_once copies without transactions: the application waits for the copies of a poll before it commits, and reads again if one fails. Each redelivered record is then copied again. Without this key it is exactly_once for Java and Spring, processing.guarantee for kafka-streams, and otherwise at_least_once."`

@@ -30,7 +30,7 @@ func init() {
 			"safety":   safetyNames,
 			"executor": Executors,
 		},
-		MayBeEmpty: []string{"config", "consumers", "groups", "overrides", "quotas", "timeline", "description"},
+		MayBeEmpty: []string{"config", "consumers", "groups", "overrides", "quotas", "mirrors", "links", "timeline", "description"},
 		Structs: map[reflect.Type]yamltree.Struct{
 			reflect.TypeFor[Cluster]():     {Fields: clusterFields, Synonyms: map[string]string{"version": "release", "kafkaversion": "release"}},
 			reflect.TypeFor[Brokers]():     {Alternatives: nodeCounts},
@@ -39,6 +39,7 @@ func init() {
 				Synonyms: map[string]string{"topics": "topic", "library": "client"}},
 			reflect.TypeFor[Consumer](): {Alternatives: placements, Synonyms: map[string]string{"topics": "topic", "groupid": "group", "library": "client"}},
 			reflect.TypeFor[Program]():  {Fields: programFields},
+			reflect.TypeFor[Mirror]():   {Synonyms: map[string]string{"source": "from", "target": "to", "topic": "topics"}},
 			reflect.TypeFor[Work]():     {Fields: workFields},
 			reflect.TypeFor[Event]():    {Fields: eventFields, Alternatives: []string{"for", "restart_after"}},
 		},
@@ -136,7 +137,7 @@ func expand(s *yamltree.Source, root *yamltree.Node) (*yamltree.Node, *Error) {
 	defaults := s.ReadDefaults(root.Get(yamltree.DefaultsKey), &schema)
 	root = root.With(yamltree.DefaultsKey, nil)
 	root = root.With("topics", renameReplicaCounts(root.Get("topics")))
-	root, err := moveInternalTopics(s, root.With("timeline", renameMovedLists(root.Get("timeline"))))
+	root, err := moveInternalTopics(s, root.With("timeline", nameClusterTargets(renameMovedLists(root.Get("timeline")))))
 	if err != nil {
 		return nil, err
 	}

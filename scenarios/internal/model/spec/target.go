@@ -32,6 +32,7 @@ const (
 	TargetAll
 	TargetBrokers     // every broker
 	TargetControllers // every controller
+	TargetCluster     // every node of one of several clusters
 )
 
 // Target is whom an event hits.
@@ -45,6 +46,7 @@ type Target struct {
 	Group     string   // TargetCoordinatorOf
 	Count     int64    // TargetRandom
 	Text      string   // as written, for reports
+	Cluster   string   // TargetCluster
 }
 
 // targetForms documents every way to write a target; the loader's own list of
@@ -61,6 +63,8 @@ var targetForms = []struct {
 	{"nodes", "", TargetNodes, "{ nodes: [broker-1, broker-4] }", "Several nodes."},
 	{"clients", "", TargetClients, "{ clients: [billing, checkout-2] }", "All clients of an entry, or one of them. kill, pause, partition, reset_connections, dns and hold_rpc (from) accept clients."},
 	{"", ProgramName, TargetClients, "program", "Your own program under simrun exec. As clients, program-2 is one instance, and program-any one that the seed picks."},
+	{"mirror", "", TargetClients, "{ mirror: mm2 }", "A mirror's worker, for the same verbs as clients."},
+	{"cluster", "", TargetCluster, "{ cluster: main }", "Every node of one of several clusters. For fail_over, all of its clients."},
 	{"leader_of", "", TargetLeaderOf, "{ leader_of: orders/3 }", "The broker that leads the partition when the event begins."},
 	{"follower_of", "", TargetFollowerOf, "{ follower_of: orders/3 }", "Its first in-sync follower."},
 	{"coordinator_of", "", TargetCoordinatorOf, "{ coordinator_of: billing }", "The group's coordinator."},
@@ -159,8 +163,10 @@ func decodeTargetValue(d *yamltree.Decoder, n *yamltree.Node, kind, text string,
 		out.Kind, out.Zone = TargetZone, text
 	case "node", "nodes":
 		out.Kind, out.Nodes = TargetNodes, []string{text}
-	case "clients":
+	case "clients", "mirror":
 		out.Kind, out.Clients = TargetClients, []string{text}
+	case "cluster":
+		out.Kind, out.Cluster = TargetCluster, text
 	case "coordinator_of":
 		out.Kind, out.Group = TargetCoordinatorOf, text
 	case "random":
@@ -192,9 +198,12 @@ func topicOf(partition string) string {
 
 // ParsePartition reads topic/partition, such as orders/3.
 func ParsePartition(text string) (topic string, partition int32, ok bool) {
-	topic, number, found := strings.Cut(text, "/")
-	value, err := strconv.ParseInt(number, 10, 32)
-	return topic, int32(value), found && err == nil && value >= 0 && topic != ""
+	slash := strings.LastIndexByte(text, '/') // the topic may follow the name of its cluster
+	if slash < 0 {
+		return text, 0, false
+	}
+	value, err := strconv.ParseInt(text[slash+1:], 10, 32)
+	return text[:slash], int32(value), err == nil && value >= 0 && slash > 0
 }
 
 func encodeTarget(t Target) *yamltree.Node {
@@ -208,6 +217,8 @@ func encodeTarget(t Target) *yamltree.Node {
 		value = fmt.Sprintf("%s/%d", t.Topic, t.Partition)
 	case TargetClients:
 		value = t.Clients[0]
+	case TargetCluster:
+		value = t.Cluster
 	case TargetCoordinatorOf:
 		value = t.Group
 	case TargetRandom:
@@ -225,6 +236,8 @@ func encodeTarget(t Target) *yamltree.Node {
 			out.Add("node", yamltree.Text(t.Nodes[0]))
 		case t.Kind == TargetNodes:
 			out.Add("nodes", yamltree.Words(t.Nodes))
+		case strings.HasPrefix(t.Text, mirrorTarget):
+			out.Add("mirror", yamltree.Text(value))
 		case t.Kind == TargetClients && len(t.Clients) > 1:
 			out.Add("clients", yamltree.Words(t.Clients))
 		default:

@@ -41,6 +41,8 @@ const (
 	ChangesQuotas     // of a client.id
 	LimitsCapacity    // of a processor, a disk or a link
 
+	MovesClients // to another cluster
+
 	// When it has an effect, and for how long.
 
 	NeedsProcess  // it has none on a node that is down

@@ -43,7 +43,7 @@ func (l *Logs) Install(w *sim.World, c *Cluster) error {
 	for i := range c.Config.Hosts {
 		h := netsim.HostID(i)
 		d := w.Disk(h)
-		if d == nil {
+		if c.Config.Hosts[i].Disk == nil { // a client, or a node of another cluster
 			continue
 		}
 		d.SetGenerators(l.Generator)

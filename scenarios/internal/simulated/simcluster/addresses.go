@@ -16,7 +16,7 @@ func setAddressing(host *netsim.Host, role Role, s *plan.Cluster) {
 	network := &s.Network
 	jvm := netsim.Resolver{CacheFor: network.DNSCache, FailureCacheFor: failedLookupCache}
 	switch {
-	case role == RoleProducer || role == RoleConsumer:
+	case role == RoleProducer || role == RoleConsumer || role == RoleMirror:
 		jvm.Blocking = true // a Java client has one network thread
 		host.Resolver, host.IdleTimeout = jvm, network.IdleTimeout
 	case role.IsNode() && s.BehavesAsKafka():

@@ -61,6 +61,7 @@ func (c *Cluster) adminConfig(identity client.Identity) client.AdminConfig {
 	for i := range s.Topics {
 		out.Topics = append(out.Topics, NewTopic(&s.Topics[i]))
 	}
+	out.Topics = append(out.Topics, c.mirrorTopics()...)
 	if t := s.OffsetsTopic(); t != nil {
 		out.Topics = append(out.Topics, NewTopic(t))
 	}

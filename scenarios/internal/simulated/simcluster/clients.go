@@ -24,8 +24,13 @@ const restartDelayMin = 100 * time.Millisecond
 // hostConfig is the simulated machine of a host.
 func (c *Cluster) hostConfig(id netsim.HostID) sim.HostConfig {
 	h := &c.Hosts[id]
-	if h.Role.IsNode() {
+	switch {
+	case h.Role.IsNode():
 		return c.nodeHost(h, c.watchHazards)
+	case h.Role == RoleMirror:
+		return c.Joint.Mirrors[h.Entry].hostConfig()
+	case h.Role == RoleForeign:
+		return sim.HostConfig{}
 	}
 	boot := func(info sim.BootInfo) edge.Machine { return c.bootClient(id, info) }
 	cfg := sim.HostConfig{Boot: boot, RestartAfterExit: plan.RestartAfterExit}
@@ -67,12 +72,15 @@ func (c *Cluster) bootClient(id netsim.HostID, info sim.BootInfo) edge.Machine {
 	switch h.Role {
 	case RoleProducer:
 		identity.Name = load.Producers[h.Entry].Name // the client.id, which quotas match
-		identity.LongRunning = c.longRunning(info, load.Producers[h.Entry].StartAt)
+		identity.LongRunning = c.longRunning(info, load.Producers[h.Entry].StartAt) && h.Predecessor == nil
 		p := client.NewProducer(c.producerConfig(h, identity))
 		if info.Number == 1 && int64(h.Index) >= load.Producers[h.Entry].Count {
 			p.Resume(p, c.World.Now()) // a scale-up has added it, so its load begins now
 		}
-		c.replaceProducer(h.Number, p, info)
+		if h.Predecessor != nil {
+			c.producers[h.Number], h.Predecessor = h.Predecessor, nil
+		}
+		c.replaceProducer(h.Number, p)
 		return p
 	case RoleConsumer:
 		identity.Name = load.Consumers[h.Entry].Name
@@ -84,7 +92,7 @@ func (c *Cluster) bootClient(id netsim.HostID, info sim.BootInfo) edge.Machine {
 			return client.NewConsumer(c.ConsumerConfig(h, identity))
 		}
 		copier := client.NewCopier(c.copierConfig(h, identity))
-		c.replaceProducer(c.copierNumber(h), client.ProducerOf(copier), info)
+		c.replaceProducer(c.copierNumber(h), client.ProducerOf(copier))
 		return copier
 	case RoleAuditor:
 		return client.NewConsumer(c.auditorConfig(identity))
@@ -103,8 +111,8 @@ func (c *Cluster) longRunning(info sim.BootInfo, startAt time.Duration) bool {
 }
 
 // replaceProducer lets a new process continue the load of the one before it.
-func (c *Cluster) replaceProducer(number int32, p *client.Producer, info sim.BootInfo) {
-	if info.Number > 1 {
+func (c *Cluster) replaceProducer(number int32, p *client.Producer) {
+	if c.producers[number] != nil {
 		p.Resume(c.producers[number], c.World.Now())
 		if transactionalID, _ := p.Identity(); transactionalID == "" {
 			for _, first := range p.NextBatchIDs() {
@@ -204,6 +212,14 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load,
 		Observer: c.ProducerObserver(h.Number), Pacer: pacer,
 	}
+}
+
+// ProducerNumber is that of a producer, or of the producer that a consumer has if it copies.
+func (c *Cluster) ProducerNumber(id netsim.HostID) int32 {
+	if h := &c.Hosts[id]; h.Role == RoleConsumer {
+		return c.copierNumber(h)
+	}
+	return c.Hosts[id].Number
 }
 
 // copierNumber numbers the producers of consumers that copy, behind the others.

@@ -20,6 +20,7 @@ import (
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/crosscluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/sim"
@@ -31,8 +32,11 @@ import (
 // Cluster is a simulated cluster with its clients.
 type Cluster struct {
 	*Layout
-	Plan       *plan.Cluster
-	World      *sim.World
+	Plan  *plan.Cluster
+	World *sim.World
+	// Joint and Tracked are nil unless the cluster is one of several.
+	Joint      *Joint
+	Tracked    *crosscluster.Cluster
 	History    *history.History
 	Invariants *invariant.Checker
 	Observer   *Observer // of the scenario's clients
@@ -104,16 +108,24 @@ type Options struct {
 
 // Start builds the world. Its hosts boot with its first step.
 func (c *Cluster) Start(o Options) error {
-	if err := c.openTraces(); err != nil {
+	cfg, err := c.worldConfig(o, c.Topology(c.Plan))
+	if err != nil {
 		return err
+	}
+	return c.populate(sim.New(cfg), &cfg)
+}
+
+// worldConfig describes a world in which only the cluster's own hosts run.
+func (c *Cluster) worldConfig(o Options, topology netsim.Topology) (cfg sim.Config, err error) {
+	if err := c.openTraces(); err != nil {
+		return cfg, err
 	}
 	c.pacer = o.Pacer
 	c.renewsPolls = (c.Large() || o.Pacer != nil) && !c.countsRequests()
-	topology := c.Topology(c.Plan)
 	if err := topology.Validate(); err != nil {
-		return fmt.Errorf("%s: cannot build the network: %w", c.Plan.File, err)
+		return cfg, fmt.Errorf("%s: cannot build the network: %w", c.Plan.File, err)
 	}
-	cfg := sim.Config{
+	cfg = sim.Config{
 		Seed: o.Seed, Topology: topology, Start: startOfTime, TraceTo: o.TraceTo,
 		Timelines: append(slices.Clip(o.Timelines), newDeployment(c)), Observers: append([]sim.Observer{c}, o.Observers...),
 		TraceOrigin: history.Origin, RequestNames: map[int16]string{controller.KeyMetadataFetch: "MetadataFetch", controller.KeyRaft: "Raft"},
@@ -126,9 +138,14 @@ func (c *Cluster) Start(o Options) error {
 		cfg.Timelines = append(cfg.Timelines, &leaderBalancer{cluster: c, next: clock.Instant(balanceEvery)})
 	}
 	c.operator = o.Operator
-	c.Attach(sim.New(cfg))
+	return cfg, nil
+}
+
+// populate attaches the cluster to a world, and gives its topics their history.
+func (c *Cluster) populate(w *sim.World, cfg *sim.Config) error {
+	c.Attach(w)
 	if c.Plan.HasHistory() {
-		if err := c.preload(&cfg); err != nil {
+		if err := c.preload(cfg); err != nil {
 			return err
 		}
 	}
@@ -142,6 +159,9 @@ func (c *Cluster) Attach(w *sim.World) {
 	config := history.Config{Plan: c.Plan, Clock: worldClock{w}, Store: archiveStore{w.Archive()}}
 	if c.eagerStorage {
 		config.ResidentPages = 1
+	}
+	if c.Joint != nil {
+		config.Beside = c.Joint.Clusters[0].History
 	}
 	c.History = history.New(config)
 	c.predictor = newPredictor(c.History)
@@ -230,6 +250,7 @@ func (c *Cluster) Poll() {
 	}
 	c.pollWritable()
 	c.pollLeaders()
+	c.pollGone()
 }
 
 func (c *Cluster) pollLeaders() {
@@ -299,10 +320,10 @@ func (c *Cluster) Describe(res *reports.Result) {
 	}
 	for i := range c.Hosts {
 		h := &c.Hosts[i]
-		if h.Role.IsTool() {
+		if h.Role.IsTool() || h.Role == RoleForeign {
 			continue
 		}
-		node := reports.Node{Name: h.Name, Zone: h.Zone, Role: h.Role.String(), Boots: c.World.Boots(netsim.HostID(i))}
+		node := reports.Node{Name: h.Name, Zone: c.Plan.Qualified(h.Zone), Role: h.Role.String(), Boots: c.World.Boots(netsim.HostID(i))}
 		if h.Role == RoleBroker {
 			node.Leaders, node.Replicas = leaders[h.NodeID], replicas[h.NodeID]
 		}

@@ -163,7 +163,7 @@ func (f *FinalRead) moved(reader int32, p lin.Partition, offset int64) {
 func (f *FinalRead) Done(since clock.Instant) bool {
 	for t := range f.Partitions {
 		for p := range f.Partitions[t] {
-			if f.history.Topics[t].Deleted == 0 && f.endRead(history.At(t, p), since) < 0 {
+			if f.history.Topics[t].Deleted == 0 && !f.history.Topics[t].Partitions[p].Gone && f.endRead(history.At(t, p), since) < 0 {
 				return false
 			}
 		}
@@ -216,6 +216,8 @@ func (f *FinalRead) Finish(since clock.Instant) (unread []reports.Reason) {
 				h.CloseDeleted(f.readerOf(p.Topic), p, read.Position)
 			case end >= 0:
 				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, end, h.Event())
+			case h.Partition(p).Gone || f.cluster.writtenOff():
+				h.Partition(p).Gone = true
 			default:
 				kind, why := f.whyUnread(p)
 				unread = append(unread, reports.Reason{Kind: kind, Text: fmt.Sprintf("%s was not read to its end: %s", history.PartitionName(h.Topics[t].Name, p.Index), why)})

@@ -14,6 +14,24 @@ func (c *Cluster) Kill(h netsim.HostID) {
 	c.World.Kill(h)
 }
 
+// CutPower takes a machine's power.
+func (c *Cluster) CutPower(h netsim.HostID) {
+	c.abandonRequests(h)
+	c.World.PowerLoss(h)
+}
+
+// Abandon kills a client for a failover, and returns how many records its producer held. They count as errors, because the
+// application had handed them over.
+func (c *Cluster) Abandon(h netsim.HostID) (records int64) {
+	if p := client.ProducerOf(c.World.Machine(h)); p != nil && c.Hosts[h].Role == RoleProducer {
+		for _, b := range p.Undecided() {
+			records += c.History.Abandoned(new(c.Observer.datedBatchOf(b)), b.Attempts > 0)
+		}
+	}
+	c.Kill(h)
+	return records
+}
+
 // halted follows the exit of a process. Only a consumer that has closed first leaves no request open.
 func (c *Cluster) halted(h netsim.HostID) {
 	if consumer := client.ConsumerOf(c.World.Machine(h)); consumer == nil || !consumer.Closed() {
@@ -30,6 +48,9 @@ func (c *Cluster) abandonRequests(h netsim.HostID) {
 	}
 	if c.Hosts[h].Role == RoleProducer && slices.Contains(c.DownForGood, h) {
 		c.History.ProducerKilled(c.Hosts[h].Number)
+	}
+	if c.Hosts[h].Role == RoleMirror {
+		c.Joint.Mirrors[c.Hosts[h].Entry].abandonRequests()
 	}
 	if c.Hosts[h].Role == RoleConsumer {
 		c.killConsumer(c.Hosts[h].Number)

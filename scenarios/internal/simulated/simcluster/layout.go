@@ -41,10 +41,12 @@ const (
 	RoleAuditor
 	RoleAdmin
 	RoleCompactionAuditor
+	RoleMirror
+	RoleForeign // it belongs to another cluster
 )
 
 func (r Role) String() string {
-	return [...]string{"controller", "broker", "producer", "consumer", "auditor", "admin", "compaction-auditor"}[r]
+	return [...]string{"controller", "broker", "producer", "consumer", "auditor", "admin", "compaction-auditor", "mirror", "foreign"}[r]
 }
 
 // IsNode reports whether the host is a controller or a broker.
@@ -52,7 +54,7 @@ func (r Role) IsNode() bool { return r <= RoleBroker }
 
 // IsTool reports whether the host belongs to the simulator and not to what it simulates: the auditors, which do
 // the final read, and the administrator.
-func (r Role) IsTool() bool { return r > RoleConsumer }
+func (r Role) IsTool() bool { return r > RoleConsumer && r < RoleMirror }
 
 // Host is one simulated machine.
 type Host struct {
@@ -71,9 +73,11 @@ type Host struct {
 	// CleanerFaults counts the active faults that stop a broker's log cleaner. CleanerDiedIn is the boot that has lost it for good.
 	CleanerFaults, CleanerDiedIn int
 	volume                       *client.Volume // of a consumer with state
-	// Spare is set while a client's host has no process, because only a scale-up or a deploy with surge needs it.
-	Spare   bool
-	machine *scenarios.Machine // of controllers and brokers
+	// Spare is set while a client's host has no process, because only a scale-up, a deploy with surge or a failover needs it.
+	Spare bool
+	// Predecessor is the process in another cluster whose load a producer continues at its next boot.
+	Predecessor *client.Producer
+	machine     *scenarios.Machine // of controllers and brokers
 }
 
 // Layout lists the hosts of a scenario: nodes, then clients.
@@ -83,6 +87,7 @@ type Layout struct {
 	Brokers     []netsim.HostID
 	Producers   []netsim.HostID // by number
 	Consumers   []netsim.HostID
+	Mirrors     []netsim.HostID // that run in its zones
 	voters      []controller.Voter
 }
 
@@ -90,7 +95,7 @@ func newLayout(s *plan.Cluster) *Layout {
 	l := &Layout{}
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		h := Host{Name: n.Name, Zone: n.Zone, Role: RoleBroker, NodeID: n.ID, AddedBy: n.AddedBy, machine: &n.Machine}
+		h := Host{Name: s.Qualified(n.Name), Zone: n.Zone, Role: RoleBroker, NodeID: n.ID, AddedBy: n.AddedBy, machine: &n.Machine}
 		h.Software = s.Brokers.Settings.Release
 		if n.Controller {
 			h.Role = RoleController
@@ -98,11 +103,11 @@ func newLayout(s *plan.Cluster) *Layout {
 		l.add(h)
 	}
 	for _, c := range s.Producers {
-		spare := int64(c.Index) >= s.Workload.Producers[c.Entry].Count
+		spare := int64(c.Index) >= s.Workload.Producers[c.Entry].Count || slices.Contains(s.Guests, s.Workload.Producers[c.Entry].Name)
 		l.add(Host{Name: c.Name, Zone: c.Zone, Role: RoleProducer, Entry: c.Entry, Index: c.Index, Spare: spare})
 	}
 	for _, c := range s.Consumers {
-		spare := int64(c.Index) >= s.Workload.Consumers[c.Entry].Count
+		spare := int64(c.Index) >= s.Workload.Consumers[c.Entry].Count || slices.Contains(s.Guests, s.Workload.Consumers[c.Entry].Name)
 		l.add(Host{Name: c.Name, Zone: c.Zone, Role: RoleConsumer, Entry: c.Entry, Index: c.Index, Spare: spare})
 	}
 	l.add(Host{Name: "auditor", Zone: s.Zones[0], Role: RoleAuditor})
@@ -127,6 +132,8 @@ func (l *Layout) add(h Host) {
 	case RoleConsumer:
 		h.Number = int32(len(l.Consumers))
 		l.Consumers = append(l.Consumers, id)
+	case RoleMirror:
+		l.Mirrors = append(l.Mirrors, id)
 	}
 	l.Hosts = append(l.Hosts, h)
 }

@@ -37,10 +37,22 @@ func (o *Observer) deliveryOf(d *client.Delivery) history.Delivery {
 }
 
 // Delivered implements client.ConsumerObserver.
-func (o *Observer) Delivered(d *client.Delivery) { o.history.Delivered(new(o.deliveryOf(d))) }
+func (o *Observer) Delivered(d *client.Delivery) {
+	delivery := o.deliveryOf(d)
+	o.history.Delivered(&delivery)
+	if tracked := o.cluster.Tracked; tracked != nil {
+		tracked.Delivered(&delivery)
+	}
+}
 
 // Skipped implements client.ConsumerObserver.
-func (o *Observer) Skipped(d *client.Delivery) { o.history.Unreadable(new(o.deliveryOf(d))) }
+func (o *Observer) Skipped(d *client.Delivery) {
+	delivery := o.deliveryOf(d)
+	o.history.Unreadable(&delivery)
+	if tracked := o.cluster.Tracked; tracked != nil {
+		tracked.Unreadable(&delivery)
+	}
+}
 
 // Withheld implements client.ConsumerObserver.
 func (o *Observer) Withheld(d *client.Delivery) { o.history.Withheld(new(o.deliveryOf(d))) }
@@ -56,6 +68,9 @@ func (o *Observer) Marker(m *client.Marker) {
 // PassedOver implements client.ConsumerObserver.
 func (o *Observer) PassedOver(p *client.PassedOver) {
 	o.history.CompactedAway(p.Reader, history.At(p.Topic, p.Partition), p.To, seenIn(&p.FetchAnswer))
+	if tracked := o.cluster.Tracked; tracked != nil {
+		tracked.Passed(p.Reader, history.At(p.Topic, p.Partition), p.To)
+	}
 }
 
 // Fetched implements client.ConsumerObserver.
@@ -107,6 +122,9 @@ func (o *Observer) Position(reader int32, p client.TopicPartition, offset int64,
 		o.history.FoundNoOffset(reader, at(p), offset)
 	}
 	o.history.Positioned(reader, at(p), offset, positionReasons[why])
+	if tracked := o.cluster.Tracked; tracked != nil {
+		tracked.Positioned(reader, at(p), offset, why == client.PositionCommitted)
+	}
 }
 
 // Corrupt implements client.ConsumerObserver.

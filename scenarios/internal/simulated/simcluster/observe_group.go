@@ -131,6 +131,7 @@ func (o *Observer) FetchInvoked(reader int32, p client.TopicPartition) {
 // FetchAnswered implements client.ConsumerObserver.
 func (o *Observer) FetchAnswered(reader int32, p client.TopicPartition, offset int64, token uint64, ok bool) {
 	fetched := history.FetchedOffset{Reader: reader, Partition: at(p), OK: ok, Offset: offset, Token: token}
+	fetched.Synced = token&client.MirrorToken == client.MirrorToken
 	fetched.Coordinator, fetched.CoordinatorSince = o.cluster.coordinatorSince(o.history.GroupOf(reader).Name)
 	o.history.OffsetFetched(fetched)
 }

@@ -117,12 +117,7 @@ func (o *Observer) Began(p client.TopicPartition, due clock.Instant) { o.history
 // Invoked implements client.ProducerObserver.
 func (o *Observer) Invoked(b *client.Batch) {
 	batch := o.batchOf(b)
-	if o.history.Topics[b.Topic].Compacted {
-		batch.Keys = o.keysOf(b.Keys, b.Intended)
-	}
-	if b.Transactional {
-		batch.ProducerID = -1 // its grants come with its transactions
-	}
+	o.prepareSent(b, &batch)
 	o.history.Sent(&batch)
 	if len(b.Origins) == 0 || !b.Transactional {
 		return
@@ -134,9 +129,28 @@ func (o *Observer) Invoked(b *client.Batch) {
 	o.history.Checkers.Copies.Sent(o.history.GroupOf(b.Producer-int32(len(o.cluster.Producers))).Number, batch.ID, copies)
 }
 
+func (o *Observer) prepareSent(b *client.Batch, batch *history.Batch) {
+	if o.history.Topics[b.Topic].Compacted {
+		batch.Keys = o.keysOf(b.Keys, b.Intended)
+	}
+	if b.Transactional {
+		batch.ProducerID = -1 // its grants come with its transactions
+	}
+}
+
 // Acked implements client.ProducerObserver.
 func (o *Observer) Acked(b *client.Batch, base int64) {
-	c, batch, ack := o.cluster, o.datedBatchOf(b), history.Ack{Reported: base, Base: base}
+	batch := o.datedBatchOf(b)
+	ack := o.ackOf(b, &batch, base)
+	o.history.Acked(&batch, ack)
+	if tracked := o.cluster.Tracked; tracked != nil {
+		tracked.Acked(&batch, ack)
+	}
+}
+
+// ackOf adds what the simulator knows about an acknowledgement, and shows it to the predictor and the invariants.
+func (o *Observer) ackOf(b *client.Batch, batch *history.Batch, base int64) history.Ack {
+	c, ack := o.cluster, history.Ack{Reported: base, Base: base}
 	if base < 0 && batch.AcksAll {
 		ack.Base = c.offsetOf(b)
 	}
@@ -145,8 +159,8 @@ func (o *Observer) Acked(b *client.Batch, base int64) {
 		mark.Hit("unaccounted-after-a-reused-epoch")
 		ack.Overruled = true // the leader took it for a repeat of an older batch, and has not stored it
 	}
-	o.history.Acked(&batch, ack)
 	c.Invariants.Acked(c.InvariantName(batch.Partition), ack.Base, b.Count, batch.AcksAll, b.Now)
+	return ack
 }
 
 // Failed implements client.ProducerObserver.
@@ -200,6 +214,13 @@ func (o *Observer) Transaction(t *client.Transaction) {
 	x := history.Transaction{Producer: t.Producer, First: lin.BatchID(t.FirstBatch), Overdue: t.Overdue, Failed: t.Failed}
 	if t.EndAbandoned {
 		o.history.Hazards.EndAbandoned(x.First.Producer())
+	}
+	switch tracked := o.cluster.Tracked; {
+	case tracked == nil || t.Stage == client.TransactionGivenUp:
+	case t.Stage == client.TransactionBegun:
+		tracked.TransactionBegun(t.Producer)
+	default:
+		tracked.TransactionEnding(t.Producer, t.Commit)
 	}
 	switch t.Stage {
 	case client.TransactionBegun:

@@ -28,6 +28,8 @@ func (c *Cluster) PodOf(h *Host) Pod {
 	case RoleConsumer:
 		m := &c.Plan.Workload.Consumers[h.Entry]
 		return Pod{m.OnError == spec.ExitOnError, m.RestartBackoff, cmp.Or(m.GracePeriod, clientGracePeriod)}
+	case RoleMirror:
+		return Pod{GracePeriod: clientGracePeriod}
 	case RoleBroker:
 		return Pod{GracePeriod: c.Plan.Brokers.GracePeriod}
 	}

@@ -16,7 +16,7 @@ func init() {
 	verbs.Define(&spec.AuthFault{}, verb{
 		inject: refuseLogins,
 		heal: func(in *Injector, f *Fault) {
-			if in.World.Network().Admit(netsim.RefusalID(f.index)) == 0 {
+			if in.World.Network().Admit(netsim.RefusalID(f.number)) == 0 {
 				f.Notes = append(f.Notes, "no login was tried")
 			}
 		},
@@ -37,13 +37,16 @@ func refuseLogins(in *Injector, f *Fault) {
 	if f.Event.Action.(*spec.AuthFault).Reason == "credentials_rejected" {
 		why = edge.CredentialsRejected
 	}
-	in.World.Network().Refuse(netsim.RefusalID(f.index), from, to, why)
+	in.World.Network().Refuse(netsim.RefusalID(f.number), from, to, why)
 	f.effects = int64(len(f.Hosts))
 }
 
 // callers are the workload's clients or those of a test, and perhaps the brokers.
 func (in *Injector) callers(brokers bool) []netsim.HostID {
 	hosts := slices.Concat(in.Producers, in.Consumers)
+	for i := 0; in.Joint != nil && i < len(in.Joint.Mirrors); i++ {
+		hosts = append(hosts, in.Joint.Mirrors[i].Host)
+	}
 	if outside := slices.IndexFunc(in.Hosts, func(h simcluster.Host) bool { return h.Name == simcluster.ExternalZone && h.Role.IsTool() }); outside >= 0 {
 		hosts = append(hosts, netsim.HostID(outside))
 	}

@@ -53,7 +53,7 @@ func (in *Injector) CheckEffects() {
 			why = f.verb.whyNoEffect(in, f)
 		}
 		in.Missed = append(in.Missed, reports.Reason{
-			Kind: reports.NoEffect, Verb: e.Verb(), Event: new(f.index),
+			Kind: reports.NoEffect, Verb: e.Verb(), Event: new(f.number),
 			Text: fmt.Sprintf("%s at %s had no effect: %s", e.Verb(), f.From.Sub(history.Origin), why),
 		})
 	}

@@ -13,10 +13,10 @@ func init() {
 	verbs.Define(&spec.HoldRPC{}, verb{
 		inject: hold,
 		heal: func(in *Injector, f *Fault) {
-			in.World.Network().Release(in.now(), netsim.HoldID(f.index))
+			in.World.Network().Release(in.now(), netsim.HoldID(f.number))
 			f.Notes = append(f.Notes, fmt.Sprintf("%d held", f.effects))
 		},
-		counter: func(in *Injector, f *Fault) int64 { return in.World.Network().HoldMet(netsim.HoldID(f.index)) },
+		counter: func(in *Injector, f *Fault) int64 { return in.World.Network().HoldMet(netsim.HoldID(f.number)) },
 		whyNoEffect: func(_ *Injector, f *Fault) string {
 			return fmt.Sprintf("%s sent %s no %s", f.Event.From.Text, f.Event.To.Text, f.Event.API)
 		},
@@ -36,5 +36,5 @@ func hold(in *Injector, f *Fault) {
 			f.noEffect = true
 		}
 	}
-	in.World.Network().Hold(netsim.HoldID(f.index), ends[0], ends[1], e.APIKey())
+	in.World.Network().Hold(netsim.HoldID(f.number), ends[0], ends[1], e.APIKey())
 }

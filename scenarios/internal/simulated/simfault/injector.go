@@ -59,7 +59,8 @@ type Fault struct {
 	// Overdue are the processes that were killed at the end of their grace period.
 	Overdue []netsim.HostID
 
-	index    int // in the timeline
+	index    int // in its cluster's timeline
+	number   int // in the file, and so unique in the network
 	verb     verb
 	effects  int64 // counted so far
 	baseline int64 // of verb.counter, when it began
@@ -74,7 +75,7 @@ func newFault(e *plan.Event, index int) *Fault {
 	if !defined {
 		panic("simfault: " + e.Verb() + " has no effect in the simulator; define it")
 	}
-	return &Fault{Event: e, index: index, verb: v}
+	return &Fault{Event: e, index: index, number: index, verb: v}
 }
 
 // Injector runs a timeline. It implements sim.Timeline and simcluster.Operator.
@@ -104,11 +105,12 @@ type action struct {
 
 // New plans the timeline of a cluster's scenario.
 func New(c *simcluster.Cluster, seed uint64) *Injector {
-	in := &Injector{Cluster: c, random: sim.Streams(seed).New("faults", 0)}
+	in := &Injector{Cluster: c, random: sim.Streams(seed).New("faults", c.Plan.Number)}
 	in.startups = in.newStartups()
 	for i := range c.Plan.Timeline {
 		e := &c.Plan.Timeline[i]
 		f := newFault(e, i)
+		f.number = c.Plan.EventNumber(i)
 		in.actions = append(in.actions, action{history.Origin.Add(e.At), f, (*Injector).begin})
 		if e.End() > e.At {
 			in.actions = append(in.actions, action{history.Origin.Add(e.End()), f, (*Injector).end})
@@ -165,7 +167,10 @@ func (in *Injector) now() clock.Instant { return max(in.World.Now(), in.actedAt)
 func (in *Injector) begin(f *Fault) {
 	e := f.Event
 	f.Hosts = in.resolve(&e.Target, e.Has(spec.HitsClients))
-	if len(f.Hosts) == 0 && e.Target.Kind != scenarios.TargetNone && !plan.Is[*spec.ScaleClients](e) {
+	if e.Has(spec.LosesPower) {
+		f.Hosts = append(f.Hosts, in.mirrorsIn(&e.Target)...)
+	}
+	if len(f.Hosts) == 0 && e.Target.Kind != scenarios.TargetNone && !plan.Is[*spec.ScaleClients](e) && !e.Has(spec.MovesClients) {
 		in.skip(f, reports.TargetMissing, "the target "+e.Target.Text+" matched no node")
 		return
 	}

@@ -49,5 +49,5 @@ func degrade(in *Injector, f *Fault) {
 
 // directions are the network's ids for the two directions of a fault.
 func directions(f *Fault) [2]netsim.DegradeID {
-	return [2]netsim.DegradeID{netsim.DegradeID(2 * f.index), netsim.DegradeID(2*f.index + 1)}
+	return [2]netsim.DegradeID{netsim.DegradeID(2 * f.number), netsim.DegradeID(2*f.number + 1)}
 }

@@ -25,6 +25,7 @@ type operations struct {
 	departures  []*departure
 	storms      []*storm
 	pastStorms  []*storm
+	failovers   []*failover
 	nextPoll    clock.Instant
 }
 
@@ -71,7 +72,7 @@ func (in *Injector) answer(subject string) {
 
 // due is when the operations must be polled next.
 func (o *operations) due() clock.Instant {
-	if len(o.requests)+len(o.throttles)+len(o.recreations)+len(o.arrivals)+len(o.departures)+len(o.storms) == 0 {
+	if len(o.requests)+len(o.throttles)+len(o.recreations)+len(o.arrivals)+len(o.departures)+len(o.storms)+len(o.failovers) == 0 {
 		return clock.Never
 	}
 	return o.nextPoll
@@ -82,6 +83,7 @@ func (in *Injector) pollOperations() {
 	o := &in.operations
 	o.nextPoll = in.now().Add(pollEvery)
 	o.requests = slices.DeleteFunc(o.requests, func(r *request) bool { return in.closeIf(r.answered || r.complete != nil && r.complete(), r.fault) })
+	o.failovers = slices.DeleteFunc(o.failovers, func(m *failover) bool { return in.closeIf(m.advance(in), m.fault) })
 	in.liftThrottles()
 	o.recreations = slices.DeleteFunc(o.recreations, func(r *recreation) bool { return in.closeIf(r.advance(in), r.fault) })
 	o.arrivals = slices.DeleteFunc(o.arrivals, func(f *Fault) bool { return in.closeIf(in.allServe(f.Hosts), f) })
@@ -104,6 +106,9 @@ func (in *Injector) Unfinished() (out []reports.Reason) {
 		add(r.fault, fmt.Sprintf("the restart of %s had not finished by the end of the run", in.listed(r.fault.Hosts)))
 	}
 	o := &in.operations
+	for _, m := range o.failovers {
+		add(m.fault, "fail_over: not all clients were working in "+in.Plan.ClusterName+" by the end of the run")
+	}
 	for _, f := range o.arrivals {
 		add(f, fmt.Sprintf("add_brokers: some of the %d brokers were not serving at the end of the run", len(f.Hosts)))
 	}
@@ -137,7 +142,7 @@ func (in *Injector) Operated(o *client.Operation, code int16) {
 		in.Operate(client.Operation{Kind: o.Kind, Levels: o.Levels, Downgrade: o.Downgrade}) // the levels wait for the software
 		return
 	case o.Kind == client.ResetOffsets: // if it was refused it stays unfinished
-		if code == 0 {
+		if code == 0 && !in.offsetsStored(o.Group) {
 			in.answer(offsetsSubject(o.Group))
 		}
 		return

@@ -8,11 +8,12 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 )
 
 func init() {
 	verbs.Define(&spec.Partition{}, verb{
-		inject:      func(in *Injector, f *Fault) { in.World.Network().CutPairs(netsim.CutID(f.index), in.cutPairs(f)) },
+		inject:      func(in *Injector, f *Fault) { in.World.Network().CutPairs(netsim.CutID(f.number), in.cutPairs(f)) },
 		heal:        healCut,
 		counter:     packetsCut,
 		whyNoEffect: noPackets,
@@ -23,10 +24,10 @@ func init() {
 	})
 }
 
-func healCut(in *Injector, f *Fault) { in.World.Network().Heal(netsim.CutID(f.index)) }
+func healCut(in *Injector, f *Fault) { in.World.Network().Heal(netsim.CutID(f.number)) }
 
 func packetsCut(in *Injector, f *Fault) int64 {
-	return in.World.Network().CutMet(netsim.CutID(f.index))
+	return in.World.Network().CutMet(netsim.CutID(f.number))
 }
 
 func noPackets(*Injector, *Fault) string { return "no packet took that path" }
@@ -69,7 +70,7 @@ func (in *Injector) shapePairs(name string) (out []netsim.Pair) {
 	}[name]
 	var zones []string
 	for i := range in.Hosts {
-		if h := &in.Hosts[i]; !h.Role.IsTool() && !slices.Contains(zones, h.Zone) {
+		if h := &in.Hosts[i]; h.Role <= simcluster.RoleConsumer && !slices.Contains(zones, h.Zone) {
 			zones = append(zones, h.Zone)
 		}
 	}

@@ -16,7 +16,7 @@ func init() {
 
 func kill(in *Injector, f *Fault) { in.strike(f, in.Kill) }
 
-func cutPower(in *Injector, f *Fault) { in.strike(f, in.World.PowerLoss) }
+func cutPower(in *Injector, f *Fault) { in.strike(f, in.CutPower) }
 
 // strike does something to the hosts of a fault, and counts those whose state it changes.
 func (in *Injector) strike(f *Fault, do func(netsim.HostID)) {

@@ -70,7 +70,10 @@ func (in *Injector) subject(f *Fault) string {
 		own = f.verb.subject(in, f)
 	}
 	if own = cmp.Or(own, e.Change()); own == "" && e.Target.Kind == scenarios.TargetZone {
-		return "zone " + e.Target.Zone
+		return "zone " + in.Plan.Qualified(e.Target.Zone)
+	}
+	if own == "" && in.Joint != nil && (e.Target.Kind == scenarios.TargetAll || e.Target.Kind == scenarios.TargetCluster) {
+		return "cluster " + in.Plan.ClusterName
 	}
 	return cmp.Or(own, in.listed(f.Hosts), e.Target.Text)
 }

@@ -3,8 +3,6 @@ package simfault
 import (
 	"math/rand/v2"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -29,6 +27,8 @@ func (in *Injector) find(t *scenarios.Target, clients bool) []netsim.HostID {
 		return in.named(t.Nodes, clients)
 	case scenarios.TargetClients:
 		return in.clients(t.Clients)
+	case scenarios.TargetCluster:
+		return in.Joint.HostsNamed(t.Cluster)
 	case scenarios.TargetLeaderOf:
 		if p := in.PartitionNamed(t.Topic, t.Partition); p != nil {
 			return in.brokerWithID(p.Leader)
@@ -87,11 +87,14 @@ func (in *Injector) zone(zone string, clients bool) (out []netsim.HostID) {
 func (in *Injector) named(names []string, clients bool) (out []netsim.HostID) {
 	for _, name := range names {
 		zone := in.zone(name, clients)
+		if len(zone) == 0 {
+			zone = in.Joint.HostsNamed(name)
+		}
 		out = append(out, zone...)
 		if len(zone) > 0 {
 			continue
 		}
-		if id, known := in.World.Host(name); known && in.Hosts[id].Role.IsNode() {
+		if id, known := in.World.Host(in.Plan.Qualified(name)); known && in.Hosts[id].Role.IsNode() {
 			out = append(out, id)
 		} else {
 			out = append(out, in.clients([]string{name})...)
@@ -106,10 +109,9 @@ func (in *Injector) clients(names []string) []netsim.HostID {
 }
 
 func (in *Injector) clientsAndSpares(names []string) (out []netsim.HostID) {
-	for _, id := range slices.Concat(in.Producers, in.Consumers) {
+	for _, id := range slices.Concat(in.Producers, in.Consumers, in.Mirrors) {
 		h := &in.Hosts[id]
-		all := strings.TrimSuffix(h.Name, "-"+strconv.Itoa(h.Index+1))
-		if slices.Contains(names, h.Name) || slices.Contains(names, all) {
+		if slices.Contains(names, h.Name) || slices.Contains(names, h.EntryName()) {
 			out = append(out, id)
 		}
 	}
@@ -153,4 +155,11 @@ func (in *Injector) allHosts() (out []netsim.HostID) {
 // others returns every host that is not in set.
 func (in *Injector) others(set []netsim.HostID) []netsim.HostID {
 	return slices.DeleteFunc(in.allHosts(), func(h netsim.HostID) bool { return slices.Contains(set, h) })
+}
+
+// mirrorsIn returns the mirrors that share the power of a zone or of the whole cluster.
+func (in *Injector) mirrorsIn(t *scenarios.Target) []netsim.HostID {
+	return slices.DeleteFunc(slices.Clone(in.Mirrors), func(h netsim.HostID) bool {
+		return t.Kind != scenarios.TargetAll && in.Hosts[h].Zone != t.Zone
+	})
 }

@@ -12,7 +12,7 @@ func init() {
 		inject: func(in *Injector, f *Fault) {
 			switch {
 			case cutsOff(f):
-				in.World.Network().CutPairs(netsim.CutID(f.index), bothWays(f.Hosts, in.others(f.Hosts)))
+				in.World.Network().CutPairs(netsim.CutID(f.number), bothWays(f.Hosts, in.others(f.Hosts)))
 			case f.Event.Has(spec.LosesPower):
 				cutPower(in, f)
 			default:

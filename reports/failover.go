@@ -1,0 +1,101 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Failover is one move of clients to another cluster.
+type Failover struct {
+	From      string   `json:"from"`
+	To        string   `json:"to"`
+	Clients   []string `json:"clients"`
+	AtSeconds float64  `json:"at_seconds"`
+	Offsets   string   `json:"offsets"` // where its groups were to start
+	// RecoveryPointRecords counts what From had acknowledged and To lacked when the clients worked again. They were
+	// acknowledged within RecoveryPointSeconds.
+	RecoveryPointRecords int64   `json:"recovery_point_records"`
+	RecoveryPointSeconds float64 `json:"recovery_point_seconds"`
+	// RecoverySeconds lasts from the start of the outage until all clients worked in To; -1 if they never did.
+	RecoverySeconds float64 `json:"recovery_seconds"`
+	// Abandoned counts the records that the producers held without an acknowledgement when they were killed.
+	Abandoned int64           `json:"abandoned"`
+	Groups    []FailoverGroup `json:"groups"`
+}
+
+// FailoverGroup is what a group read again or skipped after a failover.
+type FailoverGroup struct {
+	Group       string `json:"group"`
+	Redelivered int64  `json:"redelivered"`
+	Skipped     int64  `json:"skipped"`
+}
+
+// Mirror is the work of one MirrorMaker.
+type Mirror struct {
+	Name             string  `json:"name"`
+	From             string  `json:"from"`
+	To               string  `json:"to"`
+	Copied           int64   `json:"copied"` // with repeats
+	PeakLagRecords   int64   `json:"peak_lag_records"`
+	PeakDelaySeconds float64 `json:"peak_delay_seconds"`
+}
+
+// RecoveryPoint is the largest of the run's loss and the recovery points of its failovers.
+func (r *Result) RecoveryPoint() RPO {
+	worst := r.RPO
+	for _, f := range r.Failovers {
+		worst.Records = max(worst.Records, f.RecoveryPointRecords)
+		worst.Seconds = max(worst.Seconds, f.RecoveryPointSeconds)
+	}
+	return worst
+}
+
+// failoverFacts has a line for each failover, and then for each mirror.
+func (r *Result) failoverFacts() (lines []tile) {
+	for _, f := range r.Failovers {
+		facts := []string{
+			fmt.Sprintf("%s to %s at %s", clean(f.From), clean(f.To), clockText(f.AtSeconds)),
+			"recovery point " + recoveryPointText(f.RecoveryPointRecords, f.RecoveryPointSeconds),
+			"recovery time " + r.eventually(f.RecoverySeconds), unlessZero(&f.Abandoned, "unacked records abandoned"),
+		}
+		for _, g := range f.Groups {
+			facts = append(facts, fmt.Sprintf("%s read %s again and skipped %s", clean(g.Group), count(g.Redelivered), count(g.Skipped)))
+		}
+		lines = append(lines, tile{Name: "Failover", Value: glued(facts...)})
+	}
+	for _, m := range r.Mirrors {
+		lines = append(lines, tile{Name: "Mirror", Value: glued(
+			clean(m.Name)+" copied "+count(m.Copied), "peak lag "+count(m.PeakLagRecords), "peak delay "+secondsText(m.PeakDelaySeconds))})
+	}
+	return lines
+}
+
+func recoveryPointText(records int64, seconds float64) string {
+	if seconds == 0 {
+		return plural(records, "record", "records")
+	}
+	return plural(records, "record", "records") + " (" + secondsText(seconds) + ")"
+}
+
+func (s *screen) failovers(r *Result) {
+	for _, line := range r.failoverFacts() {
+		s.labelled(line.Name, line.Value)
+	}
+}
+
+func (t *terminal) failovers(r *Result) {
+	for _, line := range r.failoverFacts() {
+		t.labelled(strings.ToLower(line.Name), line.Value)
+	}
+}
+
+func (v *pageView) failovers(r *Result) {
+	for _, line := range r.failoverFacts() {
+		v.Facts = append(v.Facts, tile{Name: strings.ToLower(line.Name), Value: line.Value})
+	}
+	if point := r.RecoveryPoint(); len(r.Failovers) > 0 {
+		v.Tiles = append(v.Tiles,
+			tile{Name: "recovery point", Value: secondsText(point.Seconds), Note: plural(point.Records, "record was", "records were") + " missing"},
+			tile{Name: "read again", Value: count(r.Records.Redelivered), Note: "by all groups"})
+	}
+}

@@ -1,0 +1,235 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/crosscluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+)
+
+// Several is a run with several clusters that is over.
+type Several struct {
+	Plan    *plan.Plan
+	Tracker *crosscluster.Tracker
+	// Runs and Results are those of each cluster, as for Decide. The first run says whether all were interrupted.
+	Runs    []*Run
+	Results []*reports.Result
+	// Behind describes the mirrors that have not copied everything.
+	Behind []MirrorBehind
+
+	// DecideSeveral sets these:
+	Report   *crosscluster.Report
+	Measurer *metric.Clusters
+}
+
+// MirrorBehind is what a mirror has left at the end of a run.
+type MirrorBehind struct {
+	*crosscluster.Mirror
+	Owed, Undiscovered int64
+}
+
+// joint is the state of DecideSeveral. Its decision has the first cluster's history, for what all histories share.
+type joint struct {
+	*decision
+	all   *Several
+	parts []*decision
+}
+
+// DecideSeveral is Decide for several clusters. Each cluster's own result gets its figures and findings, and no thresholds.
+func DecideSeveral(s *Several) (*reports.Result, map[string][]byte) {
+	first := s.Runs[0]
+	j := &joint{all: s}
+	whole := &Run{History: first.History, Inside: first.Inside, Partial: first.Partial, StoppedBy: first.StoppedBy}
+	var checked []*lin.Report
+	for i, run := range s.Runs {
+		j.parts = append(j.parts, decidePart(run, s.Results[i]))
+		checked = append(checked, j.parts[i].log)
+		whole.FaultsInjected += run.FaultsInjected
+		if run.NotStarted != "" {
+			whole.NotStarted = inCluster(run.History, run.NotStarted)
+		}
+	}
+	s.Report = s.Tracker.Finish(checked)
+	j.decision = &decision{Run: whole, log: &lin.Report{Lost: s.Report.Lost}, files: map[string][]byte{}}
+	j.joinResults()
+	j.prepareMeasurer()
+	j.checkNamedGuarantees()
+	if j.neverStarted() {
+		return j.result, j.files
+	}
+	j.adoptReasons()
+	if !j.Partial {
+		j.checkMirrors()
+		j.checkExpectedStuck()
+		j.checkMinimums()
+		j.checkExpectedLoss()
+		j.checkSkipped()
+	}
+	j.checkThresholds()
+	j.conclude()
+	return j.result, j.files
+}
+
+func decidePart(run *Run, result *reports.Result) *decision {
+	d := examine(run, result)
+	if !run.Partial && run.NotStarted == "" {
+		d.checkLiveness()
+	}
+	d.reportAftermath()
+	d.reportLeaderless()
+	d.reportShortfalls()
+	d.conclude()
+	return d
+}
+
+func inCluster(h *history.History, text string) string {
+	return "in " + h.Plan.ClusterName + ": " + text
+}
+
+// restated are the reasons that conclude finds again in the joint result.
+var restated = []reports.ReasonKind{
+	reports.GuaranteeViolated, reports.KafkaBehavior, reports.InvariantViolated, reports.Interrupted, reports.MemoryLimit,
+	reports.TempFileFailed,
+}
+
+func (j *joint) adoptReasons() {
+	for _, part := range j.parts {
+		j.gone = append(j.gone, part.gone...)
+		j.log.Compacted += part.log.Compacted
+		maps.Copy(j.files, part.files)
+		for _, reason := range part.result.TypedReasons {
+			reason.Text = inCluster(part.History, reason.Text)
+			switch {
+			case slices.Contains(restated, reason.Kind):
+			case reason.Kind.Severity() == reports.Fails:
+				j.failures = append(j.failures, reason)
+			default:
+				j.doubts = append(j.doubts, reason)
+			}
+		}
+	}
+	if j.all.Tracker.Overflowed {
+		j.doubt(reports.CheckerUndecided, "the mirrored topics have too many gaps to account for every record; "+
+			"use longer transactions or a shorter duration")
+	}
+}
+
+func (j *joint) prepareMeasurer() {
+	j.clusters = &metric.Clusters{Result: j.result}
+	for _, part := range j.parts {
+		j.clusters.Samplers = append(j.clusters.Samplers, part.Sampler)
+	}
+	for _, m := range j.all.Tracker.Mirrors {
+		j.clusters.Mirrors = append(j.clusters.Mirrors, metric.MirrorSamples{Name: m.Name, Lags: &m.Lags, Delays: &m.Delays})
+	}
+	j.all.Measurer = j.clusters
+}
+
+// checkMirrors is the liveness of mirrors. An operator may stop one once clients have left its source.
+func (j *joint) checkMirrors() {
+	for _, m := range j.all.Behind {
+		if m.Undiscovered > 0 {
+			j.warn(fmt.Sprintf("Mirror %s has not discovered partitions with %s records. It looks for new ones every %d s (%s).",
+				m.Name, reports.CountText(m.Undiscovered), m.Settings.TopicRefresh.Seconds, mirrorconfig.TopicsInterval))
+		}
+		text := fmt.Sprintf("mirror %s had %s records left to copy at the end of the run", m.Name, reports.CountText(m.Owed))
+		switch {
+		case m.Owed == 0, m.Stopped != "" && j.all.Tracker.Clusters[m.Source.Number].Left:
+		case m.Stopped == "" && j.History.Now().Sub(m.CopiedAt) < liveness.PatienceMin:
+			j.doubt(reports.RecoveryUnproven, text+", and was still copying; raise settle, or lower the load")
+		default:
+			stuck := reports.Stuck{
+				Role: reports.StuckMirror, Name: m.Name, SinceSeconds: max(0, history.Seconds(m.CopiedAt)),
+				Expected: slices.Contains(j.all.Plan.Expect.Stuck, m.Name), Text: text + ": " + cmp.Or(m.Stopped, "it makes no progress"),
+			}
+			j.result.Stuck = append(j.result.Stuck, stuck)
+			if !stuck.Expected {
+				j.failures = append(j.failures, reports.Reason{Kind: reports.NoProgress, Text: stuck.Text, Client: m.Name})
+			}
+		}
+	}
+	text := fmt.Sprintf("mirrors have moved past %s acknowledged records that their targets lack", reports.CountText(j.all.Report.Uncopied))
+	switch {
+	case j.all.Report.Uncopied == 0:
+	case j.all.Plan.Expect.Loss == "none":
+		j.fail(reports.RecordsSkipped, text)
+	default:
+		j.warn("The " + text + ".")
+	}
+}
+
+func (j *joint) warn(text string) { j.result.Warnings = append(j.result.Warnings, text) }
+
+// checkSkipped fails a run in which a failover or a mirror has kept records from a group, unless a threshold says how many it may.
+func (j *joint) checkSkipped() {
+	for _, g := range j.all.Report.Groups {
+		if g.Missed.Count > 0 && !j.bounds("skipped_records", g.Name) {
+			j.fail(reports.RecordsSkipped, fmt.Sprintf("group %s never received %s acknowledged records that still exist. "+
+				"To accept that, set a threshold on skipped_records.", g.Name, reports.CountText(g.Missed.Count)))
+		}
+	}
+}
+
+// countRedeliveries are the metrics that a failover before the mirror's first checkpoint of the run makes too low.
+var countRedeliveries = []string{"redelivered_records", "duplicate_ratio"}
+
+func (j *joint) checkThresholds() {
+	early := j.earlyFailover()
+	if early != "" {
+		j.warn("The " + early + ".")
+	}
+	check := func(list []scenarios.Assertion, period history.Period) {
+		for i := range list {
+			t, measured := j.threshold(&list[i], period)
+			if t.Held && early != "" && slices.Contains(countRedeliveries, t.Metric) {
+				t.Held, t.Undecided = false, true
+				j.doubt(reports.MinimumNotReached, t.Name+" is undecided, because the "+early)
+			}
+			j.addThreshold(t, measured)
+		}
+	}
+	check(j.all.Plan.Expect.DuringFault, history.During)
+	check(j.all.Plan.Expect.Thresholds, history.Outside)
+	for i := range j.all.Plan.Expect.AfterHeal {
+		j.addThreshold(j.slowestRecovery(i), true)
+	}
+}
+
+// earlyFailover describes a group that has started at checkpoints from before the run, which has no older records; "" if none has.
+func (j *joint) earlyFailover() string {
+	for _, f := range j.all.Tracker.Failovers {
+		for _, m := range f.Moves {
+			if f.Translates() && m.Resumed > 0 && m.ResumedAtZero == m.Resumed && m.Redelivered > 0 {
+				return fmt.Sprintf("offsets at which group %s resumed date from before the run, so a real group would read more again. "+
+					"Move the fault behind the mirror's checkpoint and sync intervals", m.Group)
+			}
+		}
+	}
+	return ""
+}
+
+// slowestRecovery is a state of after_heal in the cluster that reached it last, of those that are not lost.
+func (j *joint) slowestRecovery(number int) (slowest reports.Threshold) {
+	for i, part := range j.parts {
+		if len(part.gone) > 0 && j.all.Tracker.Clusters[i].Left {
+			continue
+		}
+		t := part.recovery(&part.Sampler.Recoveries[number])
+		if slowest.Value == nil || slowest.Held && (!t.Held || *t.Value > *slowest.Value) {
+			slowest = t
+			slowest.Why = strings.TrimSuffix(inCluster(part.History, t.Why), ": ")
+		}
+	}
+	return slowest
+}

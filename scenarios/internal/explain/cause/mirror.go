@@ -1,0 +1,203 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/crosscluster"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// This file explains what a mirror had not copied.
+
+func mirrorSetting[V int64 | bool | string](m *plan.Mirror, name string, value, try V) *reports.Setting {
+	path := "mirrors." + m.Name + ".config." + name
+	return &reports.Setting{Name: name, Path: path, Value: fmt.Sprint(value), Try: []string{fmt.Sprint(try)}}
+}
+
+// propose makes a candidate of a setting, and returns the setting.
+func (x *jointExplainer) propose(s *reports.Setting, with ...reports.Setting) *reports.Setting {
+	if s == nil {
+		return nil
+	}
+	c := reports.Candidate{Name: s.Name, Was: s.Value, Class: reports.ClassOf(s.Path), Steps: x.stepsOf(s, with, nil)}
+	if len(c.Steps) > 0 && !slices.ContainsFunc(x.candidates, func(other reports.Candidate) bool { return reflect.DeepEqual(other, c) }) {
+		x.candidates = append(x.candidates, c)
+	}
+	return s
+}
+
+// mirrorFrom returns a mirror with a source, if possible one that copies a topic; nil if there is none.
+func (x *jointExplainer) mirrorFrom(source *plan.Cluster, topic string) (found *crosscluster.Mirror, copies bool) {
+	for _, m := range x.Tracker.Mirrors {
+		if m.Source == source && m.Settings.Copies(topic) {
+			return m, true
+		} else if m.Source == source {
+			found = m
+		}
+	}
+	return found, false
+}
+
+func (x *jointExplainer) ofRecoveryPoint(m *miss) (reports.Cause, bool) {
+	worst := x.Report.Gone
+	for _, f := range x.Tracker.Failovers {
+		if f.Missing.Count > worst.Count && m.Metric != "lost_records" {
+			worst = f.Missing
+		}
+	}
+	if worst.Cluster == nil {
+		return reports.Cause{}, false
+	}
+	return x.uncopiedCause(worst), true
+}
+
+func (x *jointExplainer) uncopiedCause(r crosscluster.Records) reports.Cause {
+	c := x.lasting(fmt.Sprintf("No copy existed of %s that %s had acknowledged between %s and %s.", plural(r.Count, "record"),
+		r.Cluster.Plan.ClusterName, clockText(r.Acked.From), clockText(r.Acked.To)), x.describeUncopied(r))
+	c.FromSeconds, c.ToSeconds = seconds(r.Acked.From), seconds(r.Acked.To)
+	return c
+}
+
+func (x *jointExplainer) describeUncopied(r crosscluster.Records) description {
+	source := r.Cluster.Plan
+	m, copies := x.mirrorFrom(source, r.Topic)
+	if copies {
+		return x.describeLag(m, r.Acked)
+	}
+	var hint *reports.Setting
+	if m != nil && !slices.Contains(m.Settings.Topics.Include, ".*") {
+		hint = x.propose(filterSetting(m.Mirror, "topics", m.Settings.Topics.Include, r.Topic))
+	}
+	return say(reports.CauseReplicasGone, "", hint, "No mirror copies the topic %s from %s", r.Topic, source.ClusterName)
+}
+
+// filterSetting adds a name to a mirror's topics or groups.
+func filterSetting(m *plan.Mirror, key string, patterns []string, name string) *reports.Setting {
+	list := func(patterns []string) string { return yamltree.Inline(yamltree.Words(patterns)) }
+	more := append(slices.Clip(patterns), name)
+	return &reports.Setting{Name: key, Path: "mirrors." + m.Name + "." + key, Value: list(patterns), Try: []string{list(more)}}
+}
+
+func (x *jointExplainer) mirrorNamed(name string) *crosscluster.Mirror {
+	return x.Tracker.Mirrors[slices.IndexFunc(x.Tracker.Mirrors, func(m *crosscluster.Mirror) bool { return m.Name == name })]
+}
+
+func (x *jointExplainer) ofMirrorLag(miss *miss) (reports.Cause, bool) {
+	m := x.mirrorNamed(miss.value.Where)
+	waited := history.Span{From: m.PeakAt.Add(-m.PeakDelay), To: m.PeakAt}
+	c := x.lasting(fmt.Sprintf("Mirror %s fell up to %s and %s behind.", m.Name, plural(m.PeakLag, "record"),
+		reports.SecondsText(m.PeakDelay.Seconds())), x.describeLag(m, waited))
+	c.FromSeconds, c.ToSeconds = seconds(waited.From), seconds(waited.To)
+	return c, true
+}
+
+// describeLag says why a mirror had not copied what was acknowledged in a time.
+func (x *jointExplainer) describeLag(m *crosscluster.Mirror, waited history.Span) description {
+	if m.Stopped != "" && m.CopiedAt < waited.To.Add(-history.StallMin) {
+		return x.describeStopped(m)
+	}
+	if x.Behind[m.Number].Undiscovered > 0 || x.createdDuring(m, waited) {
+		every := m.Settings.TopicRefresh.Seconds
+		return say(reports.CauseMirror, "", x.propose(mirrorSetting(m.Mirror, mirrorconfig.TopicsInterval, every, every/10)),
+			"Mirror %s had not discovered new partitions, for which it looks every %d s", m.Name, every)
+	}
+	if waited.Length() < history.StallMin {
+		return say(reports.CauseMirror, "", nil, "Mirror %s was keeping up. It copies a record after the record's acknowledgement, "+
+			"so the newest records have no copy", m.Name)
+	}
+	latest := history.Seconds(min(waited.From.Add(2*history.StallMin), waited.To.Add(-history.StallMin)))
+	for _, f := range x.result.Faults {
+		if f.FromSeconds <= latest && f.ToSeconds >= seconds(waited.From) {
+			x.proposeForOutage(m)
+			return say(reports.CauseMirror, "", nil, "Mirror %s fell behind with the %s of %s at %s", m.Name,
+				strings.ReplaceAll(f.Name, "_", " "), f.Target, reports.ClockText(f.FromSeconds))
+		}
+	}
+	return say(reports.CauseMirror, "", x.proposeThroughput(m), "Mirror %s, with %s, copied more slowly than its source was written",
+		m.Name, plural(m.Settings.Tasks, "task"))
+}
+
+// createdDuring reports whether the partitions of a mirrored topic came into being at the start of a time.
+func (x *jointExplainer) createdDuring(m *crosscluster.Mirror, waited history.Span) bool {
+	return slices.ContainsFunc(m.Topics, func(t plan.MirroredTopic) bool {
+		created := history.Origin.Add(m.Source.Topics[t.Source].CreatedAt)
+		return created > history.Origin && created <= waited.From && waited.To.Sub(created) <= m.Settings.TopicRefresh.Period()+history.StallMin
+	})
+}
+
+// proposeThroughput proposes more tasks, larger batches, and larger socket buffers on the side that crosses the distance.
+func (x *jointExplainer) proposeThroughput(m *crosscluster.Mirror) (first *reports.Setting) {
+	raise := func(name string, value int64) *reports.Setting {
+		return mirrorSetting(m.Mirror, name, value, 16*max(value, 1))
+	}
+	buffer, ofBrokers := raise("consumer.receive.buffer.bytes", m.Consumer.ReceiveBufferBytes), "socket.send.buffer.bytes"
+	far := m.Source
+	if m.Site == m.Source {
+		buffer, ofBrokers = raise("producer.send.buffer.bytes", m.Producer.SendBufferBytes), "socket.receive.buffer.bytes"
+		far = m.Target
+	}
+	var with []reports.Setting
+	if size, _ := far.Brokers.Settings.Number(ofBrokers); size > 0 && size < 1<<20 {
+		path := pathInFile(far, "cluster.brokers.config."+ofBrokers)
+		with = append(with, reports.Setting{Name: ofBrokers, Path: path, Value: integer(size), Try: buffer.Try})
+	}
+	first = x.propose(raise(mirrorconfig.TasksMax, m.Settings.Tasks))
+	x.propose(buffer, with...)
+	x.propose(raise("producer.batch.size", m.Producer.BatchSizeBytes))
+	return first
+}
+
+func (x *jointExplainer) proposeForOutage(m *crosscluster.Mirror) {
+	if s := &m.Settings; s.Replicas > 0 && s.Replicas < 3 && m.Target.Brokers.Settings.TopicDefaults.MinInsyncReplicas >= s.Replicas {
+		x.propose(mirrorSetting(m.Mirror, mirrorconfig.ReplicationFactor, s.Replicas, 3))
+	}
+}
+
+func (x *jointExplainer) describeStopped(m *crosscluster.Mirror) description {
+	var hint *reports.Setting
+	for _, t := range m.Topics {
+		if largest := m.Source.Topics[t.Source].Settings.MaxMessageBytes; largest > m.Producer.MaxRequestSizeBytes+1024 {
+			hint = x.propose(mirrorSetting(m.Mirror, "producer.max.request.size", m.Producer.MaxRequestSizeBytes, largest))
+		}
+	}
+	return say(reports.CauseMirror, "", hint, "Mirror %s copied nothing after %s: %s", m.Name, clockText(m.CopiedAt),
+		cmp.Or(m.Stopped, "its source or its target does not serve it"))
+}
+
+func (x *jointExplainer) stuckMirrorCause(s *reports.Stuck) reports.Cause {
+	m := x.mirrorNamed(s.Name)
+	x.proposeForOutage(m)
+	return x.lasting("Mirror "+m.Name+" stopped before it had copied everything.", x.describeStopped(m))
+}
+
+func (x *jointExplainer) ofRepeatedCopies(*miss) (reports.Cause, bool) {
+	for _, m := range x.Joint.Mirrors {
+		if every := m.Settings.FlushMillis; x.Report.Repeats > 0 && x.World.Boots(m.Host) > 1 {
+			hint := x.propose(mirrorSetting(m.Mirror, mirrorconfig.FlushInterval, every, every/10))
+			effect := fmt.Sprintf("Mirror %s copied %s twice.", m.Name, plural(x.Report.Repeats, "record"))
+			return x.lasting(effect, say(reports.CauseMirror, "", hint,
+				"After its restart it continued at the positions that it stores every %s", reports.SecondsText(millis(every).Seconds()))), true
+		}
+	}
+	return reports.Cause{}, false
+}
+
+func (x *jointExplainer) findingCause(a *reports.Anomaly) reports.Cause {
+	d := say(reports.CauseMirror, "", nil, "No setting of MirrorMaker permits that")
+	for _, m := range x.Tracker.Mirrors {
+		if a.Kind == crosscluster.AbortedAndCopied && m.Consumer.Isolation != clientconfig.ReadCommitted {
+			hint := x.propose(mirrorSetting(m.Mirror, "consumer.isolation.level", "read_uncommitted", "read_committed"))
+			d = say(reports.CauseMirror, "", hint, "Mirror %s reads uncommitted records, and writes them outside any transaction", m.Name)
+		}
+	}
+	return x.lasting(strings.ToUpper(a.Text[:1])+a.Text[1:]+".", d)
+}

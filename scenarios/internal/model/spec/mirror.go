@@ -1,0 +1,161 @@
+package spec
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// Mirror is a MirrorMaker 2 worker with one flow.
+type Mirror struct {
+	Name      string         `key:"name" need:"yes" doc:"The mirror's name, for targets, thresholds and reports."`
+	From      string         `key:"from" need:"yes" doc:"The source cluster."`
+	To        string         `key:"to" need:"yes" doc:"The target cluster."`
+	Topics    []string       `key:"topics" doc:"The topics that it copies, as names or regular expressions. Without this key it copies all."`
+	Groups    []string       `key:"groups" doc:"The groups whose offsets it translates, likewise."`
+	Zone      string         `key:"zone" doc:"Where the worker runs, such as main/a. It loses power with that zone. Without this key it is the first zone of the target."`
+	StartAt   *time.Duration `key:"start_at" min:"0s" max:"720h" doc:"When its tasks and timers start. Without this key it has been running for long, and the seed chooses the phases of its timers."`
+	StartTime *Range         `key:"start_time" doc:"Time from a restart of the worker until its tasks run. Without this key it is 10s..20s."`
+	Config    []KV           `key:"config" doc:"MirrorMaker 2 properties, by their own names; see [mirrors.md](mirrors.md#properties)."`
+
+	settings mirrorconfig.Settings
+	consumer clientconfig.Consumer
+	producer clientconfig.Producer
+}
+
+// MirrorSettings returns the properties of a loaded mirror, and those of its tasks' clients.
+func MirrorSettings(m *Mirror) (mirrorconfig.Settings, clientconfig.Consumer, clientconfig.Producer) {
+	return m.settings, m.consumer, m.producer
+}
+
+const (
+	mirrorsMax = 16
+	// mirrorTarget begins the text of a target that is a mirror.
+	mirrorTarget = "mirror "
+)
+
+func (s *Scenario) mirrorNames() (names []string) {
+	for i := range s.Mirrors {
+		names = append(names, s.Mirrors[i].Name)
+	}
+	return names
+}
+
+func (l *loader) checkMirror(s *Scenario, number int, path string) *Error {
+	m := &s.Mirrors[number]
+	if number >= mirrorsMax {
+		return l.Refuse(path, fmt.Sprintf("more than %d mirrors; one mirror can copy many topics", mirrorsMax))
+	}
+	err := cmp.Or(l.checkName(path+"/name", "a mirror", m.Name), l.knownCluster(s, m.From, path+"/from"), l.knownCluster(s, m.To, path+"/to"))
+	switch taken := slices.Concat(s.mirrorNames()[:number], s.Workload.clients(), s.clusterNames()); {
+	case err != nil:
+		return err
+	case slices.Contains(taken, m.Name):
+		return l.Refuse(path+"/name", "a client, a cluster or another mirror has this name")
+	case m.From == m.To:
+		return l.Refuse(path+"/to", "a mirror copies to another cluster than its source")
+	case m.StartAt != nil && *m.StartAt >= s.Duration:
+		return l.Refuse(path+"/start_at", fmt.Sprintf("starts after the end of the scenario at %s", s.Duration))
+	}
+	return cmp.Or(l.placeMirror(s, m, path+"/zone"), l.checkMirrorConfig(m, path))
+}
+
+// placeMirror leaves the zone as CLUSTER/ZONE.
+func (l *loader) placeMirror(s *Scenario, m *Mirror, path string) *Error {
+	var known []string
+	for _, cluster := range append([]string{m.To}, without(s.clusterNames(), []string{m.To})...) {
+		for _, zone := range s.clusterNamed(cluster).Zones {
+			known = append(known, cluster+"/"+zone)
+			if slices.Contains([]string{"", cluster, zone, cluster + "/" + zone}, m.Zone) {
+				m.Zone = cluster + "/" + zone
+				return nil
+			}
+		}
+	}
+	return l.Unknown(l.At(path), "zone", m.Zone, known)
+}
+
+func (l *loader) checkMirrorConfig(m *Mirror, path string) *Error {
+	flow := mirrorconfig.Flow{Source: m.From, Target: m.To}
+	m.settings = mirrorconfig.Defaults(flow)
+	for _, key := range l.given(path, "topics", "groups") {
+		patterns := map[string][]string{"topics": m.Topics, "groups": m.Groups}[key]
+		if err := m.settings.Set(mirrorconfig.Property{Name: key, Value: strings.Join(patterns, ",")}); err != nil {
+			return l.Refuse(path+"/"+key, key+" "+err.Problem)
+		}
+	}
+	written := m.Config
+	m.Config = nil
+	for _, kv := range written {
+		if name := flow.Canonical(kv.Name); name == "" {
+			l.Note(ignoredProperties, kv.Name)
+		} else {
+			l.Report(path, l.setMirrorProperty(m, kv, name, path))
+		}
+	}
+	l.Note(ignoredProperties, m.settings.Ignored...)
+	return l.parseMirrorClients(m, path)
+}
+
+// setMirrorProperty keeps a property under its canonical name. Of two spellings of one property the later one counts.
+func (l *loader) setMirrorProperty(m *Mirror, kv KV, name, path string) *Error {
+	place := path + "/config//" + kv.Name
+	if l.Has(path+"/"+name) && slices.Contains(mirrorconfig.Names(), name) {
+		return l.Refuse(place, "the mirror's key "+name+" already sets this; remove one of them")
+	}
+	value := kv.Value
+	if on, isBool := yamltree.ParseBool(value); isBool && strings.HasSuffix(name, ".enabled") {
+		value = strconv.FormatBool(on)
+	} else if number, problem := plainNumber(name, value); problem == nil && strings.ContainsAny(value, "0123456789") {
+		value = number
+	}
+	if err := m.settings.Set(mirrorconfig.Property{Name: name, Value: value}); err != nil {
+		return propertyError(l.Decoder, path+"/config", &config.Error{
+			What: "mirror property", Name: kv.Name, Value: kv.Value, Problem: err.Problem, Suggestion: err.Suggestion, NameWrong: err.NameWrong,
+		})
+	}
+	m.Config = overridden(m.Config, KV{Name: name, Value: value})
+	ofClient := path + "/" + strings.Replace(name, ".", "//", 1)
+	l.SetPlace(ofClient, l.At(place))
+	l.SetPlace(ofClient+"=", l.At(place+"="))
+	return nil
+}
+
+func overridden(list []KV, kv KV) []KV {
+	return append(slices.DeleteFunc(list, func(old KV) bool { return old.Name == kv.Name }), kv)
+}
+
+// parseMirrorClients applies the overrides to what MirrorMaker gives its consumer, and Kafka Connect its producer.
+func (l *loader) parseMirrorClients(m *Mirror, path string) (err *Error) {
+	properties := func(role clientconfig.Role, overrides []mirrorconfig.Property, list ...KV) []KV {
+		for _, p := range overrides {
+			list = overridden(list, KV(p))
+		}
+		applied, ignored := role.Split(list)
+		l.Note(ignoredProperties, ignored...)
+		return applied
+	}
+	consumer := properties(clientconfig.RoleConsumer, m.settings.Consumer, KV{Name: "auto.offset.reset", Value: "earliest"})
+	if m.consumer, err = parseProperties(l, path+"/consumer", consumer, clientconfig.ParseConsumer); err != nil {
+		return err
+	}
+	m.consumer.GroupID, m.consumer.EnableAutoCommit = "", false
+	unlimited := strconv.Itoa(math.MaxInt32)
+	producer := properties(clientconfig.RoleProducer, m.settings.Producer,
+		KV{Name: "enable.idempotence", Value: "false"}, KV{Name: "max.in.flight.requests.per.connection", Value: "1"},
+		KV{Name: "delivery.timeout.ms", Value: unlimited}, KV{Name: "max.block.ms", Value: unlimited})
+	m.producer, err = parseProperties(l, path+"/producer", producer, clientconfig.ParseProducer)
+	if err == nil && (m.producer.Acks == clientconfig.AcksNone || m.producer.TransactionalID != "") {
+		return l.Refuse(path+"/config", "a mirror's producer is simulated only with acks=1 or acks=all, and without a transactional.id")
+	}
+	return err
+}

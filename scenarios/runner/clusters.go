@@ -1,0 +1,71 @@
+package runner
+
+import (
+	"slices"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/scenarios/internal/explain/cause"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
+)
+
+// newJointRun starts several clusters in one world, and returns the run of the first.
+func newJointRun(s *scenarios.Scenario, o Options) (*run, error) {
+	if _, err := spec.Parts(s); err != nil {
+		return nil, err
+	}
+	joint := simcluster.NewJoint(plan.Compile(s))
+	joint.Bug = o.mirrorBug
+	all, starts := make([]*run, len(joint.Clusters)), make([]simcluster.Options, len(joint.Clusters))
+	for i, c := range joint.Clusters {
+		all[i], starts[i] = prepareRun(c, o)
+	}
+	if err := joint.Start(starts); err != nil {
+		return nil, err
+	}
+	for _, r := range all {
+		r.begin(all)
+	}
+	return all[0], nil
+}
+
+// inAll returns a test of whether something holds in every cluster.
+func (r *run) inAll(holds func(*run) bool) func() bool {
+	return func() bool { return !slices.ContainsFunc(r.all, func(c *run) bool { return !holds(c) }) }
+}
+
+// mirrorsIdle reports whether every mirror has copied all that it can.
+func (r *run) mirrorsIdle() bool {
+	return r.Joint == nil || !slices.ContainsFunc(r.Joint.Mirrors, func(m *simcluster.Mirror) bool {
+		owed, _ := m.Owed()
+		return owed > 0 && m.WhyStopped() == "" || m.Writing()
+	})
+}
+
+func (r *run) jointOutcome() *Outcome {
+	several := &verdict.Several{Plan: r.Joint.Plan, Tracker: r.Joint.Tracker}
+	for _, c := range r.all {
+		c.evidence.Partial = r.evidence.Partial
+		several.Results = append(several.Results, c.collect())
+		several.Runs = append(several.Runs, &c.evidence)
+	}
+	for _, m := range r.Joint.Mirrors {
+		behind := verdict.MirrorBehind{Mirror: m.Tracked()}
+		behind.Stopped = m.WhyStopped()
+		behind.Owed, behind.Undiscovered = m.Owed()
+		several.Behind = append(several.Behind, behind)
+	}
+	out := &Outcome{Checkpoints: r.World.Trace().Checkpoints()}
+	out.Result, out.Files = verdict.DecideSeveral(several)
+	out.Result.TempFileBytes = r.resources.temp.Size()
+	if !r.options.unrecorded {
+		var recordings []cause.Run
+		for _, c := range r.all {
+			recordings = append(recordings, c.recording())
+		}
+		out.Candidates = cause.ExplainSeveral(recordings, several, out.Result)
+	}
+	return out
+}
