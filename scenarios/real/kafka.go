@@ -25,6 +25,9 @@ func FindKafka(ctx context.Context, home string, progress func(text string)) (*K
 
 // FindKafkaFor is FindKafka for a scenario's cluster.release. It refuses a home with another release.
 func FindKafkaFor(ctx context.Context, s *scenarios.Scenario, home string, progress func(text string)) (*Kafka, error) {
+	if len(s.Clusters) > 0 {
+		return nil, errSeveralClusters
+	}
 	k, err := findKafka(ctx, home, s.Cluster.Brokers.Settings.Release.String(), progress)
 	if err != nil {
 		return nil, err
@@ -60,6 +63,9 @@ func (k *Kafka) checkRelease(s *plan.Cluster) error {
 // InstallClients installs the client libraries that a scenario names in the user's cache directory, unless they are there.
 // It refuses what they cannot do. kafka is nil for a run on brokerd. Run calls it too.
 func InstallClients(ctx context.Context, s *scenarios.Scenario, kafka *Kafka, progress func(text string)) error {
+	if len(s.Clusters) > 0 {
+		return errSeveralClusters
+	}
 	_, err := installClients(ctx, plan.Compile(s).Only().FullSize, kafka, progress)
 	return err
 }

@@ -17,6 +17,9 @@ const kafkaNodesMax = 20
 // CheckForKafka returns an error that lists everything in a scenario that a run on Apache
 // Kafka cannot do, each with the reason. Run calls it too.
 func CheckForKafka(s *scenarios.Scenario) error {
+	if len(s.Clusters) > 0 {
+		return errSeveralClusters
+	}
 	return checkForKafka(plan.Compile(s).Only().FullSize)
 }
 

@@ -53,6 +53,9 @@ type Delays struct {
 // Run carries the scenario out, as it is: see Shorten. An error means that the
 // cluster could not be built; everything that happens then is in the result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+	if len(s.Clusters) > 0 {
+		return nil, errSeveralClusters
+	}
 	return runPlan(ctx, plan.Compile(s).Only().FullSize, o)
 }
 

@@ -21,6 +21,9 @@ import (
 func RunSideBySide(ctx context.Context, all []*scenarios.Scenario, o Options) ([]*reports.Result, error) {
 	var runs []*run
 	for i, s := range all {
+		if len(s.Clusters) > 0 {
+			return nil, errSeveralClusters
+		}
 		if j := slices.IndexFunc(all[:i], func(other *scenarios.Scenario) bool { return !SideBySide(other, s) }); j >= 0 {
 			return nil, fmt.Errorf("%s and %s cannot share a cluster", all[j].Name, s.Name)
 		}
@@ -44,6 +47,9 @@ func RunSideBySide(ctx context.Context, all []*scenarios.Scenario, o Options) ([
 // SideBySide reports whether two scenarios can share a cluster. They must have the same cluster and clients, and different topics
 // and groups. Their timelines must be the same, and name either nodes or clients to kill.
 func SideBySide(a, b *scenarios.Scenario) bool {
+	if len(a.Clusters)+len(b.Clusters) > 0 {
+		return false
+	}
 	x, y := plan.Compile(a).Only().FullSize, plan.Compile(b).Only().FullSize
 	sharesTopic := func(t scenarios.Topic) bool { return y.TopicIndex(t.Name) >= 0 }
 	sharesGroup := func(c scenarios.Consumer) bool {

@@ -1,6 +1,7 @@
 package real
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,9 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 )
+
+var errSeveralClusters = errors.New("real brokers cannot run the workload of several clusters; " +
+	"run the scenario in the simulator with simrun run, or describe one of its clusters under the key cluster")
 
 // refuseSimulatedOnly refuses the kinds of load that only the simulator can make.
 func refuseSimulatedOnly(s *plan.Cluster) error {

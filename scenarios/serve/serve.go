@@ -117,6 +117,9 @@ func compile(file *scenarios.Scenario, settings live.Settings) (*plan.Cluster, e
 		}
 		return plan.Compile(declared).Only(), nil
 	}
+	if len(file.Clusters) > 0 {
+		return nil, fmt.Errorf("%s has several clusters; start one simrun serve for each", file.Name)
+	}
 	s, err := configure(file, &settings)
 	if err != nil {
 		return nil, err

@@ -59,6 +59,10 @@ func Write(s *scenarios.Scenario, prefix string) (*Script, error) {
 	if !legalPrefix.MatchString(prefix) {
 		return nil, fmt.Errorf("--topic-prefix %q: a topic's name may contain only letters, digits, dots, dashes and underscores", prefix)
 	}
+	if len(s.Clusters) > 0 {
+		return nil, errors.New("a k6 script loads one cluster, and the scenario has several; " +
+			"write a scenario with the key cluster and the clients of that cluster")
+	}
 	out := &script{Name: s.Name, Prefix: prefix, Seconds: s.Duration.Seconds(), AllowsLoss: s.Expect.Loss != "none"}
 	out.addFaults(s)
 	out.addTopics(s)
