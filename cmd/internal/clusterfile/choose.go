@@ -26,6 +26,10 @@ type candidate struct {
 	at              Origin
 	home            home
 	build           func() Cluster
+	// addresses reach the cluster, as HOST or HOST:PORT. Its services in Kubernetes follow from its name.
+	addresses []string
+	// hasOmittedTopics is set if topics were left out because another cluster was chosen.
+	hasOmittedTopics bool
 }
 
 func (c candidate) fullName() string { return strings.TrimPrefix(c.namespace+"/"+c.name, "/") }
@@ -76,6 +80,7 @@ func (c Client) path() string    { return cmp.Or(c.home.path, c.At.File) }
 // choose builds the one cluster that the files and --cluster leave, with its topics and clients.
 func (r *reader) choose() error {
 	completing := r.addBrokerFileCandidates()
+	r.matchEndpoints()
 	chosen, environment, err := r.selectCandidate()
 	if err != nil {
 		return err
@@ -83,6 +88,7 @@ func (r *reader) choose() error {
 	isForeign := func(path string) bool { return !mayEqual(r.environmentOf(path), environment) }
 	topics := r.takeTopics(chosen, isForeign)
 	r.Clients = slices.DeleteFunc(r.Clients, func(c Client) bool { return isForeign(c.path()) })
+	r.flows = r.flowsIn(environment)
 	if err := r.checkOneEnvironment(chosen, topics); err != nil {
 		return err
 	}
@@ -93,6 +99,7 @@ func (r *reader) choose() error {
 		}
 	}
 	r.completeCluster(completing)
+	r.addMirrors(chosen)
 	if len(r.Clients) > clientsMax {
 		return fmt.Errorf("the files have more than %d producers and consumers; name the applications to check", clientsMax)
 	}
@@ -118,6 +125,7 @@ func (r *reader) selectCandidate() (chosen *candidate, environment string, err e
 	for i := range r.candidates {
 		left = append(left, &r.candidates[i])
 	}
+	isNamed := false
 	for term := range strings.FieldsFuncSeq(r.options.Cluster, func(c rune) bool { return c == ',' }) {
 		if ofOverlay, isOverlay := r.overlayTerms[term]; isOverlay && len(r.matching(left, term)) == 0 {
 			if ofOverlay == "" {
@@ -134,11 +142,19 @@ func (r *reader) selectCandidate() (chosen *candidate, environment string, err e
 		switch {
 		case len(matching) > 0:
 			left = matching
+			isNamed = isNamed || !isEnvironment
 		case isEnvironment:
 			left = slices.DeleteFunc(left, func(c *candidate) bool { return r.environmentOf(c.path()) != "" })
+		case slices.ContainsFunc(r.flows, func(m *Mirror) bool { return m.Source == term }):
+			r.sourceAlias = term
+			left = r.candidatesOfSource(left)
 		default:
 			return nil, "", r.askForCluster(fmt.Sprintf("--cluster %q: the files declare no such cluster or environment", term), left)
 		}
+	}
+	if source := r.sourceAmong(left, r.flowsIn(environment)); source != nil && r.sourceAlias == "" && (!isNamed || len(left) > 1) {
+		r.sourceAlias = source.alias
+		left = slices.DeleteFunc(left, func(c *candidate) bool { return c != source.declared })
 	}
 	switch len(left) {
 	case 0:
@@ -188,10 +204,11 @@ func (r *reader) askForCluster(title string, candidates []*candidate) error {
 // takeTopics returns the declared topics that are not those of another cluster or environment.
 func (r *reader) takeTopics(chosen *candidate, isForeign func(path string) bool) (topics []*Topic) {
 	for _, t := range r.declared {
-		owners := r.nearest(t.path(), func(c *candidate) bool {
-			return t.home.tool != "" && c.home.tool == t.home.tool && (t.belongsTo == nil || t.belongsTo(c))
-		})
+		owners := r.ownersOf(t)
 		if isForeign(t.path()) || len(owners) > 0 && !slices.Contains(owners, chosen) {
+			for _, owner := range owners {
+				owner.hasOmittedTopics = true
+			}
 			continue
 		}
 		if len(owners) > 1 {
@@ -204,6 +221,12 @@ func (r *reader) takeTopics(chosen *candidate, isForeign func(path string) bool)
 	}
 	r.declared = nil
 	return topics
+}
+
+func (r *reader) ownersOf(t *Topic) []*candidate {
+	return r.nearest(t.path(), func(c *candidate) bool {
+		return t.home.tool != "" && c.home.tool == t.home.tool && (t.belongsTo == nil || t.belongsTo(c))
+	})
 }
 
 // nearest returns those of the eligible clusters that share the most of their path with a file, in the file's environment.
@@ -241,6 +264,9 @@ func (r *reader) checkOneEnvironment(chosen *candidate, topics []*Topic) error {
 	}
 	for _, t := range topics {
 		examples[r.environmentOf(t.path())] = t.path()
+	}
+	for _, m := range r.flows {
+		examples[r.environmentOf(m.At.File)] = m.At.File
 	}
 	if chosen != nil {
 		examples[r.environmentOf(chosen.path())] = chosen.path()

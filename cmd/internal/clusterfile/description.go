@@ -20,6 +20,9 @@ type Description struct {
 	Topics  []*Topic
 	Groups  []*Group
 	Clients []Client
+	// Sites are the clusters that Mirrors connect. The first is Cluster, which has the topics and the clients.
+	Sites   []Site
+	Mirrors []Mirror
 	// Problems are contradictions, and what the scenario does not model.
 	Problems []Note
 	Gaps     []Gap

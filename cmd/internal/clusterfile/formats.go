@@ -21,6 +21,7 @@ func formats() []format {
 		{"a CloudFormation template", isCloudFormation, (*reader).readCloudFormation},
 		{"a Kubernetes manifest", func(f file) bool { return isKubernetes(f.text) }, (*reader).readKubernetes},
 		{"the output of one of Kafka's tools", isToolOutput, (*reader).readToolOutput},
+		{"MirrorMaker 2's configuration", isMirrorProperties, (*reader).readMirrorProperties},
 		{"Spring Boot's configuration", isSpringYAML, (*reader).readSpringYAML},
 	}
 }

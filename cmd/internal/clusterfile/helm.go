@@ -88,7 +88,7 @@ func (r *reader) renderHelm(f file) ([]*tree, error) {
 
 func reachOfKinds(text string) (reach Reach) {
 	for _, kind := range strimziKind.FindAllStringSubmatch(text, -1) {
-		reach |= map[string]Reach{"": OfBrokers, "NodePool": OfBrokers, "Topic": OfTopics}[kind[1]]
+		reach |= map[string]Reach{"": OfBrokers, "NodePool": OfBrokers, "Topic": OfTopics, "MirrorMaker2": OfMirrors}[kind[1]]
 	}
 	return reach
 }

@@ -19,7 +19,8 @@ func (r *reader) addBrokerFileCandidates() (named []member) {
 		}
 	}
 	for _, members := range r.byQuorum(found) {
-		r.candidates = append(r.candidates, candidate{at: members[0].like.At, build: func() Cluster { return r.clusterOfFiles(members) }})
+		build := func() Cluster { return r.clusterOfFiles(members) }
+		r.candidates = append(r.candidates, candidate{at: members[0].like.At, build: build, addresses: addressesOf(members)})
 	}
 	return named
 }

@@ -12,7 +12,7 @@ import (
 
 var (
 	apiVersionKey = regexp.MustCompile(`(?m)(^[ \t-]*|[{,]\s*)"?apiVersion"?\s*:`)
-	strimziKind   = regexp.MustCompile(`"?kind"?\s*:\s*["']?Kafka(NodePool|Topic|User)?\b`)
+	strimziKind   = regexp.MustCompile(`"?kind"?\s*:\s*["']?Kafka(NodePool|Topic|User|MirrorMaker2)?\b`)
 	configMapFile = regexp.MustCompile(`\.(properties|ya?ml)"?\s*:`)
 	// ofNoConcern matches the kinds that are large, and set nothing in Kafka.
 	ofNoConcern = regexp.MustCompile(`(?m)^kind: *(CustomResourceDefinition|(Cluster)?Role|Secret|PrometheusRule)\s*$`)
@@ -78,7 +78,7 @@ func operatorOf(resource *tree) string {
 }
 
 var (
-	operatorKinds = strings.Fields("Kafka KafkaNodePool KafkaTopic KafkaUser KRaftController Zookeeper")
+	operatorKinds = strings.Fields("Kafka KafkaNodePool KafkaTopic KafkaUser KafkaMirrorMaker2 KRaftController Zookeeper")
 	kindName      = regexp.MustCompile(`^[A-Z]\w+$`)
 	foreignKind   = regexp.MustCompile(`^(Kafka|KafkaCluster|Cluster|Configuration|(Kafka)?Topic)$`)
 )
@@ -87,6 +87,7 @@ func isMisspelt(kind string) bool { return spelling.Nearest(kind, operatorKinds)
 
 func (r *reader) readResources() error {
 	r.readStrimzi()
+	r.readStrimziMirrors()
 	r.readConfluent()
 	used := r.readWorkloads()
 	for _, d := range r.resources {
@@ -99,7 +100,7 @@ func (r *reader) readResources() error {
 			r.readRelease(d)
 		case kind == "KafkaUser" && d.get("spec", "quotas") != nil:
 			r.problem(d.get("spec", "quotas").at, "the quotas of users are left out. A scenario has quotas by client.id; add them there.")
-		case slices.Contains([]string{"KafkaConnect", "KafkaMirrorMaker", "KafkaMirrorMaker2", "KafkaBridge", "Connect", "KsqlDB"}, kind):
+		case slices.Contains([]string{"KafkaConnect", "KafkaMirrorMaker", "KafkaBridge", "Connect", "KsqlDB"}, kind):
 			r.problem(d.at, "the clients and topics of this %s are left out. Add them to the scenario.", kind)
 		case operatorOf(d) != "" && !slices.Contains(operatorKinds, kind) && (!kindName.MatchString(kind) || isMisspelt(kind)):
 			r.gap(d.at, ofCluster, "the operator has no such kind. Write one of %s.", strings.Join(operatorKinds, ", "))

@@ -109,6 +109,7 @@ const (
 	OfTopics
 	OfProducers
 	OfConsumers
+	OfMirrors
 	// Overrides is for a gap that wins over the files that were read, as a patch does.
 	Overrides
 

@@ -68,6 +68,9 @@ type reader struct {
 	candidates []candidate
 	// declared are the topics of all clusters and environments, before the choice.
 	declared []*Topic
+	// flows are the mirrors before the choice, and sourceAlias is set if the choice is of a mirror's source.
+	flows       []*Mirror
+	sourceAlias string
 	// brokerFiles are the .properties files of nodes, and listed is the brokers that a tool has listed.
 	brokerFiles []member
 	listed      Cluster
@@ -91,7 +94,7 @@ type reader struct {
 }
 
 func (r *reader) isEmpty() bool {
-	return r.Cluster.At.File == "" && len(r.Cluster.Nodes)+len(r.Topics)+len(r.Groups)+len(r.Clients) == 0
+	return r.Cluster.At.File == "" && len(r.Cluster.Nodes)+len(r.Topics)+len(r.Groups)+len(r.Clients)+len(r.Mirrors) == 0
 }
 
 // Read reads files and directories. Where two files disagree, a tool's output wins over a declaration, and otherwise the later file.

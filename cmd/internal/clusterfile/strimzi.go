@@ -31,6 +31,7 @@ func (r *reader) readStrimzi() {
 	add := func(name string, kafka *tree) {
 		build := func() Cluster { return r.strimziCluster(kafka, r.poolsOf(kafka, pools)) }
 		c := candidate{name: name, namespace: namespaceOf(kafka), at: kafka.at, home: home{tool: ByStrimzi}, build: build}
+		c.addresses = externalAddresses(kafka)
 		r.candidates = append(r.candidates, c)
 	}
 	for _, kafka := range kafkas {

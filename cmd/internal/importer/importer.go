@@ -117,7 +117,9 @@ func (c *Cluster) ScenarioWithSummary(outage Outage) (text []byte, summary []str
 	m.fitLags()
 	m.addQuotas()
 	m.addTimeline(outage)
+	m.addMirrors()
 	entries := m.entries()
+	m.addNamedPaths(entries)
 	text = m.yaml(entries)
 	if _, err := scenarios.Load(text, "the imported scenario"); err != nil {
 		return nil, nil, fmt.Errorf("this cluster cannot be written as a scenario: %w", err)

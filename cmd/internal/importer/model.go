@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/cmd/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/cmd/internal/survey"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
@@ -39,6 +40,9 @@ type model struct {
 	description  string
 	schedule     schedule
 	timeline     []*yamltree.Node
+	// targets are the clusters after the first.
+	targets []target
+	mirrors []clusterfile.Mirror
 	// problems and omitted are the notes at the top of the file.
 	problems, omitted []string
 }

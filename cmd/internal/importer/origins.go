@@ -79,7 +79,7 @@ func topicPath(name, key string) string { return pathTopics + "." + name + "." +
 
 var reaches = map[string]clusterfile.Reach{
 	"cluster": clusterfile.OfBrokers, pathTopics: clusterfile.OfTopics,
-	pathProducers: clusterfile.OfProducers, pathConsumers: clusterfile.OfConsumers,
+	pathProducers: clusterfile.OfProducers, pathConsumers: clusterfile.OfConsumers, pathMirrors: clusterfile.OfMirrors,
 }
 
 // withGaps turns a value into an assumption if something that was not read could set it.

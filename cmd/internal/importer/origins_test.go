@@ -61,7 +61,8 @@ func importSample(t *testing.T, input string) *imported {
 	must(t, err)
 	out := &imported{s, string(text), summary, map[string]string{}}
 	for _, setting := range s.Settings() {
-		if section, _, _ := strings.Cut(setting.Path, "."); section == "cluster" || section == "topics" || section == "workload" {
+		section, _, _ := strings.Cut(setting.Path, ".")
+		if slices.Contains([]string{"cluster", "clusters", "mirrors", "topics", "workload"}, section) {
 			out.values[setting.Path] = setting.Value
 		}
 	}

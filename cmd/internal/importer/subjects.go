@@ -20,6 +20,8 @@ const (
 	SubjectLoad             = "load"
 	SubjectProducerSettings = "producer settings"
 	SubjectConsumerSettings = "consumer settings"
+	SubjectMirroredClusters = "clusters of the mirrors"
+	SubjectMirrorSettings   = "mirror settings"
 )
 
 // The paths of origins that several files of this package use. The scenario lists its nodes, so it has no key count.
@@ -36,6 +38,9 @@ const (
 	pathProducers       = "workload.producers"
 	pathRates           = "workload.producers.*.rate"
 	pathConsumers       = "workload.consumers"
+	pathClusters        = "clusters"
+	pathLinks           = "links"
+	pathMirrors         = "mirrors"
 )
 
 const minISR = "min.insync.replicas"
@@ -45,6 +50,8 @@ var subjects = []struct {
 	name string
 	path *regexp.Regexp
 }{
+	{SubjectMirroredClusters, regexp.MustCompile(`^clusters\.[^.]+(\.name|\.brokers\.(count|config.*))?$`)},
+	{SubjectMirrorSettings, regexp.MustCompile(`^mirrors\.[^.]+\.(topics|groups|config)`)},
 	{SubjectBrokers, regexp.MustCompile(`^cluster\.brokers\.count$`)},
 	{SubjectZones, regexp.MustCompile(`^cluster\.(zones|brokers\.nodes)$`)},
 	{SubjectRacks, regexp.MustCompile(`^cluster\.brokers\.racks$`)},

@@ -54,6 +54,9 @@ func (m *model) found() string {
 	}
 	known := slices.DeleteFunc(slices.Clone(m.topicList), func(t *topic) bool { return !t.live && t.declared == nil })
 	parts = append(parts, counted(len(known), "topic"))
+	if len(m.mirrors) > 0 {
+		parts = append(parts, counted(len(m.mirrors), "mirror"))
+	}
 	if m.isLive() {
 		sources = append(sources, "the running cluster")
 	}

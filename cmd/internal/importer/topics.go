@@ -51,6 +51,7 @@ func (m *model) addTopics() {
 	all := m.liveTopics()
 	all = append(all, m.declaredTopics(all)...)
 	all = append(all, m.mentionedTopics(all)...)
+	all = append(all, m.mirroredTopics(all)...)
 	slices.SortStableFunc(all, func(a, b *topic) int { return cmp.Compare(b.written.Records.Value, a.written.Records.Value) })
 	var reserved, tooLarge, moving []string
 	replicas := 0

@@ -26,10 +26,9 @@ func (m *model) yaml(entries []*entry) []byte {
 		subjects = append(subjects, e.subject)
 	}
 	addIfAny(root, "guessed", wrapped(yamltree.Words(subjects)))
-	root.Add("duration", yamltree.Text(durationText(m.schedule.duration))).
-		Add("cluster", m.clusterTree()).
-		Add("defaults", m.defaultsTree(factor)).
-		Add("topics", m.topicsTree(factor))
+	root.Add("duration", yamltree.Text(durationText(m.schedule.duration)))
+	m.addClustersTo(root)
+	root.Add("defaults", m.defaultsTree(factor)).Add("topics", m.topicsTree(factor))
 	addIfAny(root, "quotas", yamltree.List(m.quotaEntries...))
 	addIfAny(root, "groups", m.groupsTree())
 	root.Add("workload", m.workloadTree())

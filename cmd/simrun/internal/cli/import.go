@@ -46,6 +46,7 @@ FILE is a file, a directory, or - for standard input. Each is recognised by its 
   cloud         Terraform, terraform show -json and CloudFormation, for Amazon MSK and topics
   applications  Spring Boot, Spring Cloud Stream, Quarkus and client .properties
   Kafka         server.properties, kafka-topics --describe, kafka-consumer-groups --describe
+  MirrorMaker   mm2.properties and Strimzi's KafkaMirrorMaker2, with both clusters
 SOURCE=FILE reads a tool's output in place of a chart, a kustomization or a Terraform root.
 
 Without FILE, or with --brokers, --profile or --command-config, it reads the live cluster
