@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
@@ -20,6 +21,9 @@ const (
 	ofGroup    kind = "group"
 	ofProducer kind = "producer"
 	ofConsumer kind = "consumer"
+	ofMirror   kind = "mirror"
+	// ofTarget is a cluster after the first, in a reading.
+	ofTarget kind = "target"
 )
 
 // removed is the value of a change that leaves a setting at its default.
@@ -52,10 +56,19 @@ type change struct {
 	topics  []string
 	// ofZooKeeper is set if the controllers of the scenario stand for ZooKeeper servers.
 	ofZooKeeper bool
+	// site names the cluster, unless it is the first. flow has the aliases of a mirror.
+	site string
+	flow mirrorconfig.Flow
 }
 
 func parseChanges(s *scenarios.Scenario, shape layout, cure []reports.Change) (list []change) {
 	for _, raw := range cure {
+		site, local := splitCluster(raw.Path)
+		raw.Path = local
+		if i := slices.IndexFunc(s.Clusters, func(c scenarios.Cluster) bool { return c.Name == site }); i > 0 {
+			list = append(list, parseOfTarget(&s.Clusters[i], raw)...)
+			continue
+		}
 		c := parseChange(s, raw)
 		isHistory := c.kind == ofTopic && s.Topic(c.owner) == nil && strings.HasSuffix(c.owner, ".history")
 		if !isHistory {
@@ -63,15 +76,21 @@ func parseChanges(s *scenarios.Scenario, shape layout, cure []reports.Change) (l
 		}
 	}
 	for i := range list {
-		list[i].ofZooKeeper = s.Cluster.UsesZooKeeper()
+		if list[i].site == "" {
+			list[i].ofZooKeeper = s.Cluster.UsesZooKeeper()
+		}
 	}
 	return list
 }
 
-// OwnerOf returns the kind and the name of the topic, group or client that has the setting at a path. Both are empty for the cluster.
+// OwnerOf returns the kind and the name of the topic, group, client, mirror or named cluster that has the setting at a path.
+// Both are empty for a path that begins with cluster.
 func OwnerOf(path string) (ownerKind, name string) {
+	if site, _ := splitCluster(path); site != "" {
+		return string(ofCluster), site
+	}
 	entry := strings.TrimSuffix(strings.TrimSuffix(path, "."+reports.PropertyOf(path)), ".config")
-	for _, k := range []kind{ofTopic, ofGroup, ofProducer, ofConsumer} {
+	for _, k := range []kind{ofTopic, ofGroup, ofProducer, ofConsumer, ofMirror} {
 		if name, is := strings.CutPrefix(strings.TrimPrefix(entry, "workload."), string(k)+"s."); is {
 			return string(k), name
 		}
@@ -104,6 +123,11 @@ func parseChange(s *scenarios.Scenario, raw reports.Change) change {
 		if entry := &s.Workload.Consumers[i]; c.kind == ofConsumer && entry.Name == c.owner {
 			c.library, c.role = entry.Settings.Library, clientconfig.RoleConsumer
 			c.config = entry.Config
+		}
+	}
+	for i := range s.Mirrors {
+		if c.kind == ofMirror && s.Mirrors[i].Name == c.owner {
+			return c.inMirror(&s.Mirrors[i])
 		}
 	}
 	if c.name == ephemeral {

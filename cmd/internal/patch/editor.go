@@ -129,7 +129,7 @@ func (e *editor) newRevision(c change) string {
 func inseparable(changes []change) (groups [][]change) {
 	for _, c := range changes {
 		i := slices.IndexFunc(groups, func(g []change) bool {
-			return c.isProperty && g[0].isProperty && g[0].kind == c.kind && g[0].owner == c.owner
+			return c.isProperty && g[0].isProperty && g[0].kind == c.kind && g[0].owner == c.owner && g[0].site == c.site
 		})
 		if i < 0 {
 			groups = append(groups, []change{c})

@@ -50,6 +50,7 @@ func newReading(d *clusterfile.Description) *reading {
 	r.addOwner(theCluster, fact{Value: rest, At: c.At}, c.Config)
 	addFact(r, key{theCluster, racks}, c.RackAware)
 	r.addNodes()
+	r.addMirrors()
 	for i, t := range d.Topics {
 		o := owner{ofTopic, i}
 		r.addOwner(o, fact{Value: t.Name, At: t.At}, t.Config)

@@ -113,6 +113,8 @@ func (p proposer) manifestKeys() []setting {
 		return []setting{{"spec", "partitions", p.value}, {"", "partitions", p.value}}
 	case p.kind == ofTopic:
 		return []setting{{"spec.config", p.name, p.value}, {"spec.configs", p.name, strconv.Quote(p.value)}, {"config", p.name, p.value}}
+	case p.kind == ofTarget:
+		return []setting{{"spec.kafka.config", p.name, p.value}}
 	case p.kind != ofCluster || p.name == brokers || p.name == controllers:
 	case by == clusterfile.ByStrimzi && p.name == racks:
 		return []setting{{"spec.kafka.rack", "topologyKey", zoneLabel}}

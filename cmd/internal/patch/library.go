@@ -39,6 +39,10 @@ func (c change) home() string {
 		return cmp.Or(languages[c.library.Family].home, string(c.kind)+".properties") + " of " + c.owner
 	case c.kind == ofTopic || c.kind == ofGroup:
 		return fmt.Sprintf("the configuration of %s %s", c.kind, c.owner)
+	case c.kind == ofMirror:
+		return "mm2.properties of " + c.owner
+	case c.isProperty && c.site != "":
+		return "server.properties of the cluster " + c.site
 	case c.isProperty:
 		return "server.properties of brokers and controllers"
 	}
@@ -63,6 +67,8 @@ func (c change) line() string {
 		kv = scenarios.KV{Name: key.property, Value: key.value}
 	case !c.isProperty:
 		return ""
+	case c.kind == ofMirror:
+		return c.mirrorLine()
 	}
 	own := c.spell(kv)
 	switch {

@@ -71,7 +71,11 @@ func Make(src Source, cures ...[]reports.Change) *Patch {
 		in.describe(changes)
 		p.Cures = append(p.Cures, in)
 	}
-	if err := editScenario(p.tree, s.File, slices.Concat(cures...)); err != nil {
+	all := slices.Concat(cures...)
+	for i := range all {
+		all[i].Path = namedPath(s.Cluster.Name, all[i].Path)
+	}
+	if err := editScenario(p.tree, s.File, all); err != nil {
 		p.Omitted = err.Error()
 	}
 	return p

@@ -40,6 +40,7 @@ func (p proposer) proposals() (list []proposal) {
 			list = each(p.bootstrapService(f, old.At))
 		case p.value == removed:
 			list = each(p.removals(f, old.At))
+		case p.kind == ofMirror && isFilter(p.name): // which is no single literal
 		case p.name == zones:
 			list = each(p.moreZones(f, old))
 		default:
@@ -49,6 +50,9 @@ func (p proposer) proposals() (list []proposal) {
 	f, err := p.tree.open(home.File)
 	if err != nil || p.value == removed || p.name == zones {
 		return list
+	}
+	if p.kind == ofMirror {
+		return append(list, each(p.inMirror())...)
 	}
 	// A value that others share can still be overridden by a more specific key.
 	list = append(list, each(p.inApplication(f, home))...)

@@ -25,6 +25,10 @@ type locator struct {
 // keysOf returns nothing for a change that no file can state.
 func (l *locator) keysOf(c change) []key {
 	switch {
+	case c.kind == ofMirror:
+		return l.mirrorKeys(c)
+	case c.site != "":
+		return l.targetKeys(c)
 	case c.name == ephemeral:
 		return l.storageKeys(c.owner)
 	case c.role != 0 && (c.isProperty || c.name == oneBootstrap):
@@ -75,7 +79,7 @@ func (l *locator) topicIndex(name string) int {
 // topicKeys prefers the brokers' default.replication.factor, if every topic that inherits it gets the same new value.
 func (l *locator) topicKeys(c change) []key {
 	isLeftOut := func(t scenarios.Topic) bool {
-		return l.changed["topics."+t.Name+"."+factor] != c.Value && l.inheritsFactor(t.Name)
+		return !t.Implied && l.changed["topics."+t.Name+"."+factor] != c.Value && l.inheritsFactor(t.Name)
 	}
 	if c.name == factor && l.inheritsFactor(c.owner) && !slices.ContainsFunc(l.scenario.Topics, isLeftOut) {
 		if keys := l.brokerKeys("default." + factor); len(keys) > 0 {
@@ -117,7 +121,7 @@ func (l *locator) zoneKeys(c change) (keys []key) {
 
 // isAutomatic reports whether the scheduler, or MSK, spreads some nodes as a change wants without any edit.
 func (l *locator) isAutomatic(c change) bool {
-	if l.first == nil || c.kind != ofNodes {
+	if l.first == nil || c.kind != ofNodes || c.site != "" {
 		return false
 	}
 	pools := slices.DeleteFunc(slices.Clone(l.first.pools), func(n clusterfile.Node) bool { return !hasRole(n, c.owner) })
@@ -210,7 +214,7 @@ func (c change) canonical(value string) string {
 
 func (l *locator) testedValue(c change) string {
 	switch t := l.scenario.Topic(c.owner); {
-	case c.name == factor && t != nil:
+	case c.name == factor && c.kind == ofTopic && t != nil:
 		return fmt.Sprint(t.ReplicationFactor)
 	case c.name == partitions && t != nil:
 		return fmt.Sprint(t.Partitions)
@@ -232,7 +236,9 @@ func (l *locator) reach(c change) string {
 	cluster := &l.first.Cluster
 	lacksFile := func(n clusterfile.Node) bool { return !n.OwnFile && (n.Broker || !cluster.ZooKeeper) }
 	switch by := cluster.ManagedBy; {
-	case c.isFlaw():
+	case c.isFlaw(), c.site != "":
+	case c.kind == ofMirror:
+		return l.mirrorReach(c)
 	case c.role != 0:
 		return l.otherClients(c)
 	case c.kind == ofNodes && !l.first.pools[l.zoneKeys(c)[0].index].Spread:

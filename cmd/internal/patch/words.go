@@ -82,6 +82,8 @@ var internalTopics = map[string]string{
 // followUp is what a running cluster needs once its files have a change.
 func (c change) followUp() string {
 	switch {
+	case c.name == factor && c.kind == ofMirror:
+		return "Add the new replicas to the topics that {owner} has already created, " + reassign
 	case c.name == factor:
 		return "Add the new replicas to the existing partitions of {owner}, " + reassign
 	case internalTopics[c.name] != "":
@@ -100,12 +102,19 @@ func (c change) followUp() string {
 	return ""
 }
 
+func (c change) withSite(sentence string) string {
+	if c.site == "" || sentence == "" {
+		return sentence
+	}
+	return "In " + c.site + ": " + sentence
+}
+
 // addSentences writes a sentence that several owners share only once.
 func (in *Instructions) addSentences(changes []change, sentenceOf func(change) string) {
 	var texts []string
 	owners := map[string][]string{}
 	for _, c := range changes {
-		text := sentenceOf(c)
+		text := c.withSite(sentenceOf(c))
 		texts = appendNew(texts, text)
 		owners[text] = appendNew(owners[text], c.owner)
 	}
@@ -127,7 +136,8 @@ func (in *Instructions) describe(changes []change) {
 	}
 	in.Snippets = joinEqual(snippets)
 	in.addSentences(inWords, change.sentence)
-	in.addSentences(slices.DeleteFunc(slices.Clone(changes), func(c change) bool { return c.name == factor }), change.followUp)
+	isSaid := func(c change) bool { return c.name == factor && c.kind != ofMirror }
+	in.addSentences(slices.DeleteFunc(slices.Clone(changes), isSaid), change.followUp)
 }
 
 // joinEqual makes one snippet of those that differ only in their owners. An import has a producer for each topic.
@@ -153,7 +163,7 @@ func joinEqual(snippets []Snippet) (joined []Snippet) {
 // Snippets returns a cure without regard to the user's files. A step in words is a comment.
 func Snippets(s *scenarios.Scenario, cure []reports.Change) (list []Snippet) {
 	for _, c := range parseChanges(s, layoutOf(s), cure) {
-		list = addLine(list, c.home(), cmp.Or(c.line(), c.comment(strings.ReplaceAll(c.sentence(), "{owner}", c.owner))))
+		list = addLine(list, c.home(), cmp.Or(c.line(), c.comment(strings.ReplaceAll(c.withSite(c.sentence()), "{owner}", c.owner))))
 	}
 	return list
 }
