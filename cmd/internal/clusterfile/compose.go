@@ -339,6 +339,7 @@ func (r *reader) addContainerClusters(members, zooKeepers []member, h home) {
 			return len(clusters) > 1 && (host != z.name || z.like.At.File != first.like.At.File)
 		})
 		build := func() Cluster { return r.clusterOfContainers(cluster, h.tool, own) }
-		r.candidates = append(r.candidates, candidate{name: first.name, at: first.like.At, home: h, build: build, addresses: addressesOf(cluster)})
+		c := candidate{name: first.name, at: first.like.At, home: h, build: build, addresses: addressesOf(cluster)}
+		r.candidates = append(r.candidates, c)
 	}
 }

@@ -229,6 +229,10 @@ func (r *reader) buildTarget(e endpoint) Cluster {
 	if e.declared == nil {
 		return Cluster{}
 	}
+	if r.Cluster.At.File == "" {
+		r.problem(e.declared.at, "this cluster is only the target of a mirror whose source no file describes. "+
+			"To test this cluster by itself, use --cluster %s.", quoted(cmp.Or(e.declared.name, e.declared.path())))
+	}
 	before := len(r.declared)
 	cluster := e.declared.build()
 	if e.declared.hasOmittedTopics || len(r.declared) > before {

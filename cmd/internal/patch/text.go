@@ -76,7 +76,7 @@ func (e edit) applyTo(text string) string { return text[:e.start] + e.text + tex
 
 var (
 	// ownKey matches the key right before a value, with the start of a placeholder.
-	ownKey  = regexp.MustCompile(`(["']?[\w.%\[\]-]+["']?\s*[:=]\s*|--[\w-]+ |^\s*[\w.]+\s+)(&\w+ )?["']?_?(\$\{[\w.-]+:?-?)*$`)
+	ownKey  = regexp.MustCompile(`(["']?(?:[\w.-]+->)?[\w.%\[\]-]+["']?\s*[:=]\s*|--[\w-]+ |^\s*[\w.]+\s+)(&\w+ )?["']?_?(\$\{[\w.-]+:?-?)*$`)
 	closing = regexp.MustCompile(`^["'}\],]*`)
 )
 
