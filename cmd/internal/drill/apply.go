@@ -21,6 +21,10 @@ func (d *Drill) For(s *scenarios.Scenario) *Drill {
 		return d
 	}
 	fixed := *d
+	if len(s.Clusters) > 0 && d.Kind != Region {
+		s = Steady(s)
+		keepFirstCluster(s)
+	}
 	fixed.needed = placeholdersOf(s, worstBroker(s, d))[d.Needs].words
 	return &fixed
 }
@@ -33,9 +37,10 @@ func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
 	s.Description = d.Title
 	s.Duration = d.Duration
 	s.Cluster.Disks.LoseUnsynced = true // otherwise one power loss in five keeps every record by luck
-	thinLoad(s)
-	victim := worstBroker(s, d)
-	placeOn(s, victim)
+	victim := d.aim(s)
+	if len(base.Clusters) > 0 && len(s.Workload.Producers) == 0 {
+		return nil, fmt.Errorf("the drills test the first cluster, but %s has no producers; list the active cluster first", base.Cluster.Name)
+	}
 	timeline, err := placeholdersOf(s, victim).withNeededTopic(s, d).timeline(d)
 	if err != nil {
 		return nil, err
@@ -61,6 +66,21 @@ func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
 		outlastLag(s)
 	}
 	return s, nil
+}
+
+// aim leaves in a steady scenario what the drill runs on, and returns the broker to hit.
+func (d *Drill) aim(s *scenarios.Scenario) (victim scenarios.Node) {
+	if d.Kind == Region { // every topic keeps its load, because a mirror may leave out any of them
+		keepMovableClients(s)
+		return s.Cluster.Nodes()[0]
+	}
+	if len(s.Clusters) > 0 {
+		keepFirstCluster(s)
+	}
+	thinLoad(s)
+	victim = worstBroker(s, d)
+	placeOn(s, victim)
+	return victim
 }
 
 func outlastLag(s *scenarios.Scenario) {
@@ -96,6 +116,7 @@ func Steady(base *scenarios.Scenario) *scenarios.Scenario {
 	s.NotRead = nil
 	s.Expect = scenarios.Expect{Loss: "none", Minimums: scenarios.Minimums{Acked: 1}, Program: base.Expect.Program}
 	s.Topics = slices.Clone(s.Topics)
+	steadyRegions(&s)
 	s.Workload.Producers = slices.Clone(s.Workload.Producers)
 	s.Workload.Consumers = slices.Clone(s.Workload.Consumers)
 	for i := range s.Workload.Producers {

@@ -49,6 +49,7 @@ const (
 	Outage     Kind = "outage"     // no send fails, and service returns before the longest fault ends
 	Noise      Kind = "noise"      // no send fails, no leader moves and no group rebalances
 	Extreme    Kind = "extreme"    // no configuration of Kafka stays available
+	Region     Kind = "region"     // it runs on all clusters, and may lose what a mirror that keeps up has not copied
 )
 
 //go:embed drills.yaml
@@ -118,8 +119,8 @@ func (d *Drill) validate() error {
 		return errors.New("name must have 1 to 64 lower-case letters, digits and dashes")
 	case d.Title == "":
 		return errors.New("add a title that says what happens")
-	case !slices.Contains([]Kind{Disruption, Outage, Noise, Extreme}, d.Kind):
-		return fmt.Errorf("kind is disruption, outage, noise or extreme, not %q", d.Kind)
+	case !slices.Contains([]Kind{Disruption, Outage, Noise, Extreme, Region}, d.Kind):
+		return fmt.Errorf("kind is disruption, outage, noise, extreme or region, not %q", d.Kind)
 	case d.Duration < time.Second || d.PerRestart < 0:
 		return errors.New("duration must be at least 1s, and per_restart at least 0s")
 	case len(d.Timeline) == 0 && d.Load == nil:

@@ -44,7 +44,7 @@ func TestEveryDrillApplies(t *testing.T) {
 	single := load(t, "zones: 1, controllers: 1, brokers: { count: 1, config: { offsets.topic.replication.factor: 1 } }",
 		"replication.factor: 1")
 	for _, d := range Standard() {
-		if _, err := d.Apply(usual); err != nil {
+		if _, err := d.Apply(usual); (err != nil) != (d.Kind == Region) { // TestDrillsWithTwoClusters has a mirror
 			t.Errorf("%s: %v", d.Name, err)
 		}
 		if _, err := d.Apply(single); err != nil && !errors.As(err, new(NotApplicable)) {

@@ -189,3 +189,21 @@ drills:
     duration: 20s
     timeline:
       - { at: 10s, for: 8s, fault: disk, target: { nodes: $machine }, latency: 10ms }
+
+  # The loss comes after a checkpoint interval and a sync interval of the default length. The groups move before the producers, so
+  # that a group with auto.offset.reset=latest misses nothing that is written to the standby.
+  - name: region-lost
+    title: the region is lost
+    kind: region
+    duration: 165s
+    timeline:
+      - { at: 130s, fault: power_loss, target: { cluster: $source } }
+      - { at: 140s, operator: fail_over, target: { clients: $source_consumers }, to: $standby, optional: true }
+      - { at: 150s, operator: fail_over, target: { clients: $source_producers }, to: $standby }
+
+  - name: regions-cut-off
+    title: the link between regions is cut
+    kind: region
+    duration: 90s
+    timeline:
+      - { at: 8s, for: 45s, fault: partition, between: [[$source], [$standby]] }

@@ -96,7 +96,7 @@ func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
 		"$one_bootstrap_clients": {words: oneBootstrapClients(s), lacking: "no client is known to list only one broker"},
 		"$short_lived_topics":    {words: ShortLivedTopics(s), lacking: "no group needs a topic with so short a retention"},
 		"$latest_topics":         {words: topicsReadFromLatest(s), lacking: "no consumer sets auto.offset.reset=latest"},
-	}
+	}.withRegions(s)
 }
 
 // timeline returns a drill's events without placeholders. It leaves out an optional event that does not apply.

@@ -93,7 +93,7 @@ func (s *search) mayChange(c *reports.Candidate, o *probe.Outcome) bool {
 	}
 	path := c.Steps[0].Changes[0].Path
 	isProperty := strings.Contains(path, ".config.") && !strings.HasPrefix(path, "timeline.")
-	return o.Drill == nil || isProperty || strings.HasPrefix(path, "workload.")
+	return o.Drill == nil || isProperty || strings.HasPrefix(path, "workload.") || strings.HasPrefix(path, "mirrors.")
 }
 
 // treatmentOf returns a candidate at its strongest step.

@@ -41,7 +41,7 @@ var safeguards = []*remedy{
 	{rule: "brokers", value: "3", capacity: true, weakness: "The number of brokers is {value}.", cure: "Run 3 brokers.",
 		cost: "The change needs more machines.",
 		find: where(setting.BrokerCount, func(s *scenarios.Scenario) bool { return len(setting.BrokerZones(s)) < setting.Usual })},
-	severalZones, persistentStorage, severalBootstrapServers, dayOfRetention, resetToEarliest,
+	severalZones, persistentStorage, severalBootstrapServers, dayOfRetention, resetToEarliest, syncedGroupOffsets,
 	{rule: "zones", value: "3", weakness: "The number of zones with brokers is {value}.", cure: "Spread the brokers over 3 zones.",
 		cost: "More traffic crosses zones.", capacity: true,
 		find: where(setting.ZoneCount, func(s *scenarios.Scenario) bool {
@@ -161,7 +161,7 @@ func each[T any](items []T, weak func(*T) (setting.Setting, bool)) (list []setti
 }
 
 func eachTopic(weak func(*scenarios.Topic) (setting.Setting, bool)) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting { return each(s.Topics, weak) }
+	return func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting { return each(declaredTopics(s), weak) }
 }
 
 func eachProducer(weak func(*scenarios.Producer) (setting.Setting, bool)) finder {
@@ -171,7 +171,7 @@ func eachProducer(weak func(*scenarios.Producer) (setting.Setting, bool)) finder
 }
 
 func crowdedTopics(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
-	list := each(s.Topics, func(t *scenarios.Topic) (setting.Setting, bool) {
+	list := each(declaredTopics(s), func(t *scenarios.Topic) (setting.Setting, bool) {
 		return setting.Plain(setting.TopicPath(t, "replicas"), "").Of("topic", t.Name), setting.SharesZones(s, t.Replicas)
 	})
 	if setting.SharesZones(s, s.Cluster.OffsetsReplicas) {
@@ -182,7 +182,7 @@ func crowdedTopics(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
 
 func withoutSpareReplica(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
 	brokers := &s.Cluster.Brokers.Settings
-	list := each(s.Topics, func(t *scenarios.Topic) (setting.Setting, bool) {
+	list := each(declaredTopics(s), func(t *scenarios.Topic) (setting.Setting, bool) {
 		return setting.TopicProperty(t, setting.MinISR, t.Settings.MinInsyncReplicas), true
 	})
 	list = append(list, setting.Plain(setting.BrokerConfig+setting.MinISR, brokers.TopicDefaults.MinInsyncReplicas),

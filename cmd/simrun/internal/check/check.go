@@ -73,11 +73,11 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	if o.Given["zones"] != "" { // the zones of a Compose file get their drills only once they are stated
 		steady.Guessed = lists.Filter(steady.Guessed, func(subject string) bool { return subject != importer.SubjectZones })
 	}
-	if !o.Exact {
+	if !o.Exact && len(s.Clusters) == 0 {
 		approximate(steady)
 	}
 	o.Seeds = cmp.Or(o.Seeds, seedsFor(steady))
-	o.Drills = slices.Clone(o.Drills)
+	o.Drills = drillsFor(s, o.Drills)
 	for i, d := range o.Drills {
 		o.Drills[i] = d.For(steady)
 	}
@@ -113,6 +113,7 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	}
 	c.describe()
 	c.describeDeployment()
+	c.describeRegions()
 	return c, nil
 }
 
@@ -172,7 +173,7 @@ func (c *Check) describe() {
 	}
 	var idle []string
 	for _, t := range s.Topics {
-		written := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(t.Name) })
+		written := isCopy(s, &t) || slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(t.Name) })
 		if !written && !slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.CopyTo == t.Name }) {
 			idle = append(idle, t.Name)
 		}
@@ -188,7 +189,7 @@ func (c *Check) describe() {
 			"only the first topic gets records.")
 	}
 	x := &c.Source.Expect
-	if len(x.DuringFault)+len(x.Thresholds)+len(x.AfterHeal) > len(c.bench.OwnLimits()) {
+	if len(x.DuringFault)+len(x.Thresholds)+len(x.AfterHeal) > len(c.bench.OwnLimits()) && len(s.Clusters) == 0 {
 		c.note("The drills ignore the scenario's thresholds, except for the limits on unavailability in expect.during_fault.")
 	}
 	if c.bench.AcceptsLoss() {

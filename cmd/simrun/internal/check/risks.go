@@ -3,6 +3,7 @@ package check
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/cmd/internal/drill"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/advice"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/lab"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/lists"
@@ -73,7 +74,7 @@ func (c *Check) culpritOf(cure *advice.Cure) advice.Treatment {
 func (c *Check) asGoodAs(best *lab.Variant) advice.Goal {
 	return advice.Goal{
 		Distance:  func(o *probe.Outcome) float64 { return float64(len(c.curable(o, best).Symptoms)) },
-		HasMargin: advice.MarginOf(c.missedStallLimits()),
+		HasMargin: advice.MarginOf(c.missedLimits()),
 	}
 }
 
@@ -121,7 +122,7 @@ func (c *Check) treatAll(failing []probe.Case) advice.Plan {
 			before := c.run(plan.Variant, []probe.Case{example})[0]
 			found := c.advisor.Search(advice.Problem{
 				Base: plan.Variant, Failing: []probe.Case{example}, Cases: c.seeds().Of(example.Drill), Draft: true,
-				Goal:   advice.Goal{Distance: fewerSymptomsThan(before), HasMargin: advice.MarginOf(c.missedStallLimits())},
+				Goal:   advice.Goal{Distance: fewerSymptomsThan(before), HasMargin: advice.MarginOf(c.missedLimits())},
 				Budget: advice.Budget{Cures: 1, Depth: 3, Reach: advice.Met, EventsMax: min(stageEnd, c.eventsAfter(runsPerSearch))},
 			})
 			if len(found.Cures) == 0 {
@@ -144,9 +145,11 @@ func fewerSymptomsThan(before *probe.Outcome) func(*probe.Outcome) float64 {
 	}
 }
 
-// missedStallLimits returns the user's limits on stalls that a drill has missed.
-func (c *Check) missedStallLimits() []reports.Threshold {
-	return advice.Missed(lists.Filter(c.outcomes, func(o *probe.Outcome) bool { return probe.HasKind(o.Symptoms, probe.LongStall) }))
+// missedLimits returns the user's limits on stalls, and on failovers, that a drill has missed.
+func (c *Check) missedLimits() []reports.Threshold {
+	return advice.Missed(lists.Filter(c.outcomes, func(o *probe.Outcome) bool {
+		return probe.HasKind(o.Symptoms, probe.LongStall) || o.Drill.Kind == drill.Region
+	}))
 }
 
 // eventsAfter is what the lab will have spent after some more runs.

@@ -18,10 +18,7 @@ func Weakens(base, variant *scenarios.Scenario) bool {
 			return true
 		}
 	}
-	was, is := &base.Cluster.Brokers.Settings, &variant.Cluster.Brokers.Settings
-	if is.TopicDefaults.MinInsyncReplicas < leastMinISR(was.TopicDefaults.MinInsyncReplicas, was.OffsetsTopicReplicationFactor) ||
-		is.TransactionStateMinISR < leastMinISR(was.TransactionStateMinISR, was.TransactionStateReplicationFactor) ||
-		is.OffsetsTopicReplicationFactor < was.OffsetsTopicReplicationFactor {
+	if !keepsReplication(base.Cluster, variant.Cluster) || !slices.EqualFunc(base.Clusters, variant.Clusters, keepsReplication) {
 		return true
 	}
 	for i := range base.Workload.Producers {
@@ -38,6 +35,14 @@ func Weakens(base, variant *scenarios.Scenario) bool {
 	}
 	kept := variant.Claims(0)
 	return slices.ContainsFunc(base.Claims(0), func(c lin.Claim) bool { return c.Made && !applies(kept, c) })
+}
+
+// keepsReplication reports whether a cluster's defaults and internal topics are as safe as they were.
+func keepsReplication(base, variant scenarios.Cluster) bool {
+	was, is := &base.Brokers.Settings, &variant.Brokers.Settings
+	return is.TopicDefaults.MinInsyncReplicas >= leastMinISR(was.TopicDefaults.MinInsyncReplicas, was.OffsetsTopicReplicationFactor) &&
+		is.TransactionStateMinISR >= leastMinISR(was.TransactionStateMinISR, was.TransactionStateReplicationFactor) &&
+		is.OffsetsTopicReplicationFactor >= was.OffsetsTopicReplicationFactor
 }
 
 // leastMinISR is the lowest min.insync.replicas that gives up nothing. A partition that needs all of three or more replicas may

@@ -33,13 +33,18 @@ func (b *Bench) runDrill(base *scenarios.Scenario, c Case) *Outcome {
 	}
 	s.Seed = scenarios.Seed(c.Seed)
 	s.Settle = ShortSettle
+	return b.inWorstPhase(s, c, base.Settle)
+}
+
+// runToOutcome repeats a drill's run until neither the end of the run nor the end of its fault decides the outcome.
+func (b *Bench) runToOutcome(s *scenarios.Scenario, c Case, settle time.Duration) *Outcome {
 	o := b.simulate(s, c)
 	if o.Trial != nil && addPartners(s, o.Trial.Faults) {
 		o = b.simulate(s, c)
 	}
 	if o.Trial != nil && needsMoreTime(o) {
 		s.Duration += s.Duration
-		s.Settle = max(s.DefaultSettle(), base.Settle)
+		s.Settle = max(s.DefaultSettle(), settle)
 		o = b.simulate(s, c)
 	}
 	if HasKind(o.Symptoms, Outage) && blockedUntilHeal(o.Trial.Result).Stops == "" {

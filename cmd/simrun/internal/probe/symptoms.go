@@ -42,6 +42,10 @@ func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
 	if b.AcceptsLoss() {
 		x.Loss = "predicted"
 	}
+	if kind == drill.Region {
+		x.Thresholds = b.regionLimits()
+		return
+	}
 	x.Thresholds = []scenarios.Assertion{none("broker_duplicates"), none("reordered_records")}
 	var limits []scenarios.Assertion
 	if kind != drill.Extreme {
@@ -153,19 +157,22 @@ func (b *Bench) assess(o *Outcome) {
 	f := figuresOf(r)
 	o.Figures = f
 	o.Unrest = unrestOf(r, o.Drill.Kind)
-	if !b.AcceptsLoss() {
+	ofRegion := o.Drill.Kind == drill.Region
+	if ofRegion {
+		o.assessRegion()
+	} else if !b.AcceptsLoss() {
 		o.assessLoss()
 	}
-	if o.Drill.Kind != drill.Extreme {
+	if o.Drill.Kind != drill.Extreme && !ofRegion {
 		o.assessAvailability(b.stallLimits(o.Scenario))
 	}
 	for _, stuck := range r.Stuck {
 		o.add(Stuck, "A client never recovers: %s.", strings.TrimSuffix(stuck.Text, "."))
 	}
-	if f.Duplicated > 0 {
+	if f.Duplicated > 0 && !ofRegion {
 		o.add(Duplicates, "The brokers store %s twice.", Counted(f.Duplicated, "record"))
 	}
-	if f.Reordered > 0 {
+	if f.Reordered > 0 && !ofRegion {
 		o.add(Reordering, "The brokers store %s out of order.", Counted(f.Reordered, "record"))
 	}
 	if !o.AtRisk() {

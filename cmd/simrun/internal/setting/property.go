@@ -30,6 +30,11 @@ type Property struct {
 // PropertyOf translates a change, and looks up the value that a scenario has there.
 func PropertyOf(s *scenarios.Scenario, change reports.Change) (p Property) {
 	number := s.Cluster.Brokers.Settings.Number
+	for i := range s.Clusters {
+		if c := &s.Clusters[i]; strings.HasPrefix(change.Path, "clusters."+c.Name+".") {
+			number = c.Brokers.Settings.Number
+		}
+	}
 	kind, owner := patch.OwnerOf(change.Path)
 	if t := s.Topic(owner); kind == "topic" && t != nil {
 		number = t.Settings.Number

@@ -1,0 +1,42 @@
+package check
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/internal/testtier"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+const soundStandby = `
+name: standby
+duration: 1m
+clusters:
+  main: &small { zones: 3, controllers: 1, brokers: { count: 3, config: { offsets.topic.num.partitions: 1 } } }
+  standby: *small
+topics: { orders: { partitions: 1, replication.factor: 3 }, other: { partitions: 1, replication.factor: 3 } }
+mirrors: [{ name: mm2, from: main, to: standby, topics: [orders], config: { sync.group.offsets.enabled: true } }]
+workload:
+  producers: [{ name: shop, topic: orders, rate: 10/s }]
+  consumers: [{ name: billing, group: billing, topic: orders }]
+`
+
+// A sound standby passes the drills of a region, and each weakness of its mirror gives one finding with a cure.
+func TestWeaknessesOfAMirror(t *testing.T) {
+	for rule, edit := range map[string][2]string{
+		"none":               {"", ""},
+		"sync-group-offsets": {"enabled: true", "enabled: false"},
+		"topics":             {"[orders]", "[other]"},
+	} {
+		t.Run(rule, func(t *testing.T) {
+			testtier.LongUnless(t, rule == "sync-group-offsets")
+			s := must(scenarios.Load([]byte(strings.Replace(soundStandby, edit[0], edit[1], 1)), "standby.yaml"))
+			r := &findRisks(s, optionsFor(1, "region-lost", "regions-cut-off")).Report
+			cured := r.Verdict == reports.Fail && len(r.Findings) == 1 && strings.HasSuffix(r.Findings[0].Rule, rule) && r.Findings[0].Cure != nil
+			if rule == "none" && r.Verdict != reports.Pass || rule != "none" && !cured {
+				t.Error(textOf(r))
+			}
+		})
+	}
+}
