@@ -124,6 +124,31 @@ func TestSwarm(t *testing.T) {
 	c.judge(t)
 }
 
+// Goal: whatever hits a mirror or a cluster, a group that fails over skips nothing, and the mirror catches up.
+func TestMirroredSwarm(t *testing.T) {
+	var c tally
+	dir := failures(t, "mirrored")
+	for seed := range max(*mirroredRuns, testtier.Pick(t, 1, 8)) {
+		s := rapid.Custom(DrawMirrored).Example(seed)
+		s.Name = fmt.Sprint("mirrored-", seed)
+		j := Try(s, uint64(s.Seed))
+		if c.count(&j); j.Failed {
+			t.Errorf("%s\n%s", j.Text, save(t, s, dir))
+		}
+	}
+	c.judge(t)
+}
+
+var mirroredRuns = flag.Int("mirrored", 0, "the number of scenarios of TestMirroredSwarm")
+
+// example gives one seed in ten two clusters.
+func example(seed int) *scenarios.Scenario {
+	if seed%10 == 9 {
+		return rapid.Custom(DrawMirrored).Example(seed)
+	}
+	return rapid.Custom(Draw).Example(seed)
+}
+
 // judge holds the share of runs that proved nothing to its bound.
 func (c *tally) judge(t *testing.T) {
 	t.Logf("%d runs, %d explained inconclusive, %d with a fault that missed, %d events", c.runs, c.inconclusive, c.missed, c.events)
@@ -156,7 +181,6 @@ func soak(t *testing.T, length string) {
 	var c tally
 	goesOn := soakLimit(t, length)
 	dir := failures(t, "soak")
-	draw := rapid.Custom(Draw)
 	begin, failed := time.Now(), 0
 	seed := int(begin.UnixNano())
 	if text := os.Getenv("WINDTUNNEL_SOAK_SEED"); text != "" {
@@ -167,7 +191,7 @@ func soak(t *testing.T, length string) {
 	var lines []string
 	cheapest := map[string]uint64{} // in events, by mark
 	for ; goesOn(c.runs, time.Since(begin)); seed++ {
-		s := draw.Example(seed)
+		s := example(seed)
 		s.Name = fmt.Sprintf("swarm-%x", uint64(seed))
 		var j Judgement
 		reached := mark.Record(func() { j = Try(s, uint64(s.Seed)) })
@@ -234,7 +258,7 @@ func TestEveryVerbIsDrawn(t *testing.T) {
 	found := func(name string) { missing = slices.DeleteFunc(missing, func(m string) bool { return m == name }) }
 	found(scenarios.ExecutorReplay)
 	for seed := 0; len(missing) > 0 && seed < seedsMax; seed++ {
-		s := rapid.Custom(Draw).Example(seed)
+		s := example(seed)
 		for i := range s.Workload.Producers {
 			found(s.Workload.Producers[i].Executor)
 		}
