@@ -28,6 +28,8 @@ type FailoverGroup struct {
 	Group       string `json:"group"`
 	Redelivered int64  `json:"redelivered"`
 	Skipped     int64  `json:"skipped"`
+	// WithoutOffsets names the mirrored topics in which auto.offset.reset chose where the group started.
+	WithoutOffsets []string `json:"without_offsets,omitempty"`
 }
 
 // Mirror is the work of one MirrorMaker.

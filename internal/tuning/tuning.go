@@ -47,16 +47,14 @@ type Property struct{ Name, Library string }
 
 // Find returns nil for a property without a range.
 func (t Table) Find(p Property) *Range {
-	if role, name, _ := strings.Cut(p.Name, "."); p.Library == "" && (role == "consumer" || role == "producer") {
-		if r := t.Find(Property{Name: name, Library: "java"}); r != nil { // of a mirror's client
-			return r
-		}
-	}
 	for i := range t {
 		r := &t[i]
 		if slices.Contains(r.Names, p.Name) && r.Client == (p.Library != "") && (r.Library == "" || r.Library == p.Library) {
 			return r
 		}
+	}
+	if role, name, _ := strings.Cut(p.Name, "."); p.Library == "" && (role == "consumer" || role == "producer") {
+		return t.Find(Property{Name: name, Library: "java"}) // of a mirror's client
 	}
 	return nil
 }

@@ -200,6 +200,9 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		}, up("broker-1", "controller-1")},
 	}
 	for _, v := range spec.VerbTable() { // one without a case must at least have an effect, and leave a calm cluster
+		if v.Traits().Has(spec.MovesClients) { // see clusters_test.go
+			continue
+		}
 		if !slices.ContainsFunc(slices.Collect(maps.Values(cases)), func(c verbCase) bool { return strings.Contains(c.timeline, ": "+v.Name+",") }) {
 			cases[v.Name] = verbCase{v.Example, func(g glimpse) bool { return len(g.faults.Begun) > 0 }, calm}
 		}

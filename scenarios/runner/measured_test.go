@@ -34,6 +34,9 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 	} {
 		s.Expect.DuringFault, s.Expect.Thresholds, s.Expect.AfterHeal = nil, nil, nil
 		for _, m := range scenarios.Metrics() {
+			if m.Clients == "mirrors" {
+				continue
+			}
 			a := scenarios.Assertion{Metric: m.Name, Unit: m.Unit, Compare: scenarios.Greater}
 			if len(m.Statistics) > 0 {
 				a.Stat = "max"
@@ -44,6 +47,10 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 			name := s.Expect.Thresholds[i%len(s.Expect.Thresholds)].Metric
 			seen[name] = seen[name] || h.Held
 		}
+	}
+	for _, h := range runTestdata(t, "failover", "workload.consumers.billing.config.auto.offset.reset=latest",
+		`expect.during_fault={ mirror_lag: "max>0", mirror_delay: "max>0s", skipped_records: "count>0" }`).Thresholds {
+		seen[h.Metric] = h.Held
 	}
 	for _, m := range scenarios.Metrics() {
 		if !seen[m.Name] {
@@ -58,6 +65,9 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 func TestEveryStatisticIsMeasured(t *testing.T) {
 	var lines []string
 	for _, m := range scenarios.Metrics() {
+		if m.Clients == "mirrors" { // see TestKilledMirrorCopiesAgain
+			continue
+		}
 		stats := m.Statistics
 		if len(stats) == 0 {
 			stats = []string{""}

@@ -13,7 +13,7 @@ import (
 )
 
 // runTestdata runs a file of testdata with some PATH=VALUE settings.
-func runTestdata(t *testing.T, name string, settings ...string) *reports.Result {
+func runTestdata(t testing.TB, name string, settings ...string) *reports.Result {
 	t.Helper()
 	var changes []scenarios.Setting
 	for _, text := range settings {

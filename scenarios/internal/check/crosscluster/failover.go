@@ -151,3 +151,10 @@ func (f *Failover) Outage() history.Span {
 	}
 	return own
 }
+
+// Untranslated names the mirrored topics in which a group had no offset.
+func (f *Failover) Untranslated(m *Move) []string {
+	return slices.DeleteFunc(slices.Clone(m.WithoutOffset), func(topic string) bool {
+		return !slices.ContainsFunc(f.To.Plan.Inflows, func(flow spec.Inflow) bool { return flow.Copy == topic })
+	})
+}

@@ -269,7 +269,9 @@ func (j *joint) reportFailovers() {
 			out.RecoverySeconds = f.Outage().Length().Seconds()
 		}
 		for _, m := range f.Moves {
-			out.Groups = append(out.Groups, reports.FailoverGroup{Group: m.Group, Redelivered: m.Redelivered, Skipped: m.Skipped})
+			out.Groups = append(out.Groups, reports.FailoverGroup{
+				Group: m.Group, Redelivered: m.Redelivered, Skipped: m.Skipped, WithoutOffsets: f.Untranslated(m),
+			})
 		}
 		res.RTOSeconds = later(res.RTOSeconds, out.RecoverySeconds)
 		res.Failovers = append(res.Failovers, out)

@@ -40,7 +40,7 @@ func (d *decision) collectFindings() {
 	}
 	for i, w := range c.Windows {
 		picture := strings.Replace(h.Plan.Qualified(fmt.Sprintf("porcupine-%d.html", i)), "/", "-", 1)
-		d.checkWindow(w, picture, h.Partition(c.Sampled[i]).Gone)
+		d.checkWindow(w, picture, len(d.gone) > 0 && slices.Contains(d.gone, c.Sampled[i]))
 	}
 }
 

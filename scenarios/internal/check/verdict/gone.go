@@ -21,7 +21,7 @@ func (d *decision) countGone() {
 		}
 		doubt := undrained[0] // which has one entry for each such partition
 		undrained = undrained[1:]
-		if h.Partition(p.Name).Gone {
+		if int(p.Name.Index) < len(h.Topics[p.Name.Topic].Partitions) && h.Partition(p.Name).Gone {
 			d.gone = append(d.gone, p.Name)
 			d.log.Inconclusive = slices.DeleteFunc(d.log.Inconclusive, func(text string) bool { return text == doubt })
 			if h.Plan.ClusterName == "" {

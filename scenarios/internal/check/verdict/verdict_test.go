@@ -28,6 +28,7 @@ type inside struct {
 
 func (i *inside) ReadDeadLetters() string { return i.noLetters }
 func (i *inside) Violations() Violations  { return i.violations }
+func (i *inside) GoneAcked() history.Span { return history.Span{} }
 func (i *inside) MissingData() Missing    { return Missing{} }
 
 func (i *inside) Election(lin.Partition, clock.Instant) (Election, bool) { return Election{}, false }

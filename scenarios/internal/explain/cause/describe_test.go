@@ -19,6 +19,9 @@ func TestEveryReasonHasWords(t *testing.T) {
 func TestEveryMetricHasAMethod(t *testing.T) {
 	for _, m := range scenarios.Metrics() {
 		// Traffic between zones is no wait, and has no single cause.
+		if m.Clients == "mirrors" && jointMethods[m.Name] != nil {
+			continue
+		}
 		if m.Name != "cross_zone_bytes" && !slices.ContainsFunc(methods, func(x method) bool { return x.metric == m.Name }) {
 			t.Errorf("no method explains a missed threshold of %s", m.Name)
 		}

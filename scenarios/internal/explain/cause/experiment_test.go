@@ -64,7 +64,24 @@ var recompressing = []string{
 	"duration=2s", single, topic + "config.compression.type=gzip", heavy, producer + "rate=800/s", always + "produce_latency=p90<100ms",
 }
 
+// failedOver loses the main one of two clusters.
+var failedOver = []string{
+	"cluster=null", "clusters={ main: { zones: 1, controllers: 1, brokers: 3 }, standby: { zones: 1, controllers: 1, brokers: 3 } }", reader,
+	"mirrors=[{ name: mm2, from: main, to: standby, start_at: 0s, config: { emit.checkpoints.interval.seconds: 1, " +
+		"sync.group.offsets.interval.seconds: 1, offset.lag.max: 0 } }]",
+	"duration=35s", during + "recovery_point=max<1s",
+	"timeline=[{ at: 15s, fault: power_loss, target: { cluster: main } }, { at: 25s, operator: fail_over, to: standby }]",
+}
+
 var experiments = []experiment{
+	{"topic not mirrored", reports.CauseReplicasGone, "topics", []string{"orders from main"},
+		append(slices.Clip(failedOver), "topics.other={ partitions: 1, replication.factor: 3 }", "mirrors.mm2.topics=[other]")},
+	{"topic not discovered", reports.CauseMirror, "refresh.topics.interval.seconds", []string{"every 60 s"},
+		append(slices.Clip(failedOver), topic+"created_at=2s", producer+"start_at=2s", "mirrors.mm2.config.refresh.topics.interval.seconds=60")},
+	{"offsets not synced", reports.CauseOffsetTranslation, "sync.group.offsets.enabled", []string{"does not commit"},
+		append(slices.Clip(failedOver), during+"redelivered_records=count<120")},
+	{"late failover", reports.CauseFailover, "timeline.1.at=18s", []string{"until the operator began"},
+		append(slices.Clip(failedOver), during+"recovery_time=max<10s")},
 	{"expired certificate", reports.CauseAuthentication, "timeline.0.for=4s", []string{"certificate expired", "it connected to broker-1"},
 		[]string{"timeline=[{ at: 1s, for: 15s, fault: auth, target: { node: broker-1 } }, { at: 4s, fault: reset_connections, target: { clients: [shop] } }]", noStall}},
 	{"hung broker", reports.CauseBrokerHung, "timeline.0.for=4s", []string{"still sent heartbeats"},

@@ -73,14 +73,7 @@ func (x *jointExplainer) worstMove(group string, records func(*crosscluster.Move
 }
 
 // untranslated returns a copy in which the group had no offset, or "".
-func (m move) untranslated() string {
-	for _, flow := range m.To.Plan.Inflows {
-		if slices.Contains(m.WithoutOffset, flow.Copy) {
-			return flow.Copy
-		}
-	}
-	return ""
-}
+func (m move) untranslated() string { return cmp.Or(m.Untranslated(m.Move)...) }
 
 func (m move) eventSetting(key, value, try string) *reports.Setting {
 	return &reports.Setting{Name: key, Path: fmt.Sprintf("timeline.%d.%s", m.Number, key), Value: value, Try: []string{try}}

@@ -106,7 +106,9 @@ func TestNamesAreComparedOnlyAtHome(t *testing.T) {
 // clusters, and works out nothing that the plan has.
 func TestOnlyThePlanReadsAScenario(t *testing.T) {
 	// These make, change or choose scenarios.
-	above := regexp.MustCompile(`^scenarios/internal/(model/(spec|plan)/|real/shorten/|tools/(calibrate|campaign)/|simulated/live/settings)`)
+	above := regexp.MustCompile(`^scenarios/internal/(model/(spec|plan)/|real/shorten/|tools/(calibrate|campaign/)|simulated/live/settings)`)
+	// These join the clusters of a run.
+	joins := regexp.MustCompile(`/(crosscluster/tracker|verdict/clusters|simcluster/joint)\.go$`)
 	walkSource(t, func(file string, n ast.Node) string {
 		selector, ok := n.(*ast.SelectorExpr)
 		if !ok || !strings.HasPrefix(file, "scenarios/internal/") || above.MatchString(file) {
@@ -118,7 +120,9 @@ func TestOnlyThePlanReadsAScenario(t *testing.T) {
 		}
 		switch name := fmt.Sprintf("%v.%v", owner, selector.Sel); name {
 		case "scenarios.Scenario", "spec.Scenario", "scenarios.Event", "spec.Event", "plan.Plan", "Plan.Machine", "Plan.ClientZone":
-			return "read the plan instead of " + name
+			if name != "plan.Plan" || !joins.MatchString(file) {
+				return "read the plan instead of " + name
+			}
 		}
 		return ""
 	})

@@ -73,7 +73,7 @@ func compileScaled(s *spec.Scenario) *Cluster {
 
 func compileCluster(s *spec.Scenario) *Cluster {
 	c := &Cluster{
-		Run: compileRun(s), Layout: s.Cluster, Rules: s, source: s, Part: spec.PartOf(s), Name: s.Name, ClusterName: s.Cluster.Name,
+		Run: compileRun(s), Layout: s.Cluster, Rules: s, source: s, Part: s.Part, Name: s.Name, ClusterName: s.Cluster.Name,
 		Topics: s.Topics, Incarnations: s.Lives(), Quotas: s.Quotas, Groups: s.Groups, Workload: s.Workload,
 	}
 	if !s.Cluster.HasRacks() {

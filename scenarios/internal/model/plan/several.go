@@ -58,7 +58,7 @@ func (p *Plan) compileMirror(written *spec.Mirror) Mirror {
 		Name: written.Name, Number: len(p.Mirrors), Source: p.Cluster(written.From), Target: p.Cluster(written.To),
 		Site: p.Cluster(site), Zone: zone, StartAt: written.StartAt, StartTime: *cmp.Or(written.StartTime, &workerStart),
 	}
-	m.Settings, m.Consumer, m.Producer = spec.MirrorSettings(written)
+	m.Settings, m.Consumer, m.Producer = written.Settings, written.Consumer, written.Producer
 	for _, flow := range m.Target.Inflows {
 		if flow.Mirror.Name == m.Name {
 			m.Topics = append(m.Topics, MirroredTopic{Source: int32(m.Source.TopicIndex(flow.Source)), Copy: int32(m.Target.TopicIndex(flow.Copy))})

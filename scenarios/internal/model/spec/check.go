@@ -333,7 +333,7 @@ func (l *loader) knownZone(s *Scenario, zone, path string) *Error {
 
 func (l *loader) checkTopics(s *Scenario) {
 	switch {
-	case len(s.Topics) > 0, s.part.OfProgram, s.Program != nil && !l.Has("workload"), l.Failed("?"):
+	case len(s.Topics) > 0, s.Part.OfProgram, s.Program != nil && !l.Has("workload"), l.Failed("?"):
 	case l.Has("topics"):
 		l.Step("topics", func() *Error { return l.Refuse("topics", "topics must name at least one topic") })
 	default:

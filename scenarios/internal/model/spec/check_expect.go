@@ -161,7 +161,7 @@ func (s *Scenario) lacks(need readerNeed) string {
 
 // written tells whether a producer, a copier or a mirror writes a topic.
 func (s *Scenario) written(topic string) bool {
-	return s.produced(topic) || s.copied(topic) || len(s.part.mirrorsInto(topic)) > 0
+	return s.produced(topic) || s.copied(topic) || len(s.Part.mirrorsInto(topic)) > 0
 }
 
 func (s *Scenario) produced(topic string) bool {

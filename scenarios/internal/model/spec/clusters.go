@@ -56,11 +56,8 @@ func (p *Part) mirrorsInto(topic string) (mirrors []*Mirror) {
 }
 
 func (s *Scenario) movesCopier(c Consumer) bool {
-	return c.CopiesOnce() && slices.Contains(s.part.Moving, c.Name)
+	return c.CopiesOnce() && slices.Contains(s.Part.Moving, c.Name)
 }
-
-// PartOf returns the place of one of the scenarios of Parts.
-func PartOf(s *Scenario) Part { return s.part }
 
 // Parts returns one scenario for each cluster. It fails only if a program has changed the scenario since it was loaded.
 func Parts(s *Scenario) ([]*Scenario, error) {
@@ -73,7 +70,7 @@ func Parts(s *Scenario) ([]*Scenario, error) {
 		return nil, err
 	}
 	for _, part := range l.parts {
-		for i, inFile := range part.part.Events {
+		for i, inFile := range part.Part.Events {
 			part.Timeline[i].Line = s.Timeline[inFile].Line
 		}
 	}
@@ -228,7 +225,7 @@ func (s *Scenario) warningsOfClusters() []string {
 			warnings = append(warnings, fmt.Sprintf("The clusters %s are assumed to be %s apart. State the latency under links.",
 				strings.Join(link.Between, " and "), link.Latency))
 		}
-		if m.settings.ExactlyOnce {
+		if m.Settings.ExactlyOnce {
 			warnings = append(warnings, "exactly.once.source.support is not simulated: after a crash, mirror "+m.Name+" copies records again.")
 		}
 	}

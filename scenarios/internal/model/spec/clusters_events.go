@@ -167,7 +167,7 @@ func (d *division) checkSharedEvents() *Error {
 				own.Target = Target{Kind: TargetClients, Clients: placed.moved, Text: strings.Join(placed.moved, ", ")}
 			}
 			part.Timeline = append(part.Timeline, own)
-			part.part.Events = append(part.part.Events, placed.number)
+			part.Part.Events = append(part.Part.Events, placed.number)
 		}
 	}
 	return nil

@@ -58,7 +58,7 @@ func (d *division) loadParts() *Error {
 		l := newLoader(d.file.File)
 		l.Source = d.WithoutErrors()
 		l.root = d.treeOf(c)
-		part := &Scenario{File: d.file.File, part: c.Part}
+		part := &Scenario{File: d.file.File, Part: c.Part}
 		l.Decode(l.root, "", "the scenario", part)
 		part.Cluster.Name = c.Name
 		l.check(part)

@@ -57,7 +57,7 @@ func (d *division) addCopies() *Error {
 			m := &d.file.Mirrors[i]
 			topics := d.cluster(m.From).topics
 			for _, t := range topics[d.considered[i]:] {
-				if !m.settings.Copies(t.name) || d.holdsNoLoad(t.name) {
+				if !m.Settings.Copies(t.name) || d.holdsNoLoad(t.name) {
 					continue
 				}
 				if err := d.addCopy(m, t, fmt.Sprintf("mirrors[%d]", i)); err != nil {
@@ -79,14 +79,14 @@ func (d *division) holdsNoLoad(topic string) bool {
 }
 
 func (d *division) addCopy(m *Mirror, source *placedTopic, path string) *Error {
-	target, name := d.cluster(m.To), m.settings.RemoteName(source.name)
+	target, name := d.cluster(m.To), m.Settings.RemoteName(source.name)
 	remote := target.topicNamed[name]
 	if source.hops >= hopsMax || remote != nil && source.descendsFrom(remote) {
 		return d.Refuse(path, fmt.Sprintf("the mirrors copy %s in a loop, because its copies have no prefix that names their cluster; "+
 			"remove replication.policy.class, or give the mirrors different topics", source.original.Name))
 	}
 	if remote == nil {
-		replicas := m.settings.Replicas
+		replicas := m.Settings.Replicas
 		if replicas < 1 {
 			replicas = target.defaultReplicas()
 		}
@@ -94,7 +94,7 @@ func (d *division) addCopy(m *Mirror, source *placedTopic, path string) *Error {
 			return d.Refuse(path+"/config", fmt.Sprintf("the mirror creates topics with %d replicas, and %s has %d brokers; "+
 				"set replication.factor: %d in the mirror's config", replicas, m.To, brokers, brokers))
 		}
-		remote = &placedTopic{name: name, hops: source.hops + 1, entry: d.entryLike(source.original, replicas, m.settings.CopiesProperty)}
+		remote = &placedTopic{name: name, hops: source.hops + 1, entry: d.entryLike(source.original, replicas, m.Settings.CopiesProperty)}
 		target.addTopic(remote)
 	} else if least := d.mostPartitions(source.original); remote.original != source.original && remote.original.Partitions < least {
 		return d.FailAt(remote.entry.Get("partitions"), fmt.Sprintf("a copy of %s needs at least its %d partitions", source.name, least))
@@ -176,7 +176,7 @@ func (d *division) checkFilters() *Error {
 		}
 		// A mirror for the way back has nothing to copy until clients have failed over.
 		returns := slices.ContainsFunc(d.cluster(m.From).Inflows, func(f Inflow) bool { return f.Mirror.From == m.To })
-		if !returns && !slices.ContainsFunc(known, m.settings.Copies) {
+		if !returns && !slices.ContainsFunc(known, m.Settings.Copies) {
 			return d.Refuse(path, fmt.Sprintf("the mirror copies nothing; the topics of %s are: %s",
 				m.From, cmp.Or(yamltree.ListNames(known), "none")))
 		}

@@ -68,8 +68,8 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *lin.Co
 		})
 	}
 	for _, topic := range topics {
-		for _, m := range s.part.mirrorsInto(topic) {
-			p := &m.producer
+		for _, m := range s.Part.mirrorsInto(topic) {
+			p := &m.Producer
 			c.Producers = append(c.Producers, lin.ProducerTraits{
 				Acks: int(p.Acks), Idempotent: p.EnableIdempotence, MaxInFlight: int(p.MaxInFlight), Library: libraryTraits(p),
 			})

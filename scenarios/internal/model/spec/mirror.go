@@ -27,14 +27,10 @@ type Mirror struct {
 	StartTime *Range         `key:"start_time" doc:"Time from a restart of the worker until its tasks run. Without this key it is 10s..20s."`
 	Config    []KV           `key:"config" doc:"MirrorMaker 2 properties, by their own names; see [mirrors.md](mirrors.md#properties)."`
 
-	settings mirrorconfig.Settings
-	consumer clientconfig.Consumer
-	producer clientconfig.Producer
-}
-
-// MirrorSettings returns the properties of a loaded mirror, and those of its tasks' clients.
-func MirrorSettings(m *Mirror) (mirrorconfig.Settings, clientconfig.Consumer, clientconfig.Producer) {
-	return m.settings, m.consumer, m.producer
+	// The loader parses Config into the mirror's own properties, and those of its tasks' clients.
+	Settings mirrorconfig.Settings
+	Consumer clientconfig.Consumer
+	Producer clientconfig.Producer
 }
 
 const (
@@ -86,10 +82,10 @@ func (l *loader) placeMirror(s *Scenario, m *Mirror, path string) *Error {
 
 func (l *loader) checkMirrorConfig(m *Mirror, path string) *Error {
 	flow := mirrorconfig.Flow{Source: m.From, Target: m.To}
-	m.settings = mirrorconfig.Defaults(flow)
+	m.Settings = mirrorconfig.Defaults(flow)
 	for _, key := range l.given(path, "topics", "groups") {
 		patterns := map[string][]string{"topics": m.Topics, "groups": m.Groups}[key]
-		if err := m.settings.Set(mirrorconfig.Property{Name: key, Value: strings.Join(patterns, ",")}); err != nil {
+		if err := m.Settings.Set(mirrorconfig.Property{Name: key, Value: strings.Join(patterns, ",")}); err != nil {
 			return l.Refuse(path+"/"+key, key+" "+err.Problem)
 		}
 	}
@@ -102,7 +98,7 @@ func (l *loader) checkMirrorConfig(m *Mirror, path string) *Error {
 			l.Report(path, l.setMirrorProperty(m, kv, name, path))
 		}
 	}
-	l.Note(ignoredProperties, m.settings.Ignored...)
+	l.Note(ignoredProperties, m.Settings.Ignored...)
 	return l.parseMirrorClients(m, path)
 }
 
@@ -118,7 +114,7 @@ func (l *loader) setMirrorProperty(m *Mirror, kv KV, name, path string) *Error {
 	} else if number, problem := plainNumber(name, value); problem == nil && strings.ContainsAny(value, "0123456789") {
 		value = number
 	}
-	if err := m.settings.Set(mirrorconfig.Property{Name: name, Value: value}); err != nil {
+	if err := m.Settings.Set(mirrorconfig.Property{Name: name, Value: value}); err != nil {
 		return propertyError(l.Decoder, path+"/config", &config.Error{
 			What: "mirror property", Name: kv.Name, Value: kv.Value, Problem: err.Problem, Suggestion: err.Suggestion, NameWrong: err.NameWrong,
 		})
@@ -144,18 +140,26 @@ func (l *loader) parseMirrorClients(m *Mirror, path string) (err *Error) {
 		l.Note(ignoredProperties, ignored...)
 		return applied
 	}
-	consumer := properties(clientconfig.RoleConsumer, m.settings.Consumer, KV{Name: "auto.offset.reset", Value: "earliest"})
-	if m.consumer, err = parseProperties(l, path+"/consumer", consumer, clientconfig.ParseConsumer); err != nil {
+	consumer := properties(clientconfig.RoleConsumer, m.Settings.Consumer, KV{Name: "auto.offset.reset", Value: "earliest"})
+	if m.Consumer, err = parseProperties(l, path+"/consumer", consumer, clientconfig.ParseConsumer); err != nil {
 		return err
 	}
-	m.consumer.GroupID, m.consumer.EnableAutoCommit = "", false
+	m.Consumer.GroupID, m.Consumer.EnableAutoCommit = "", false
 	unlimited := strconv.Itoa(math.MaxInt32)
-	producer := properties(clientconfig.RoleProducer, m.settings.Producer,
+	producer := properties(clientconfig.RoleProducer, m.Settings.Producer,
 		KV{Name: "enable.idempotence", Value: "false"}, KV{Name: "max.in.flight.requests.per.connection", Value: "1"},
 		KV{Name: "delivery.timeout.ms", Value: unlimited}, KV{Name: "max.block.ms", Value: unlimited})
-	m.producer, err = parseProperties(l, path+"/producer", producer, clientconfig.ParseProducer)
-	if err == nil && (m.producer.Acks == clientconfig.AcksNone || m.producer.TransactionalID != "") {
+	m.Producer, err = parseProperties(l, path+"/producer", producer, clientconfig.ParseProducer)
+	if err == nil && (m.Producer.Acks == clientconfig.AcksNone || m.Producer.TransactionalID != "") {
 		return l.Refuse(path+"/config", "a mirror's producer is simulated only with acks=1 or acks=all, and without a transactional.id")
 	}
 	return err
+}
+
+// mirrorProperties lists the names for the JSON Schema.
+func mirrorProperties() (list []*config.Property) {
+	for _, name := range mirrorconfig.Names() {
+		list = append(list, &config.Property{Name: name, Doc: "A property of MirrorMaker 2; see docs/mirrors.md."})
+	}
+	return list
 }

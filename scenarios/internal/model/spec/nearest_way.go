@@ -81,7 +81,7 @@ var nearestKeys = []nearestWay{
 	{"heap jvm jvm_options", "the JVM is not simulated; use fault: pause for a garbage collection, and set the machine's memory",
 		"cluster.brokers.memory=16GiB"},
 	{"mirror mirrormaker mm2 replicator cluster_link standby_cluster dr_cluster second_cluster",
-		"name the clusters under clusters and connect them under mirrors, as in docs/failover.md", ""},
+		"name the clusters under clusters and connect them under mirrors", "scenarios/region-failover.yaml"},
 	{"kafka_streams ksql ksqldb flink spark state_store",
 		"a stream processor is a consumer with state, and perhaps with client: kafka-streams",
 		"workload.consumers.reader.state=100MB"},

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -58,7 +59,11 @@ func TestEveryRefusalNamesTheNearestWay(t *testing.T) {
 			_, err := loadWithSetting("cluster.brokers." + name + "=true")
 			check(way, name, err)
 		}
-		if _, err := loadWithSetting(way.example); err != nil {
+		_, err := loadWithSetting(way.example)
+		if text, noFile := os.ReadFile("../../../../" + way.example); noFile == nil {
+			_, err = Load(text, way.example)
+		}
+		if err != nil {
 			t.Errorf("the example for %s: %v", way.names, err)
 		}
 	}

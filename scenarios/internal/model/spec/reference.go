@@ -327,6 +327,7 @@ func Schema() []byte {
 	}
 	defaults["topics"] = object{"$ref": "#/properties/topics/additionalProperties"}
 	root["properties"].(object)["defaults"] = object{"type": "object", "additionalProperties": false, "properties": defaults, "description": defaultsDoc}
+	root["properties"].(object)["clusters"].(object)["additionalProperties"] = object{"$ref": "#/properties/cluster"}
 	root["title"] = "Windtunnel scenario"
 	out, err := json.MarshalIndent(root, "", "  ") // maps are written in the order of their keys
 	if err != nil {
@@ -432,7 +433,7 @@ func schemaOfProperties(owner reflect.Type) object {
 		reflect.TypeFor[Event]():    changeable,
 		reflect.TypeFor[Topic]():    config.TopicProperties(), reflect.TypeFor[Brokers](): config.BrokerProperties(),
 		reflect.TypeFor[Producer](): clientconfig.ProducerProperties(), reflect.TypeFor[Consumer](): clientconfig.ConsumerProperties(),
-		reflect.TypeFor[Group](): config.GroupProperties(),
+		reflect.TypeFor[Group](): config.GroupProperties(), reflect.TypeFor[Mirror](): mirrorProperties(),
 	}[owner]
 	if rows == nil {
 		panic("scenarios: nobody knows the Kafka properties of " + owner.Name())

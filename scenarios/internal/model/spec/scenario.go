@@ -21,8 +21,8 @@ type Scenario struct {
 	// PropertyWarnings name the Kafka properties that were ignored or translated, and what was assumed about traces.
 	PropertyWarnings []string
 	Modelled         Modelled
-	// part is set in the scenarios that Parts returns.
-	part Part
+	// Part is zero in a loaded scenario. A run sets it in the scenario that it makes for each of several clusters.
+	Part Part
 
 	Name        string        `key:"name" need:"yes" doc:"The scenario's name: letters, digits, dots, dashes and underscores."`
 	Description string        `key:"description" doc:"One sentence that says what happens."`

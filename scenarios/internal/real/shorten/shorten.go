@@ -24,6 +24,9 @@ const savingMin = 4
 // Scenario returns a shortened scenario and the sentences that say what has changed. A scenario that is short enough is
 // returned itself, without a note. One that cannot be shortened is returned itself, with a note that says why.
 func Scenario(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note string) {
+	if len(s.Clusters) > 0 { // a real run refuses it
+		return s, ""
+	}
 	for {
 		p := newPlan(s, l)
 		if saved := s.Duration - p.scale.at(s.Duration); saved < s.Duration/savingMin {

@@ -46,6 +46,9 @@ func (in *Injector) runTo(at time.Duration) { in.World.Run(history.Origin.Add(at
 // Goal: the example of every verb is valid, begins on time, has an effect and is reported.
 func TestEveryVerbHasAnEffect(t *testing.T) {
 	for _, v := range spec.VerbTable() {
+		if v.Traits().Has(spec.MovesClients) { // it needs two clusters, which the runner's tests have
+			continue
+		}
 		t.Run(v.Name, func(t *testing.T) {
 			t.Parallel()
 			timeline := v.Example
