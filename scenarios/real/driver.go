@@ -36,6 +36,8 @@ type run struct {
 	dir      string
 	drivers  *driverload.Drivers
 	shared   *sharedTimeline // nil unless another run injects the faults too
+	// several has the runs of several clusters, in the order of the file. Only the run with the workload has the list.
+	several []*run
 
 	registry *registry.Registry
 	encoders load.Encoders
@@ -59,11 +61,16 @@ type run struct {
 
 func (r *run) run() (*reports.Result, error) {
 	defer r.close()
-	if err := r.startCluster(); err != nil {
-		return nil, err
-	}
-	if err := r.prepareClients(); err != nil {
-		return nil, err
+	for _, c := range r.clusters() {
+		if c != r {
+			r.onClose(c.close)
+		}
+		if err := c.startCluster(); err != nil {
+			return nil, err
+		}
+		if err := c.prepareClients(); err != nil {
+			return nil, err
+		}
 	}
 	if r.options.BeforeLoad != nil {
 		r.options.BeforeLoad()
@@ -90,10 +97,13 @@ func (r *run) runLoad() (*reports.Result, error) {
 	if err := r.startClients(consuming, loading); err != nil {
 		return nil, err
 	}
+	if err := r.joinOthers(consuming, loading); err != nil {
+		return nil, err
+	}
 	r.runTimeline(endLoad)
 	var unsettled []string
 	if r.ctx.Err() == nil {
-		unsettled = r.settle(stopConsumers)
+		unsettled = append(r.settle(stopConsumers), r.settleOthers()...)
 	}
 	var checked *reports.Program
 	if r.program != nil {
@@ -119,7 +129,7 @@ func (r *run) close() {
 // startCluster returns when the nodes serve the scenario's topics.
 func (r *run) startCluster() (err error) {
 	o := &r.options
-	brokerd := process.Brokerd{Path: o.Brokerd, Args: o.BrokerdArgs, Program: o.Guest != nil}
+	brokerd := process.Brokerd{Path: o.Brokerd, Args: o.BrokerdArgs, Program: o.Guest != nil, Cluster: r.scenario.Number}
 	if o.SeedsPlacement {
 		brokerd.PlacementSeed = int64(o.Seed%math.MaxInt32) + 1
 	}
@@ -224,10 +234,14 @@ func (r *run) origin() time.Time {
 
 // startClients starts the workload, and readies the user's program and the timeline.
 func (r *run) startClients(reading, loading context.Context) error {
-	instances, err := r.prepareProgram(loading)
-	if err != nil {
+	if err := r.prepareProgram(loading); err != nil {
 		return err
 	}
+	return r.startWorkload(reading, loading)
+}
+
+func (r *run) startWorkload(reading, loading context.Context) error {
+	instances := r.programClients()
 	var library load.Library = r.franz
 	if r.driven != nil {
 		library = r.driven
@@ -245,18 +259,18 @@ func (r *run) startClients(reading, loading context.Context) error {
 	return nil
 }
 
-// prepareProgram returns the instances of the user's program, if there is one.
-func (r *run) prepareProgram(loading context.Context) (instances []load.Client, err error) {
+// prepareProgram readies the supervisor of the user's program, if there is one.
+func (r *run) prepareProgram(loading context.Context) (err error) {
 	guest := r.options.Guest
 	if guest == nil {
-		return nil, nil
+		return nil
 	}
 	if _, err := r.registry.URL(); err != nil {
-		return nil, err
+		return err
 	}
 	r.onClose(r.registry.Close)
 	r.program, err = supervisor.New(r.ctx, supervisor.Config{
-		Plan: r.scenario, Clock: r.journal, Dir: r.dir, Network: r.network, Nodes: r.cluster.Nodes, Admin: r.admin.Client,
+		Plan: r.scenario, Clock: r.journal, Dir: r.dir, Clusters: r.programClusters(), Admin: r.admin.Client,
 		Loading: loading, Say: r.options.Progress, Decode: r.registry.Decode,
 		Run: func(ctx context.Context, p *supervisor.Process) error {
 			return guest.Run(ctx, &Visit{process: p, run: r})
@@ -269,13 +283,21 @@ func (r *run) prepareProgram(loading context.Context) (instances []load.Client, 
 		},
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	r.onClose(r.program.Close)
-	for _, name := range r.program.Parties() {
-		instances = append(instances, load.Client{Name: name, Zone: guest.Zone})
+	return nil
+}
+
+// programClients returns the instances of the user's program, if there is one.
+func (r *run) programClients() (instances []load.Client) {
+	if r.program == nil {
+		return nil
 	}
-	return instances, nil
+	for _, name := range r.program.Parties() {
+		instances = append(instances, load.Client{Name: name, Zone: r.options.Guest.Zone})
+	}
+	return instances
 }
 
 // startWatchers starts the clients that observe the cluster for the checkers, until the context ends.
@@ -298,10 +320,16 @@ func (r *run) startWatchers(ctx context.Context) error {
 
 // runTimeline returns when the load is over, every event has healed and the user's program has ended.
 func (r *run) runTimeline(endLoad func()) {
-	timeline := r.startTimeline()
+	var timeline sync.WaitGroup
+	for _, c := range r.clusters() {
+		timeline.Go(c.startTimeline().Wait)
+	}
 	if r.program != nil {
 		r.workload.AwaitFirstRecords()
 		r.program.Start(endLoad)
+		for _, c := range r.others() {
+			c.journal.Release()
+		}
 	}
 	produced, loaded := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -311,7 +339,7 @@ func (r *run) runTimeline(endLoad func()) {
 		close(loaded)
 	}()
 	if r.program != nil {
-		r.program.Wait(supervisor.Load{Produced: produced, Events: r.faults.Pending, End: endLoad})
+		r.program.Wait(supervisor.Load{Produced: produced, Events: r.pendingEvents, End: endLoad})
 		r.faults.AwaitRequested()
 	}
 	r.reportProgress(loaded)

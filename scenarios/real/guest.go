@@ -26,7 +26,25 @@ type Visit struct {
 }
 
 // Bootstrap returns the addresses of the brokers. Each instance has its own, by which the proxies know it.
-func (v *Visit) Bootstrap() []string { return v.process.Bootstrap() }
+func (v *Visit) Bootstrap() []string { return v.process.Bootstrap(0) }
+
+// Clusters returns the addresses of each of several clusters, by the cluster's name. Bootstrap has those of the first cluster.
+func (v *Visit) Clusters() map[string][]string {
+	addresses := map[string][]string{}
+	for i, c := range v.run.several {
+		addresses[c.scenario.ClusterName] = v.process.Bootstrap(i)
+	}
+	return addresses
+}
+
+// ClustersForVerify is Clusters for Guest.Verify, whose connections are not checked.
+func (v *Visit) ClustersForVerify() map[string][]string {
+	addresses := map[string][]string{}
+	for _, c := range v.run.several {
+		addresses[c.scenario.ClusterName] = c.cluster.Seeds()
+	}
+	return addresses
+}
 
 // SchemaRegistryURL is the address of the run's schema registry, which has Confluent's API.
 func (v *Visit) SchemaRegistryURL() string {

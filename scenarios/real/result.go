@@ -15,16 +15,11 @@ import (
 func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Result, error) {
 	events := r.faults.Report()
 	notes := events.Notes
-	res := &reports.Result{Faults: events.Done, FaultsInjected: len(events.Done), NotChecked: machinesNotChecked(r.scenario)}
-	res.NotChecked = append(res.NotChecked, lossNotChecked(r.scenario)...)
-	for _, n := range r.cluster.Nodes {
-		role := "broker"
-		if n.Controller {
-			role = "controller"
-		}
-		res.Nodes = append(res.Nodes, reports.Node{Name: n.Name, Zone: n.Zone, Role: role, Boots: n.Boots()})
-	}
+	res := &reports.Result{Faults: r.located(events.Done), FaultsInjected: len(events.Done)}
+	res.NotChecked = append(machinesNotChecked(r.scenario), lossNotChecked(r.scenario)...)
+	res.Nodes = r.nodes()
 	run := verdict.Run{Measures: metric.Real, Starvation: r.meter.Stop(), FaultsInjected: events.Injected, Timeline: events.Missed}
+	notes = append(notes, r.reportOthers(&run, res, checked)...)
 	if s := run.Starvation; r.options.Delayed != nil {
 		r.options.Delayed(Delays{Measured: s.Measured, Waited: s.Lost(0, s.Measured), Standstill: s.Longest().Standstill})
 	}
@@ -51,6 +46,17 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 	}
 	res.Description = strings.TrimSpace(res.Description + " " + strings.Join(notes, " "))
 	return res, nil
+}
+
+func (r *run) nodes() (nodes []reports.Node) {
+	for _, n := range r.cluster.Nodes {
+		role := "broker"
+		if n.Controller {
+			role = "controller"
+		}
+		nodes = append(nodes, reports.Node{Name: r.scenario.Qualified(n.Name), Zone: n.Zone, Role: role, Boots: n.Boots()})
+	}
+	return nodes
 }
 
 // driverFailures lists what has made a run with drivers less than its scenario asks for.

@@ -54,7 +54,7 @@ type Delays struct {
 // cluster could not be built; everything that happens then is in the result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
 	if len(s.Clusters) > 0 {
-		return nil, errSeveralClusters
+		return runClusters(ctx, s, o)
 	}
 	return runPlan(ctx, plan.Compile(s).Only().FullSize, o)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 )
 
-var errSeveralClusters = errors.New("real brokers cannot run the workload of several clusters; " +
+var errSeveralClusters = errors.New("on real brokers only simrun exec runs several clusters; " +
 	"run the scenario in the simulator with simrun run, or describe one of its clusters under the key cluster")
 
 // refuseSimulatedOnly refuses the kinds of load that only the simulator can make.

@@ -12,17 +12,28 @@ type statusReply struct {
 	BootstrapServers string `json:"bootstrap_servers"`
 	Healthy          bool   `json:"healthy"`
 	Problem          string `json:"problem,omitempty"`
+
+	Clusters map[string]Addresses `json:"clusters,omitempty"`
 }
 
 func (s *Server) status(r *request) error {
-	problem := s.cluster.Problem()
-	return reply(r, statusReply{s.BootstrapServers(), problem == "", problem})
+	clusters, err := s.Clusters("http://" + r.Host)
+	if err != nil {
+		return err
+	}
+	problem := ""
+	for _, c := range s.covered() {
+		if own := c.cluster.Problem(); own != "" {
+			problem = c.place() + own
+		}
+	}
+	return reply(r, statusReply{s.BootstrapServers(), problem == "", problem, clusters})
 }
 
 func (s *Server) waitHealthy(r *request) error {
 	limit, err := r.timeout(live.DefaultSettle)
 	if err == nil {
-		err = s.cluster.WaitHealthy(r.Context(), limit)
+		err = s.waitForAll(r.Context(), limit)
 	}
 	if err != nil {
 		return err
@@ -115,7 +126,9 @@ func (s *Server) healAll(r *request) error {
 	if err != nil {
 		return err
 	}
-	s.cluster.Heal()
+	for _, c := range s.covered() {
+		c.cluster.Heal()
+	}
 	if limit == 0 {
 		return s.status(r)
 	}

@@ -49,29 +49,49 @@ type Server struct {
 	defaults scenarios.ProgramExpect
 	unused   []string // the keys of the scenario that have no effect
 	log      func(text string)
+	name     string // of one of several clusters
+	// several has the servers of all clusters, for the routes that cover all. It is nil in those servers, and with one cluster.
+	several []*Server
+
+	marks *marks
+}
+
+// marks are shared by the servers of several clusters, so that a number means the same moment in each.
+type marks struct {
+	clusters []*live.Cluster
 
 	mu       sync.Mutex
-	marks    map[int]*live.Mark
-	lastMark int
+	byNumber map[int]map[*live.Cluster]*live.Mark
+	last     int
 }
 
 // Start returns when the brokers serve and the topics have leaders.
 func Start(o Options) (*Server, error) {
+	shared := &marks{byNumber: map[int]map[*live.Cluster]*live.Mark{}}
+	if o.Scenario != nil && len(o.Scenario.Clusters) > 0 {
+		return startSeveral(o, shared)
+	}
+	return startCluster(o, 0, shared)
+}
+
+// startCluster starts the cluster with a number in the scenario.
+func startCluster(o Options, number int, shared *marks) (*Server, error) {
 	settings := live.Settings{Brokers: o.Brokers, BrokerConfig: o.BrokerConfig, FastFailover: o.FastFailover}
 	for _, t := range o.Topics {
 		settings.Topics = append(settings.Topics, live.TopicSettings(t))
 	}
-	s := &Server{log: o.Log, marks: map[int]*live.Mark{}}
+	s := &Server{log: o.Log, marks: shared}
 	if o.Scenario != nil {
 		s.defaults, s.unused = o.Scenario.Expect.Program, unusedKeys(o.Scenario)
 	}
-	p, err := compile(o.Scenario, settings)
+	p, err := compile(o.Scenario, number, settings)
 	if err != nil {
 		return nil, err
 	}
 	if s.cluster, err = live.Start(p, o.Seed); err != nil {
 		return nil, err
 	}
+	shared.clusters = append(shared.clusters, s.cluster)
 	s.Handler = s.routes()
 	return s, nil
 }
@@ -90,8 +110,12 @@ func (s *Server) Warning() string {
 	return "the scenario's " + strings.Join(s.unused, ", ") + ", which serve does not use. The tests inject the faults and declare the work."
 }
 
-// Close stops the cluster.
-func (s *Server) Close() { s.cluster.Stop() }
+// Close stops every cluster.
+func (s *Server) Close() {
+	for _, c := range s.marks.clusters {
+		c.Stop()
+	}
+}
 
 func unusedKeys(s *scenarios.Scenario) (keys []string) {
 	note := func(key string, given bool) {
@@ -104,12 +128,13 @@ func unusedKeys(s *scenarios.Scenario) (keys []string) {
 	note("program", s.Program != nil)
 	note("thresholds", len(s.Expect.Thresholds)+len(s.Expect.DuringFault)+len(s.Expect.AfterHeal) > 0)
 	note("history of topics", s.HasHistory())
+	note("links", len(s.Links) > 0)
 	note("scale", s.Scale > 1)
 	return keys
 }
 
 // compile puts the cluster and the topics of a scenario, if there is one, in the place of those of the settings.
-func compile(file *scenarios.Scenario, settings live.Settings) (*plan.Cluster, error) {
+func compile(file *scenarios.Scenario, number int, settings live.Settings) (*plan.Cluster, error) {
 	if file == nil {
 		declared, err := settings.Scenario()
 		if err != nil {
@@ -117,10 +142,7 @@ func compile(file *scenarios.Scenario, settings live.Settings) (*plan.Cluster, e
 		}
 		return plan.Compile(declared).Only(), nil
 	}
-	if len(file.Clusters) > 0 {
-		return nil, fmt.Errorf("%s has several clusters; start one simrun serve for each", file.Name)
-	}
-	s, err := configure(file, &settings)
+	s, err := configure(file, number, &settings)
 	if err != nil {
 		return nil, err
 	}
@@ -146,8 +168,15 @@ func compile(file *scenarios.Scenario, settings live.Settings) (*plan.Cluster, e
 }
 
 // configure returns the cluster of a scenario with the settings' properties, and sets their number of brokers.
-func configure(file *scenarios.Scenario, settings *live.Settings) (*scenarios.Scenario, error) {
-	s := *file
+func configure(file *scenarios.Scenario, number int, settings *live.Settings) (*scenarios.Scenario, error) {
+	s, err := clusterOf(file, number)
+	if err != nil {
+		return nil, err
+	}
+	path := "cluster"
+	if len(file.Clusters) > 0 {
+		path = "clusters." + file.Clusters[number].Name
+	}
 	s.Timeline, s.Program, s.Workload, s.Cluster.Brokers.Added = nil, nil, scenarios.Workload{}, nil
 	s.Scale, s.Fast = 1, false
 	settings.Brokers = 0
@@ -170,14 +199,14 @@ func configure(file *scenarios.Scenario, settings *live.Settings) (*scenarios.Sc
 	maps.Copy(defaults, overrides)
 	var changes []scenarios.Setting
 	for _, name := range slices.Sorted(maps.Keys(defaults)) {
-		changes = append(changes, scenarios.Setting{Path: "cluster.brokers.config." + name, Value: yamltree.Quote(defaults[name])})
+		changes = append(changes, scenarios.Setting{Path: path + ".brokers.config." + name, Value: yamltree.Quote(defaults[name])})
 	}
 	if settings.FastFailover {
-		changes = append(changes, scenarios.Setting{Path: "cluster.brokers.start_time", Value: "0s"},
-			scenarios.Setting{Path: "cluster.controllers.start_time", Value: "0s"})
+		changes = append(changes, scenarios.Setting{Path: path + ".brokers.start_time", Value: "0s"},
+			scenarios.Setting{Path: path + ".controllers.start_time", Value: "0s"})
 	}
 	if len(changes) == 0 {
-		return &s, nil
+		return s, nil
 	}
 	text, err := scenarios.Apply(scenarios.Marshal(file), file.File, changes)
 	if err != nil {
@@ -187,9 +216,12 @@ func configure(file *scenarios.Scenario, settings *live.Settings) (*scenarios.Sc
 	if err != nil {
 		return nil, live.WithoutPosition(err)
 	}
+	if changed, err = clusterOf(changed, number); err != nil {
+		return nil, err
+	}
 	s.Cluster, s.Topics = changed.Cluster, changed.Topics
 	s.Cluster.Brokers.Added = nil
-	return &s, nil
+	return s, nil
 }
 
 // addClientsZone gives the clients a zone of their own, without moving or adding a node.

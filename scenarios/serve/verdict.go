@@ -16,13 +16,17 @@ import (
 const marksMax = 1000
 
 func (s *Server) mark(r *request) error {
-	m := s.cluster.Mark()
-	s.mu.Lock()
-	s.lastMark++
-	number := s.lastMark
-	s.marks[number] = m
-	delete(s.marks, number-marksMax)
-	s.mu.Unlock()
+	m := s.marks
+	now := map[*live.Cluster]*live.Mark{}
+	for _, c := range m.clusters {
+		now[c] = c.Mark()
+	}
+	m.mu.Lock()
+	m.last++
+	number := m.last
+	m.byNumber[number] = now
+	delete(m.byNumber, number-marksMax)
+	m.mu.Unlock()
 	return reply(r, map[string]int{"mark": number})
 }
 
@@ -33,9 +37,9 @@ func (s *Server) since(r *request) (*live.Mark, error) {
 		return s.cluster.Beginning(), nil
 	}
 	number, _ := strconv.Atoi(text) // no mark has the number 0
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if m := s.marks[number]; m != nil {
+	s.marks.mu.Lock()
+	defer s.marks.mu.Unlock()
+	if m := s.marks.byNumber[number][s.cluster]; m != nil {
 		return m, nil
 	}
 	return nil, &live.NotFoundError{Text: fmt.Sprintf("there is no mark %q; POST /marks sets one, and the last %d are kept", text, marksMax)}
@@ -105,6 +109,10 @@ func (s *Server) expectations(body *expectBody) (x *live.Expectations, err error
 		x.Settle = max(x.Settle, time.Millisecond)
 	}
 	for i, w := range body.Work {
+		if s.name != "" && strings.Contains(w.From+w.To, "/") {
+			return nil, fmt.Errorf("work[%d]: serve checks work within one cluster; post plain topic names to that cluster's url, "+
+				"or check work between clusters with simrun exec", i)
+		}
 		if err := x.AddWork(w); err != nil {
 			return nil, fmt.Errorf("work[%d]: %w", i, err)
 		}
@@ -151,23 +159,41 @@ type verdictReply struct {
 	Report  string           `json:"report"`
 	Program *reports.Program `json:"program"`
 	Faults  []reports.Fault  `json:"faults"`
+	// Clusters has the verdict of each of several clusters.
+	Clusters map[string]verdictReply `json:"clusters,omitempty"`
 }
 
 func (s *Server) verdict(r *request) error {
-	since, sinceErr := s.since(r)
+	_, sinceErr := s.since(r)
 	body, err := decode[expectBody](r, bodyBytesMax, `{"no_duplicates": true, "work": [{"from": "orders", "to": "invoices"}]}`)
 	if err := errors.Join(sinceErr, err); err != nil {
 		return err
 	}
-	x, err := s.expectations(&body)
+	check := s.checkCluster
+	if s.several != nil {
+		check = s.checkSeveral
+	}
+	out, err := check(r, body)
 	if err != nil {
 		return err
+	}
+	return reply(r, out)
+}
+
+func (s *Server) checkCluster(r *request, body expectBody) (verdictReply, error) {
+	since, sinceErr := s.since(r)
+	x, err := s.expectations(&body)
+	if err := errors.Join(sinceErr, err); err != nil {
+		return verdictReply{}, err
 	}
 	result := s.cluster.Check(r.Context(), since, x)
 	if warning := s.Warning(); warning != "" {
 		result.Program.NotChecked = append(result.Program.NotChecked, warning)
 	}
+	if s.name != "" {
+		result.Program.NotChecked = append(result.Program.NotChecked, "whether records reach another cluster. simrun exec checks that.")
+	}
 	verdict := result.Program.Verdict()
 	report := strings.ToUpper(string(verdict)) + "\n" + result.Text("the test began")
-	return reply(r, verdictReply{verdict, report, result.Program, append([]reports.Fault{}, result.Faults...)})
+	return verdictReply{Verdict: verdict, Report: report, Program: result.Program, Faults: append([]reports.Fault{}, result.Faults...)}, nil
 }

@@ -40,7 +40,8 @@ The timeline begins when the program is ready, and the run ends when it exits. I
 simrun also stops the program once the duration is over and its work is done. A program that is stuck fails the run.
 
 Your program gets these variables:
-  KAFKA_BOOTSTRAP_SERVERS, KAFKA_URL  the brokers
+  KAFKA_BOOTSTRAP_SERVERS, KAFKA_URL  the brokers; with several clusters, those of the first
+  KAFKA_BOOTSTRAP_SERVERS_NAME        the brokers of each of several clusters, with its name in capitals
   SCHEMA_REGISTRY_URL                 a schema registry with Confluent's API, unless the variable is already set
   SIMRUN_PROCESSED                    a file; append "topic partition offset" for each record that is processed
   SIMRUN_SENT                         a file; append "topic value" for each record that counts as sent
@@ -101,6 +102,9 @@ func (a *App) newExecution(one loaded, command []string, f *execFlags) (*executi
 	s := one.scenario
 	if f.zone != "" && !slices.Contains(s.Cluster.Zones, f.zone) {
 		return nil, fmt.Errorf("--zone %s: the zones of %s are %s", f.zone, one.name, strings.Join(s.Cluster.Zones, ", "))
+	}
+	if err := checkClusterVariables(s); err != nil {
+		return nil, err
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return nil, err

@@ -34,6 +34,8 @@ type userProgram struct {
 	// keepsOutput copies the output of each process to a file. The process then has pipes instead of the terminal.
 	keepsOutput bool
 	registryURL atomic.Pointer[string] // as the processes got it; program.verify gets it too
+	// verifyClusters has the variables by which program.verify finds each of several clusters.
+	verifyClusters atomic.Pointer[[]string]
 }
 
 // run runs one process until it exits, or shuts it down when the context ends.
@@ -51,6 +53,7 @@ func (u *userProgram) run(ctx context.Context, v Visit) error {
 		_ = events.Shutdown(limited)
 	}()
 	u.registryURL.Store(new(v.SchemaRegistryURL()))
+	u.verifyClusters.Store(new(clusterEnvironment(v.ClustersForVerify())))
 	cmd := exec.Command(u.command[0], u.command[1:]...)
 	cmd.Env = append(os.Environ(), u.environment(v, "http://"+l.Addr().String())...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = u.stdout, u.stderr, shutdownGrace
@@ -94,7 +97,7 @@ func (u *userProgram) run(ctx context.Context, v Visit) error {
 
 // environment avoids the prefix WINDTUNNEL_, which a brokerd that the program starts would take for a property.
 func (u *userProgram) environment(v Visit, eventsURL string) []string {
-	return append(u.runEnvironment(v.Bootstrap(), v.Dir()),
+	return append(slices.Concat(u.runEnvironment(v.Bootstrap(), v.Dir()), clusterEnvironment(v.Clusters())),
 		"SIMRUN_EVENTS="+eventsURL,
 		"SIMRUN_PROCESSED="+v.ProcessedFile(),
 		"SIMRUN_SENT="+v.SentFile(),
@@ -114,6 +117,32 @@ func (u *userProgram) runEnvironment(bootstrap []string, dir string) []string {
 		"SIMRUN_DIR=" + dir,
 		"SIMRUN_SEED=" + strconv.FormatUint(u.seed, 10),
 	}
+}
+
+func clusterEnvironment(clusters map[string][]string) (variables []string) {
+	for name, bootstrap := range clusters {
+		variables = append(variables, clusterVariable(name)+"="+strings.Join(bootstrap, ","))
+	}
+	slices.Sort(variables)
+	return variables
+}
+
+// clusterVariable names the variable with the brokers of one of several clusters.
+func clusterVariable(cluster string) string {
+	return "KAFKA_BOOTSTRAP_SERVERS_" + strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToUpper(cluster))
+}
+
+func checkClusterVariables(s *scenarios.Scenario) error {
+	owners := map[string]string{}
+	for i := range s.Clusters {
+		name := s.Clusters[i].Name
+		variable := clusterVariable(name)
+		if other := owners[variable]; other != "" {
+			return fmt.Errorf("the clusters %s and %s would share the variable %s; rename one of them", other, name, variable)
+		}
+		owners[variable] = name
+	}
+	return nil
 }
 
 // shutDown sends SIGTERM and waits for all processes: a shell exits at once, while its child may still be committing.

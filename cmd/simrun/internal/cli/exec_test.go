@@ -166,3 +166,14 @@ func TestVerifyCommand(t *testing.T) {
 		}
 	}
 }
+
+// Goal: each cluster has a variable that a shell can read, and no two clusters share a variable.
+func TestClusterVariables(t *testing.T) {
+	got := fmt.Sprint(clusterEnvironment(map[string][]string{"eu-west": {"one:1", "two:2"}, "A": {"three:3"}}))
+	if got != "[KAFKA_BOOTSTRAP_SERVERS_A=three:3 KAFKA_BOOTSTRAP_SERVERS_EU_WEST=one:1,two:2]" {
+		t.Error(got)
+	}
+	if checkClusterVariables(&scenarios.Scenario{Clusters: []scenarios.Cluster{{Name: "a"}, {Name: "A"}}}) == nil {
+		t.Error("a and A share a variable")
+	}
+}

@@ -20,6 +20,9 @@ const (
 func (u *userProgram) verify(ctx context.Context, bootstrap []string, dir string) (ran bool, err error) {
 	cmd := exec.Command("sh", "-c", u.settings.Verify)
 	cmd.Env = append(os.Environ(), u.runEnvironment(bootstrap, dir)...)
+	if clusters := u.verifyClusters.Load(); clusters != nil {
+		cmd.Env = append(cmd.Env, *clusters...)
+	}
 	var last outputTail
 	output := io.MultiWriter(&last, u.stderr)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = output, output, time.Second

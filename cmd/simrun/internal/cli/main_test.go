@@ -89,6 +89,10 @@ func (toyWorld) Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) 
 // toyVisit has one event, 7, which lasts.
 type toyVisit struct{}
 
+func (toyVisit) Clusters() map[string][]string { return nil }
+
+func (toyVisit) ClustersForVerify() map[string][]string { return nil }
+
 func (toyVisit) Bootstrap() []string { return []string{"one:1", "two:2"} }
 
 func (toyVisit) Instance() int             { return 1 }

@@ -116,6 +116,8 @@ type served struct {
 	BootstrapServers  string `json:"bootstrap_servers"`
 	URL               string `json:"url"`
 	SchemaRegistryURL string `json:"schema_registry_url"`
+	// Clusters is set for a scenario with several clusters. The other fields then mean the first cluster.
+	Clusters map[string]serve.Addresses `json:"clusters,omitempty"`
 }
 
 // headerTimeout is how long a client may take to send the head of a request.
@@ -144,7 +146,12 @@ func (a *App) serve(f *serveFlags) error {
 	if warning := cluster.Warning(); warning != "" {
 		a.warn("simrun: warning: not checked: %s\n", warning)
 	}
-	addresses := served{cluster.BootstrapServers(), "http://" + listener.Addr().String(), registry}
+	url := "http://" + listener.Addr().String()
+	clusters, err := cluster.Clusters(url)
+	if err != nil {
+		return err
+	}
+	addresses := served{cluster.BootstrapServers(), url, registry, clusters}
 	if err := json.NewEncoder(a.Stdout).Encode(addresses); err != nil {
 		return fmt.Errorf("print to stdout: %w", err)
 	}

@@ -38,6 +38,9 @@ type Guest struct {
 // Visit connects one process of the program with the run.
 type Visit interface {
 	Bootstrap() []string // the addresses of brokers
+	// Clusters has the addresses of each of several clusters, by name. ClustersForVerify has those for program.verify.
+	Clusters() map[string][]string
+	ClustersForVerify() map[string][]string
 	SchemaRegistryURL() string
 	Instance() int
 	ProcessedFile() string

@@ -90,7 +90,8 @@ func (c *Checker) survey(ctx context.Context, cl *kgo.Client) (survey, error) {
 	c.mu.Unlock()
 	ends := survey{}
 	for _, name := range names {
-		meta, err := logread.Describe(ctx, cl, name)
+		cl, local := c.topics.locate(name, cl)
+		meta, err := logread.Describe(ctx, cl, local)
 		if err == nil && meta != nil {
 			ends[name], err = meta.Offsets(ctx, cl, logread.LastStable)
 		}

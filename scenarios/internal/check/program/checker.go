@@ -34,6 +34,8 @@ type Config struct {
 	Advice Advice
 	Roles  map[string]Role // by topic; they override what the flow of data shows
 	Loaded []string        // the topics that the built-in load writes
+	// Clusters is empty for a program with one cluster. Otherwise Work, Roles and Loaded name topics as CLUSTER/TOPIC.
+	Clusters []Cluster
 	// Decode turns a key or value in a schema registry's framing into JSON, and returns other data as it is. It may be nil.
 	Decode func(data []byte) []byte
 	// Recovery is how long after a fault its measurements still count as made during it.
@@ -171,6 +173,7 @@ func New(config Config) *Checker {
 		positions: extsort.New(comparePositions, extsort.Options{}), contents: extsort.New(compareContents, extsort.Options{}),
 		results: extsort.New(compareWork, extsort.Options{}), sent: extsort.New(compareListed, extsort.Options{}),
 		commits: extsort.New(compareCommits, extsort.Options{}), finalReadErr: errNoFinalRead}
+	c.topics.clusters = config.Clusters
 	maps.Copy(c.topics.roles, config.Roles)
 	for _, w := range config.Work {
 		c.addWork(w)
@@ -317,8 +320,9 @@ type client struct {
 }
 
 func (p *Process) client(id string) *client {
-	if p.clients[id] == nil {
-		p.clients[id] = &client{process: p, id: id, cursors: map[*partition]*cursor{}, consumers: map[*group]*consumer{}}
+	key := p.checker.topics.prefix() + id
+	if p.clients[key] == nil {
+		p.clients[key] = &client{process: p, id: id, cursors: map[*partition]*cursor{}, consumers: map[*group]*consumer{}}
 	}
-	return p.clients[id]
+	return p.clients[key]
 }

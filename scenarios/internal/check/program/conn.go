@@ -14,6 +14,7 @@ import (
 type Conn struct {
 	checker *Checker
 	process *Process
+	cluster int     // its index in Config.Clusters
 	id      uint64  // its place in the checker's sequence
 	client  *client // of its first request
 	closed  bool
@@ -32,10 +33,15 @@ type call struct {
 }
 
 // Connect registers a new connection.
-func (p *Process) Connect() *Conn {
+func (p *Process) Connect() *Conn { return p.ConnectTo(0) }
+
+// ConnectTo registers a new connection to the cluster with an index of Config.Clusters.
+func (p *Process) ConnectTo(cluster int) *Conn {
 	p.checker.mu.Lock()
 	defer p.checker.mu.Unlock()
-	return &Conn{checker: p.checker, process: p, id: p.checker.next(), calls: map[int32]*call{}, offsets: map[*partition]int64{}}
+	return &Conn{
+		checker: p.checker, process: p, cluster: cluster, id: p.checker.next(), calls: map[int32]*call{}, offsets: map[*partition]int64{},
+	}
 }
 
 var decoded = []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.JoinGroup,
@@ -55,8 +61,7 @@ func (n *Conn) Request(frame []byte, at time.Time) (m Moment) {
 		req = nil // it matters only if a broker understands it, and responds
 	}
 	c := n.checker
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	defer c.lockIn(n.cluster)()
 	k := &call{client: n.process.client(h.ClientID), request: req, sentAt: at, sequence: c.next()}
 	defer func() { c.noteMoment(m.Kind) }()
 	switch req := req.(type) {
@@ -73,8 +78,10 @@ func (n *Conn) Request(frame []byte, at time.Time) (m Moment) {
 		n.attach(k, req.Group).noteCommit(wanted)
 		m = c.requestCommit(k, req.Group, wanted)
 	case *kmsg.TxnOffsetCommitRequest:
+		req.ProducerID = c.topics.producerID(req.ProducerID)
 		c.requestCommit(k, req.Group, c.offsetsOfTxnCommit(req))
 	case *kmsg.EndTxnRequest:
+		req.ProducerID = c.topics.producerID(req.ProducerID)
 		m = c.transactions.requestEnd(k, req)
 	case *kmsg.ShareFetchRequest:
 		c.seen.shareGroups = true
@@ -92,8 +99,7 @@ func (n *Conn) Request(frame []byte, at time.Time) (m Moment) {
 }
 
 func (n *Conn) noteRequest(clientID string, at time.Time) {
-	n.checker.mu.Lock()
-	defer n.checker.mu.Unlock()
+	defer n.checker.lockIn(n.cluster)()
 	if n.process.connectedAt.IsZero() {
 		n.process.connectedAt = at
 	}
@@ -118,8 +124,7 @@ type Reply struct {
 // the frame must not change until then.
 func (n *Conn) Hold(frame []byte, at time.Time) Reply {
 	c := n.checker
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	defer c.lockIn(n.cluster)()
 	id, err := wire.ResponseCorrelationID(frame)
 	k := n.calls[id]
 	if err != nil || k == nil {
@@ -151,6 +156,7 @@ func (n *Conn) Hold(frame []byte, at time.Time) Reply {
 	case *kmsg.AddPartitionsToTxnResponse:
 		k.client.process.noteTransactionError(errorOfAddPartitions(resp), at)
 	case *kmsg.InitProducerIDResponse:
+		resp.ProducerID = c.topics.producerID(resp.ProducerID)
 		c.transactions.initialized(k.request.(*kmsg.InitProducerIDRequest), resp)
 		k.client.process.noteTransactionError(resp.ErrorCode, at)
 	default:
@@ -175,8 +181,7 @@ func decodeResponse(req kmsg.Request, frame []byte) kmsg.Response {
 // returns false: the program must then not get the response either.
 func (r Reply) Deliver(at time.Time) bool {
 	n, c := r.conn, r.conn.checker
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	defer c.lockIn(n.cluster)()
 	k := n.calls[r.correlation]
 	if k == nil || r.response == nil {
 		return !n.closed

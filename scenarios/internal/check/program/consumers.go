@@ -53,6 +53,7 @@ func (n *Conn) requestJoin(k *call, name string, topics []string) {
 	m := n.attach(k, name)
 	m.joined = true
 	for _, topic := range topics {
+		topic = n.checker.topics.qualified(topic)
 		m.group.subscribed[topic] = true
 		if !slices.Contains(m.topics, topic) {
 			m.topics = append(m.topics, topic)

@@ -80,7 +80,8 @@ func (c *Checker) usedTopics() (names []string) {
 }
 
 func (c *Checker) readTopic(ctx context.Context, cl *kgo.Client, name string) error {
-	reader := logread.Reader{Client: cl, Topic: name, Patience: readPatience}
+	cl, local := c.topics.locate(name, cl)
+	reader := logread.Reader{Client: cl, Topic: local, Patience: readPatience}
 	t, ranges, err := reader.Ranges(ctx)
 	if err != nil {
 		return fmt.Errorf("list the offsets of %s: %w", name, err)
@@ -88,9 +89,11 @@ func (c *Checker) readTopic(ctx context.Context, cl *kgo.Client, name string) er
 	if t == nil {
 		return nil
 	}
+	named := *t
+	named.Name = name
 	var partitions []*partition
 	for _, one := range ranges {
-		partitions = append(partitions, c.beginLog(t, one.Partition, one.Next, one.End))
+		partitions = append(partitions, c.beginLog(&named, one.Partition, one.Next, one.End))
 	}
 	err = reader.Read(ctx, ranges, func(f *logread.Fetched) (int64, error) {
 		return c.appendLog(partitions[f.Partition], f.Response.RecordBatches, f.Next)
@@ -108,8 +111,8 @@ func (c *Checker) readTopic(ctx context.Context, cl *kgo.Client, name string) er
 }
 
 func (c *Checker) beginLog(t *logread.Topic, number int32, start, end int64) *partition {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	cluster, _ := c.topics.split(t.Name)
+	defer c.lockIn(cluster)()
 	c.topics.identify(t.Name, t.ID)
 	p := c.topics.partition(t.Name, t.ID, number)
 	p.log = finalLog{read: start >= end, start: start, end: end, aborted: map[int64][]span{}, open: map[int64]int64{}}
@@ -118,13 +121,13 @@ func (c *Checker) beginLog(t *logread.Topic, number int32, start, end int64) *pa
 
 // appendLog takes the batches of a log from an offset on, and returns the offset behind them.
 func (c *Checker) appendLog(p *partition, batches []byte, offset int64) (next int64, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	cluster, _ := c.topics.split(p.topic.name)
+	defer c.lockIn(cluster)()
 	l := &p.log
 	for batch, rest := record.Split(batches); batch != nil && offset < l.end; batch, rest = record.Split(rest) {
 		producer := record.EmptyProducerID
 		if batch.Attributes().Transactional() {
-			producer = batch.ProducerID()
+			producer = c.topics.producerID(batch.ProducerID())
 		}
 		first, open := l.open[producer]
 		if batch.Attributes().Control() {
@@ -184,7 +187,8 @@ func (c *Checker) storedRecord(p *partition, r *record.Record, at stored) {
 
 func (c *Checker) readOffsets(ctx context.Context, cl *kgo.Client, g *group) error {
 	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Group, req.Groups = g.name, []kmsg.OffsetFetchRequestGroup{{Group: g.name, MemberEpoch: -1}}
+	cl, local := c.topics.locate(g.name, cl)
+	req.Group, req.Groups = local, []kmsg.OffsetFetchRequestGroup{{Group: local, MemberEpoch: -1}}
 	resp, err := req.RequestWith(ctx, cl)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
@@ -195,8 +199,8 @@ func (c *Checker) readOffsets(ctx context.Context, cl *kgo.Client, g *group) err
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return fmt.Errorf("fetch the offsets of group %s: %w", g.name, err)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	cluster, _ := c.topics.split(g.name)
+	defer c.lockIn(cluster)()
 	c.eachOffset(req, resp, func(g *group, p *partition, offset int64) {
 		if offset >= 0 { // if the program has deleted its offsets, its last commit still counts
 			g.partition(p).found(offset)

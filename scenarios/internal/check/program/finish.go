@@ -336,10 +336,11 @@ func (c *Checker) checkAvailable(ctx context.Context, cl *kgo.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	c.mu.Lock()
-	names := append(c.usedTopics(), "__consumer_offsets", "__transaction_state")
+	names := append(c.usedTopics(), c.topics.coordinatorTopics()...)
 	c.mu.Unlock()
 	for _, name := range names {
-		meta, err := logread.Describe(ctx, cl, name)
+		cl, local := c.topics.locate(name, cl)
+		meta, err := logread.Describe(ctx, cl, local)
 		if err != nil {
 			return fmt.Errorf("describe %s: %w", name, err)
 		}

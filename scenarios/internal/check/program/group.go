@@ -69,6 +69,7 @@ type commit struct {
 type offsets map[*partition]int64
 
 func (c *Checker) group(name string) *group {
+	name = c.topics.prefix() + name
 	if c.groups[name] == nil {
 		c.groups[name] = &group{
 			name: name, index: uint32(len(c.groups)), partitions: map[*partition]*groupPartition{}, membership: newMembership(),

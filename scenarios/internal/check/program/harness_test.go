@@ -18,6 +18,7 @@ import (
 type play struct {
 	*testing.T
 	*Checker
+	cluster     int // of several
 	now         time.Time
 	logs        map[string][]record.Batch
 	committed   map[string]int64 // by group; all groups read "in"
@@ -56,7 +57,7 @@ type peer struct {
 }
 
 func (p *play) connect(process *Process) *peer {
-	c := &peer{play: p, conn: process.Connect(), producer: -1, acks: -1, to: "out"}
+	c := &peer{play: p, conn: process.ConnectTo(p.cluster), producer: -1, acks: -1, to: "out"}
 	resp := kmsg.NewPtrMetadataResponse()
 	for name := range p.logs {
 		resp.Topics = append(resp.Topics, kmsg.MetadataResponseTopic{Topic: &name, TopicID: idOf(name)})
@@ -217,7 +218,8 @@ func (p *play) readInto(c *Checker) {
 				first = b.BaseOffset()
 			}
 		}
-		part := c.beginLog(&logread.Topic{Name: name, ID: idOf(name)}, 0, first, p.end(name))
+		in := scope{clusters: c.config.Clusters, current: p.cluster}
+		part := c.beginLog(&logread.Topic{Name: in.qualified(name), ID: idOf(name)}, 0, first, p.end(name))
 		if _, err := c.appendLog(part, batches, first); err != nil {
 			p.Fatal(err)
 		}

@@ -108,6 +108,9 @@ func (c *Checker) observeHeartbeat(by *client, req *kmsg.ConsumerGroupHeartbeatR
 // nameAssignments completes the assignments whose topic ids are known by now.
 func (c *Checker) nameAssignments() {
 	for _, g := range c.groups {
+		if cluster, _ := c.topics.split(g.name); cluster != c.topics.current {
+			continue
+		}
 		for id, to := range g.unnamed {
 			if p := c.topics.partition("", id.topic, id.number); p != nil {
 				g.owners[p], g.subscribed[p.topic.name] = to, true

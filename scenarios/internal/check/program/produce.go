@@ -80,7 +80,7 @@ func (c *Checker) decodeSent(b *sentBatch, k *call, data []byte) error {
 			return err
 		}
 		if b.idempotent = batch.ProducerID() >= 0; batch.Attributes().Transactional() {
-			t := c.transactions.current(k.client.process, batch.ProducerID(), batch.ProducerEpoch())
+			t := c.transactions.current(k.client.process, c.topics.producerID(batch.ProducerID()), batch.ProducerEpoch())
 			b.transaction = t.number
 			if name := k.request.(*kmsg.ProduceRequest).TransactionID; name != nil && t.began == 0 {
 				t.name, t.began = *name, k.sequence

@@ -36,7 +36,7 @@ func (c *Checker) reviewWork(ctx context.Context, cl *kgo.Client) (*review, erro
 func (c *Checker) newTrial() *Checker {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	trial := New(Config{Decode: c.config.Decode})
+	trial := New(Config{Decode: c.config.Decode, Clusters: c.config.Clusters})
 	trial.onlyWork = true
 	trial.transactions.states = slices.Clone(c.transactions.states)
 	trial.transactions.facts = slices.Clone(c.transactions.facts)

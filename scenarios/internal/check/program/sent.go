@@ -30,6 +30,7 @@ func (p *Process) Sent(topic string, value []byte) {
 	c := p.checker
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	topic = c.topics.qualified(topic)
 	if topic == "" || c.topics.byName[topic] == nil && len(c.topics.all) >= topicsMax {
 		c.seen.undecoded++
 		return

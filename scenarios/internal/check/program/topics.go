@@ -9,8 +9,9 @@ import (
 
 // topics resolves the names and ids (KIP-516) by which requests refer to topics.
 type topics struct {
+	scope
 	byName     map[string]*topic
-	byID       map[[16]byte]*topic
+	byID       map[topicID]*topic
 	all        []*topic
 	roles      map[string]Role // those that are declared
 	partitions []*partition
@@ -48,10 +49,11 @@ type partition struct {
 func (p *partition) String() string { return fmt.Sprintf("%s/%d", p.topic.name, p.number) }
 
 func newTopics() topics {
-	return topics{byName: map[string]*topic{}, byID: map[[16]byte]*topic{}, roles: map[string]Role{}}
+	return topics{byName: map[string]*topic{}, byID: map[topicID]*topic{}, roles: map[string]Role{}}
 }
 
 func (ts *topics) named(name string) *topic {
+	name = ts.qualified(name)
 	if ts.byName[name] == nil {
 		ts.byName[name] = &topic{index: uint32(len(ts.all)), name: name, role: ts.roles[name], partitions: map[int32]*partition{}}
 		ts.all = append(ts.all, ts.byName[name])
@@ -61,7 +63,7 @@ func (ts *topics) named(name string) *topic {
 
 // partition returns nil for an id that no response has explained.
 func (ts *topics) partition(name string, id [16]byte, number int32) *partition {
-	t := ts.byID[id]
+	t := ts.byID[topicID{ts.current, id}]
 	if name != "" {
 		t = ts.named(name)
 	}
@@ -77,14 +79,14 @@ func (ts *topics) partition(name string, id [16]byte, number int32) *partition {
 
 // identify binds an id to a name. An id that is known stays as it is, because a broker may still show a deleted topic.
 func (ts *topics) identify(name string, id [16]byte) {
-	if id == [16]byte{} || ts.byID[id] != nil {
+	if id == [16]byte{} || ts.byID[topicID{ts.current, id}] != nil {
 		return
 	}
 	if ts.named(name).id != [16]byte{} {
 		ts.retire(ts.named(name))
 	}
 	t := ts.named(name)
-	t.id, ts.byID[id] = id, t
+	t.id, ts.byID[topicID{ts.current, id}] = id, t
 }
 
 func (ts *topics) retire(t *topic) {
@@ -112,9 +114,9 @@ func (ts *topics) created(resp *kmsg.CreateTopicsResponse) {
 
 func (ts *topics) deleted(resp *kmsg.DeleteTopicsResponse) {
 	for _, t := range resp.Topics {
-		known := ts.byID[t.TopicID]
+		known := ts.byID[topicID{ts.current, t.TopicID}]
 		if known == nil && t.Topic != nil {
-			known = ts.byName[*t.Topic]
+			known = ts.byName[ts.qualified(*t.Topic)]
 		}
 		if known != nil && t.ErrorCode == 0 {
 			ts.retire(known)

@@ -125,6 +125,7 @@ func (p *Process) Processed(topic string, partition int32, offset int64) {
 	c := p.checker
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	topic = c.topics.qualified(topic)
 	lists := func(w *workCheck) bool { return w.From == topic && w.To == "" }
 	if !slices.ContainsFunc(c.work, lists) {
 		if len(c.work) >= workMax || topic == "" {

@@ -117,7 +117,8 @@ func (s Selector) find(r *record.Record, at Position) ([]byte, bool) {
 	case byPosition:
 		id := strings.ReplaceAll(s.text, "{offset}", strconv.FormatInt(at.Offset, 10))
 		id = strings.ReplaceAll(id, "{partition}", strconv.Itoa(int(at.Partition)))
-		return []byte(strings.ReplaceAll(id, "{topic}", at.Topic)), true
+		topic := at.Topic[strings.IndexByte(at.Topic, '/')+1:] // a client does not know the name of its cluster
+		return []byte(strings.ReplaceAll(id, "{topic}", topic)), true
 	}
 	return nil, false
 }

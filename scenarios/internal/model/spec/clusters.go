@@ -34,6 +34,8 @@ type Part struct {
 	Moving, Guests []string
 	// Events has the index in the file of each event.
 	Events []int
+	// Shared counts the events at the end of the timeline that involve a mirror or another cluster.
+	Shared int
 	// Declared names the topics that the file gives the cluster.
 	Declared []string
 	// OfProgram is set if the file is for the user's own program, which may create all topics itself.
@@ -154,7 +156,7 @@ func (l *loader) checkClusters(s *Scenario) {
 	for _, step := range []func() *Error{
 		d.placeTopics, d.addCopies, d.placeClients, d.placeEvents, d.addCopies, d.subscribeGuests, d.addCopies, d.checkFilters,
 		d.loadParts, d.checkSharedEvents, d.checkNamesOfClients,
-		func() *Error { return l.checkProgram(s) }, func() *Error { return l.checkExpect(s) }, d.shareExpectations,
+		d.checkProgramOfClusters, func() *Error { return l.checkExpect(s) }, d.shareExpectations,
 		func() *Error { return l.checkClaims(s) },
 	} {
 		l.Step("", step)

@@ -61,6 +61,7 @@ func (d *division) loadParts() *Error {
 		part := &Scenario{File: d.file.File, Part: c.Part}
 		l.Decode(l.root, "", "the scenario", part)
 		part.Cluster.Name = c.Name
+		part.Program = d.file.Program
 		l.check(part)
 		if first := l.Errors(); first != nil {
 			for err := first; err != nil; err = err.Next {

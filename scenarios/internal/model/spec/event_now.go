@@ -27,6 +27,9 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 	if at := given("at"); at >= 0 {
 		return nil, l.FailAt(n.Keys[at], "this event happens at once; remove the key at")
 	}
+	if at := given("cluster"); at >= 0 {
+		return nil, l.FailAt(n.Keys[at], "this event hits the cluster to whose URL it is posted; remove the key cluster")
+	}
 	now := *s
 	now.Duration, now.Timeline, now.Cluster.Brokers.Added = forEver, make([]Event, 1), nil
 	if n.Kind == yamltree.Mapping {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -128,6 +129,13 @@ func (l *loader) checkWork(s *Scenario, w *Work, path string) *Error {
 }
 
 func (l *loader) checkWorkTopic(s *Scenario, name, path string) *Error {
+	if cluster, local, found := strings.Cut(name, "/"); found && len(l.parts) > 0 {
+		if err := l.knownCluster(s, cluster, path); err != nil {
+			return err
+		}
+		s = l.parts[slices.Index(s.clusterNames(), cluster)]
+		name = local
+	}
 	if l.createdByProgram(s, name) {
 		return nil
 	}

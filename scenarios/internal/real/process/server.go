@@ -38,6 +38,8 @@ type Brokerd struct {
 	Program bool     // the user's program runs
 	// PlacementSeed decides where replicas are placed, unless it is 0.
 	PlacementSeed int64
+	// Cluster is the number of the cluster among several, each of which has its own id.
+	Cluster int
 }
 
 func (b Brokerd) properties(s *plan.Cluster, one *Node) (lines []string) {
@@ -78,7 +80,9 @@ func (Brokerd) format(context.Context, []*Node) error { return nil }
 func (Brokerd) readyTime(int) time.Duration           { return readyTime }
 
 func (b Brokerd) command(one *Node) *exec.Cmd {
-	return exec.Command(b.Path, append(slices.Clip(b.Args), "--config", one.config, "--cluster-id", clusterID)...)
+	id := []byte(clusterID)
+	id[0] += byte(b.Cluster)
+	return exec.Command(b.Path, append(slices.Clip(b.Args), "--config", one.config, "--cluster-id", string(id))...)
 }
 
 func (Brokerd) lastWords(log string) string {

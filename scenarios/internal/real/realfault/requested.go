@@ -39,6 +39,9 @@ func (f *Injector) Begin(ctx context.Context, text []byte) (number int, what str
 }
 
 func (f *Injector) beginRequested(ctx context.Context, text []byte) (number int, what string, err error) {
+	if f.Plan.ClusterName != "" {
+		return 0, "", errors.New("with several clusters a program cannot post events: put the event in the timeline")
+	}
 	r := &f.requested
 	e, err := f.Plan.LiveEvent(text)
 	if err != nil {

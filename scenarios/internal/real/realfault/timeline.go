@@ -170,7 +170,7 @@ func (h *activeEvent) end() error {
 // runAtMoment injects an event at its moment, and heals it.
 func (f *Injector) runAtMoment(ctx context.Context, e *plan.Event, index int) error {
 	for {
-		by, release := f.Program.AwaitMoment(f.Loading, e)
+		by, release := f.Program.AwaitMoment(f.Loading, f.Plan, e)
 		if by == "" {
 			return noEffect("the program did not reach the moment " + e.When + " from then on: " + f.Program.WhyNoMoment(e))
 		}

@@ -53,7 +53,8 @@ func checkerConfig(s *plan.Cluster, start time.Time) (program.Config, error) {
 	}
 	for i := range s.Program.Work {
 		w := &s.Program.Work[i]
-		if slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(w.From) }) {
+		local := strings.TrimPrefix(w.From, s.ClusterName+"/")
+		if slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(local) }) {
 			config.Loaded = append(config.Loaded, w.From)
 		}
 		work, err := workOf(w)
@@ -94,10 +95,13 @@ func (s *Supervisor) Check(delays *starvation.Report) *reports.Program {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, 2*drainTime)
 	defer cancel()
-	for slices.ContainsFunc(s.instances, func(i *instance) bool { return s.Network.Connected(i.name) }) && wait.Sleep(ctx, 10*time.Millisecond) {
-	}
-	for _, i := range s.instances {
-		s.Network.Reset(i.name) // of a process that has outlived the program
+	for _, c := range s.Clusters {
+		connected := func(i *instance) bool { return c.Network.Connected(i.name) }
+		for slices.ContainsFunc(s.instances, connected) && wait.Sleep(ctx, 10*time.Millisecond) {
+		}
+		for _, i := range s.instances {
+			c.Network.Reset(i.name) // of a process that has outlived the program
+		}
 	}
 	_ = s.checker.ReadCluster(s.ctx, s.Admin) // Finish reports the error
 	checked := s.checker.Finish()
@@ -192,7 +196,7 @@ func (s *Supervisor) verify(checked *reports.Program) {
 	ctx, cancel := context.WithTimeout(s.ctx, verifyTime)
 	defer cancel()
 	var bootstrap []string
-	for _, n := range s.Nodes {
+	for _, n := range s.Clusters[0].Nodes {
 		if !n.Controller && n.Running() {
 			bootstrap = append(bootstrap, n.Address)
 		}

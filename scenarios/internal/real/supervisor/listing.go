@@ -41,8 +41,12 @@ const (
 	lineBytesMax = 64 << 20
 )
 
+// clusterPrefix is the optional cluster in front of a topic, as in "main/orders".
+const clusterPrefix = `(?:[\w.-]+/)??`
+
 // position accepts the usual ways to print one: "orders 3 17", "orders/3/17", "orders,3,17", "orders-3@17", "orders[3]@17".
-var position = regexp.MustCompile(`^[\s"'(\[]*([\w.-]+?)["']?(?:[\s,;:/|@#\[]+|-)(\d+)\]?(?:[\s,;:/|@#]+|-)(\d+)[\s)\]]*$`)
+var position = regexp.MustCompile(`^[\s"'(\[]*(` + clusterPrefix + `[\w.-]+?)["']?` +
+	`(?:[\s,;:/|@#\[]+|-)(\d+)\]?(?:[\s,;:/|@#]+|-)(\d+)[\s)\]]*$`)
 
 func takePosition(to listingSink) func([]byte) error {
 	return func(line []byte) error {
@@ -59,7 +63,7 @@ func takePosition(to listingSink) func([]byte) error {
 }
 
 // sentLine is a topic and, after one space or tab, the value.
-var sentLine = regexp.MustCompile(`^([\w.-]{1,249})[ \t]`)
+var sentLine = regexp.MustCompile(`^(` + clusterPrefix + `[\w.-]{1,249})[ \t]`)
 
 // sentJSON is the form for a value that is binary, or has several lines.
 type sentJSON struct {

@@ -13,6 +13,7 @@ import (
 // A trigger is an event that waits for a moment on one of the program's connections. The proxy holds that frame until
 // the fault is in place, so the fault hits however narrow the window is.
 type trigger struct {
+	cluster  *plan.Cluster // whose timeline has the event
 	event    *plan.Event
 	fired    chan *instance
 	injected chan struct{}
@@ -26,15 +27,15 @@ type triggers struct {
 
 // matches reports whether a moment is the trigger's. An event that is aimed at instances waits for one of those, and
 // one that is aimed at a partition's leader for a produce or fetch of that partition.
-func (t *trigger) matches(s *plan.Cluster, m program.Moment, by *instance) bool {
+func (t *trigger) matches(m program.Moment, by *instance) bool {
 	target := &t.event.Target
 	switch {
 	case string(m.Kind) != t.event.When:
 		return false
-	case s.IsProgram(target):
+	case t.cluster.IsProgram(target):
 		return by.isIn(target)
 	case target.Kind == scenarios.TargetLeaderOf && len(m.Partitions) > 0:
-		return slices.Contains(m.Partitions, program.TopicPartition{Topic: target.Topic, Partition: target.Partition})
+		return slices.Contains(m.Partitions, program.TopicPartition{Topic: t.cluster.Qualified(target.Topic), Partition: target.Partition})
 	}
 	return true
 }
@@ -44,7 +45,7 @@ func (s *Supervisor) fire(m program.Moment, by *instance) bool {
 	if m.Kind == "" {
 		return false
 	}
-	t := s.triggers.take(func(t *trigger) bool { return t.matches(s.Plan, m, by) })
+	t := s.triggers.take(func(t *trigger) bool { return t.matches(m, by) })
 	if t == nil {
 		return false
 	}
@@ -75,8 +76,8 @@ func (ts *triggers) count() int {
 
 // AwaitMoment returns the instance that has reached an event's moment, and what releases its frame. The name is empty
 // if the context has ended first.
-func (s *Supervisor) AwaitMoment(ctx context.Context, e *plan.Event) (name string, release func()) {
-	t := &trigger{event: e, fired: make(chan *instance, 1), injected: make(chan struct{})}
+func (s *Supervisor) AwaitMoment(ctx context.Context, in *plan.Cluster, e *plan.Event) (name string, release func()) {
+	t := &trigger{cluster: in, event: e, fired: make(chan *instance, 1), injected: make(chan struct{})}
 	s.triggers.mu.Lock()
 	s.triggers.waiting = append(s.triggers.waiting, t)
 	s.triggers.mu.Unlock()

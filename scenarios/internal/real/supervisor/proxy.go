@@ -23,16 +23,26 @@ import (
 
 func (s *Supervisor) openProxies(i *instance) error {
 	i.ports = map[uint32]uint32{}
-	for _, n := range s.Nodes {
+	i.bootstrap = make([][]string, len(s.Clusters))
+	for cluster := range s.Clusters {
+		if err := s.openProxiesTo(cluster, i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Supervisor) openProxiesTo(cluster int, i *instance) error {
+	for _, n := range s.Clusters[cluster].Nodes {
 		if n.Controller {
 			continue
 		}
-		address, err := s.Network.Listen(n.Party(), func(client net.Conn) { s.pass(i, n, client) })
+		address, err := s.Clusters[cluster].Network.Listen(n.Party(), func(client net.Conn) { s.pass(i, cluster, n, client) })
 		if err != nil {
 			return err
 		}
 		if i.ports[portOf(n.Address)] = portOf(address); n.AtStart() {
-			i.bootstrap = append(i.bootstrap, address)
+			i.bootstrap[cluster] = append(i.bootstrap[cluster], address)
 		}
 	}
 	return nil
@@ -94,15 +104,16 @@ const (
 	drainTime = 2 * time.Second
 )
 
-func (s *Supervisor) pass(i *instance, broker *process.Node, client net.Conn) {
+func (s *Supervisor) pass(i *instance, cluster int, broker *process.Node, client net.Conn) {
 	p := s.current(i)
 	if p == nil {
 		proxy.Reset(client)
 		return
 	}
 	k := &programLink{supervisor: s, process: p, broker: broker, keys: map[uint32]kmsg.Key{}}
-	k.Link = s.Network.Connect(client, proxy.Route{Caller: i.name, Node: broker.Party(), Backend: broker.Backend}, func() (onReset func()) {
-		k.checked = p.checked.Connect()
+	network := s.Clusters[cluster].Network
+	k.Link = network.Connect(client, proxy.Route{Caller: i.name, Node: broker.Party(), Backend: broker.Backend}, func() (onReset func()) {
+		k.checked = p.checked.ConnectTo(cluster)
 		return k.closed
 	})
 	if k.Link == nil {

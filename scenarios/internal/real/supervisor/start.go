@@ -72,6 +72,8 @@ func (s *Supervisor) awaitReady(launched time.Time) bool {
 		sign = "responded at " + settings.URL
 	} else if explicit {
 		sign = fmt.Sprintf("printed %q; a program may buffer its output", settings.Output)
+	} else if len(s.Clusters) > 1 && len(s.work()) > 0 {
+		sign = "fetched from " + s.work()[0].From + "; it finds each cluster in KAFKA_BOOTSTRAP_SERVERS_<CLUSTER>"
 	}
 	ticker := time.NewTicker(readyEvery)
 	defer ticker.Stop()
@@ -104,6 +106,10 @@ func (s *Supervisor) awaitReady(launched time.Time) bool {
 }
 
 func (s *Supervisor) countReady(explicit bool) (count int) {
+	// A mirror on Kafka Connect reads its internal topics long before it copies a record.
+	if !explicit && len(s.Clusters) > 1 && !s.checker.ReachedWork() {
+		return 0
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, i := range s.instances {

@@ -26,13 +26,13 @@ import (
 
 // Config is the run in which a program takes part.
 type Config struct {
-	Plan    *plan.Cluster
-	Clock   *journal.Journal // held at time zero, until the supervisor releases it
-	Dir     string
-	Network *proxy.Network
-	Nodes   []*process.Node
-	Admin   *kgo.Client
-	Decode  func(data []byte) []byte // as in program.Config
+	Plan  *plan.Cluster
+	Clock *journal.Journal // held at time zero, until the supervisor releases it
+	Dir   string
+	Admin *kgo.Client
+	// Clusters has every cluster, in the order of the file. Plan, Clock and Admin are those of the cluster with the workload.
+	Clusters []Cluster
+	Decode   func(data []byte) []byte // as in program.Config
 	// Loading ends with the load. No instance is restarted after that.
 	Loading context.Context
 	Say     func(text string)
@@ -40,6 +40,14 @@ type Config struct {
 	Run func(ctx context.Context, p *Process) error
 	// Verify runs program.verify against some brokers. It may be nil.
 	Verify func(ctx context.Context, bootstrap []string) error
+}
+
+// Cluster is a cluster that the program can reach.
+type Cluster struct {
+	Name    string // empty for the only cluster
+	Network *proxy.Network
+	Nodes   []*process.Node
+	Admin   *kgo.Client
 }
 
 // Supervisor starts and stops the instances of the user's program.
@@ -71,7 +79,7 @@ type Supervisor struct {
 type instance struct {
 	name      string
 	number    int
-	bootstrap []string
+	bootstrap [][]string        // by cluster
 	ports     map[uint32]uint32 // of its own proxies, by the port that a broker advertises
 
 	last     *Process // nil before the first start
@@ -105,8 +113,8 @@ func (i *instance) isIn(t *scenarios.Target) bool {
 	return slices.Contains(t.Clients, i.name) || slices.Contains(t.Clients, scenarios.ProgramName)
 }
 
-// Bootstrap returns the addresses of the brokers, as the process's instance reaches them.
-func (p *Process) Bootstrap() []string { return p.instance.bootstrap }
+// Bootstrap returns the addresses of the brokers of a cluster, as the process's instance reaches them.
+func (p *Process) Bootstrap(cluster int) []string { return p.instance.bootstrap[cluster] }
 
 // Instance is the number of the process's instance, from 1.
 func (p *Process) Instance() int { return p.instance.number }
@@ -142,6 +150,11 @@ func New(ctx context.Context, c Config) (*Supervisor, error) {
 		return nil, err
 	}
 	config.Decode = c.Decode
+	for _, cluster := range c.Clusters {
+		if cluster.Name != "" {
+			config.Clusters = append(config.Clusters, program.Cluster{Name: cluster.Name, Client: cluster.Admin})
+		}
+	}
 	s := &Supervisor{Config: c, ctx: ctx, checker: program.New(config), finished: make(chan struct{})}
 	s.ready = make(chan struct{})
 	s.hurry = sync.OnceFunc(func() { close(s.ready) })
