@@ -159,7 +159,7 @@ func (d *division) withLocalNames(n *yamltree.Node) *yamltree.Node {
 func (d *division) checkSharedEvents() *Error {
 	for i, c := range d.clusters {
 		part := d.parts[i]
-		part.part.Shared = len(c.shared)
+		part.Part.Shared = len(c.shared)
 		for _, placed := range c.shared {
 			e, path := &d.file.Timeline[placed.number], fmt.Sprintf("timeline[%d]", placed.number)
 			d.Report(path, d.checkSharedEvent(e, path))

@@ -39,7 +39,7 @@ func (d *division) qualifiedTopic(name string) string {
 // Alone returns a copy of one of the scenarios of Parts that knows of no other cluster.
 func Alone(part *Scenario) *Scenario {
 	s := *part
-	s.part = Part{}
+	s.Part = Part{}
 	s.Cluster.Name = ""
 	return &s
 }

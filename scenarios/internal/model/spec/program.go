@@ -143,7 +143,7 @@ func (l *loader) checkProgram(s *Scenario) *Error {
 			}
 		}
 	}
-	if s.Program == nil || s.part.OfProgram { // the whole file checks the program of several clusters
+	if s.Program == nil || s.Part.OfProgram { // the whole file checks the program of several clusters
 		return nil
 	}
 	if err := l.checkReady(&s.Program.Ready); err != nil {
