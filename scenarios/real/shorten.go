@@ -21,8 +21,5 @@ func DefaultLimits() Limits { return Limits{Quiet: 15 * time.Second, Fault: 30 *
 // threshold that remains means what it did. If nothing can be cut, it returns the scenario itself, with a note unless
 // that is short enough anyway.
 func Shorten(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note string) {
-	if len(s.Clusters) > 0 {
-		return s, "" // Run says why the scenario cannot run
-	}
 	return shorten.Scenario(s, shorten.Limits(l))
 }

@@ -56,7 +56,7 @@ func TestFailoversThatFail(t *testing.T) {
 		"No mirror copies":     {"topics.other={ partitions: 1, replication.factor: 3 }", "mirrors.mm2.topics=[other]"},
 		"reads uncommitted": {
 			"workload.producers.shop.transaction={ every: 200ms, abort: 30% }", "workload.producers.shop.config.transactional.id=shop",
-			"workload.consumers.billing.config.isolation.level=read_committed",
+			"workload.consumers.billing.config.isolation.level=read_committed", "timeline.1.offsets=reset",
 		},
 	} {
 		t.Run(cause, func(t *testing.T) { wantOutcome(t, runTestdata(t, "failover", settings...), reports.Fail, cause) })

@@ -49,7 +49,7 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 		}
 	}
 	for _, h := range runTestdata(t, "failover", "workload.consumers.billing.config.auto.offset.reset=latest",
-		`expect.during_fault={ mirror_lag: "max>0", mirror_delay: "max>0s", skipped_records: "count>0" }`).Thresholds {
+		`expect.thresholds={ mirror_lag: "max>0", mirror_delay: "max>0s", skipped_records: "count>0" }`).Thresholds {
 		seen[h.Metric] = h.Held
 	}
 	for _, m := range scenarios.Metrics() {

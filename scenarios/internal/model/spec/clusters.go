@@ -227,6 +227,10 @@ func (s *Scenario) warningsOfClusters() []string {
 			warnings = append(warnings, fmt.Sprintf("The clusters %s are assumed to be %s apart. State the latency under links.",
 				strings.Join(link.Between, " and "), link.Latency))
 		}
+		if s.lacksBrokersFor(m) {
+			warnings = append(warnings, "The internal topics of mirror "+m.Name+" get fewer replicas than its properties ask for, because "+
+				"a cluster has too few brokers. The real MirrorMaker would not start: lower their replication factors.")
+		}
 		if m.Settings.ExactlyOnce {
 			warnings = append(warnings, "exactly.once.source.support is not simulated: after a crash, mirror "+m.Name+" copies records again.")
 		}

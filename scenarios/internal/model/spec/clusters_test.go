@@ -47,6 +47,7 @@ func TestErrorsOfClustersHaveTheirPlace(t *testing.T) {
 		{"[main, standby]", "[main, stanby]", ":6:", `"standby"`},
 		{"topics: [orders]", "topics: [order]", ":9:", `"orders"`},
 		{"tasks.max", "task.max", ":9:", `"tasks.max"`},
+		{"tasks.max", "main.offset.flush.interval.ms", ":9:", "write standby.offset.flush.interval.ms"},
 		{"mirror: mm2", "mirror: mm3", ":14:", "mm2"},
 		{"broker-1", "broker-9", ":15:", "broker-9"},
 		{"to: standby }", "to: main }", ":16:", "already uses main"},

@@ -108,6 +108,9 @@ func (l *loader) setMirrorProperty(m *Mirror, kv KV, name, path string) *Error {
 	if l.Has(path+"/"+name) && slices.Contains(mirrorconfig.Names(), name) {
 		return l.Refuse(place, "the mirror's key "+name+" already sets this; remove one of them")
 	}
+	if name == mirrorconfig.FlushInterval && kv.Name != name && kv.Name != m.To+"."+name {
+		return l.Refuse(place, "MirrorMaker ignores this property of its worker under that prefix; write "+m.To+"."+name)
+	}
 	value := kv.Value
 	if on, isBool := yamltree.ParseBool(value); isBool && strings.HasSuffix(name, ".enabled") {
 		value = strconv.FormatBool(on)
@@ -162,4 +165,14 @@ func mirrorProperties() (list []*config.Property) {
 		list = append(list, &config.Property{Name: name, Doc: "A property of MirrorMaker 2; see docs/mirrors.md."})
 	}
 	return list
+}
+
+// lacksBrokersFor reports whether one of a mirror's own topics has more replicas than its cluster has brokers.
+func (s *Scenario) lacksBrokersFor(m *Mirror) bool {
+	withSyncs, target := s.clusterNamed(m.From), s.clusterNamed(m.To)
+	if m.Settings.SyncsOnTarget {
+		withSyncs = target
+	}
+	return m.Settings.SyncReplicas > withSyncs.brokerCount() ||
+		max(m.Settings.CheckpointReplicas, m.Settings.PositionReplicas) > target.brokerCount()
 }
