@@ -141,7 +141,9 @@ func (r *reader) nameUnusedProperty(m *Mirror, p Property) {
 		}
 		r.problem(p.At, "%s has no effect here on what MirrorMaker 2 copies, so the scenario runs without it. Set %s.", p.Name, where)
 	case ofMirrors.harmless(config.KV{Name: name}), ofMirrors.harmless(config.KV{Name: p.Name}):
-	case strings.Contains(p.Name, ".") || p.Name == "transforms":
+	case name == "transforms":
+		r.gap(p.At, 0, "%s is not modelled. A transform can drop or rename what the mirror copies.", p.Name)
+	case strings.Contains(p.Name, "."):
 		r.problem(p.At, "%s is not modelled, and the scenario runs without it.", p.Name)
 	}
 }

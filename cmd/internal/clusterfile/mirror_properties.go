@@ -50,7 +50,7 @@ func (r *reader) readMirrorProperties(f file) (recognised bool, err error) {
 	}
 	r.nameUnusedOfFlows(mirrors, slices.DeleteFunc(list, func(p Property) bool { return used[p] }))
 	if len(mirrors) == 0 {
-		r.problem(clusters.At, "MirrorMaker 2 copies nothing, because no flow is enabled. Set %s->%s.enabled = true.", aliases[0], aliases[1])
+		r.gap(clusters.At, 0, "MirrorMaker 2 copies nothing, because no flow is enabled. Set %s->%s.enabled = true.", aliases[0], aliases[1])
 	}
 	r.flows = append(r.flows, mirrors...)
 	return true, nil
@@ -92,7 +92,7 @@ func (r *reader) isEnabled(p Property) bool {
 	case text.At.InDoubt() && word != "true":
 		r.gap(p.At, 0, "this flow is left out: %s", text.At.Why)
 	case text.Known() && word != "true" && word != "false":
-		r.problem(p.At, "%s is neither true nor false, so this flow is left out.", p.Name)
+		r.gap(p.At, 0, "%s is neither true nor false, so this flow is left out.", p.Name)
 	}
 	return word == "true"
 }
@@ -106,7 +106,7 @@ func (r *reader) nameUnusedOfFlows(mirrors []*Mirror, unused []Property) {
 		})
 		switch {
 		case i < 0 && strings.Contains(p.Name, "->") && mirrorKeyText.MatchString(p.Name):
-			r.problem(p.At, "%s has no effect, because the property clusters lacks one of its aliases.", p.Name)
+			r.gap(p.At, 0, "%s has no effect, because the property clusters lacks one of its aliases.", p.Name)
 		case len(mirrors) > 0:
 			r.nameUnusedProperty(mirrors[max(i, 0)], p)
 		}

@@ -191,7 +191,7 @@ func (r *reader) addMirrors(chosen *candidate) {
 			r.problem(m.At, "the mirror from %s to %s is left out, because the scenario is of another cluster than its source. "+
 				"To simulate the mirror, use --cluster %[1]s.", m.Source, m.Target)
 		case to < 0 || len(r.Mirrors) == mirrorsMax:
-			r.problem(m.At, "this mirror is left out: a scenario has at most %d clusters and %d mirrors.", sitesMax, mirrorsMax)
+			r.gap(m.At, 0, "this mirror is left out: a scenario has at most %d clusters and %d mirrors.", sitesMax, mirrorsMax)
 		default:
 			kept := *m
 			kept.From, kept.To = r.Sites[from].Name, r.Sites[to].Name

@@ -27,7 +27,7 @@ func (r *reader) readStrimziMirrors() {
 		workers := r.number(spec.get("replicas"), "replicas", 0)
 		entries := spec.get("mirrors").items()
 		if len(entries) == 0 || workers.Known() && workers.Value == 0 {
-			r.problem(resource.at, "this KafkaMirrorMaker2 has no mirrors or no replicas, so it is left out.")
+			r.gap(resource.at, 0, "this KafkaMirrorMaker2 has no mirrors or no replicas, so it is left out.")
 			continue
 		}
 		if workers.Value > 1 {
@@ -52,12 +52,12 @@ func (r *reader) readStrimziMirror(resource, entry *tree) {
 			"Check the aliases, and set any variable with --var.")
 		return
 	case !isRunning(entry.get("sourceConnector")):
-		r.problem(entry.at, "this mirror has no running sourceConnector, so it copies nothing and is left out.")
+		r.gap(entry.at, 0, "this mirror has no running sourceConnector, so it copies nothing and is left out.")
 		return
 	}
 	worker := cmp.Or(listedCluster(spec, spec.get("connectCluster")), target)
 	if worker.get("alias").String() != target.get("alias").String() {
-		r.problem(spec.get("connectCluster").at, "connectCluster must be the target of each mirror. The scenario has the worker there.")
+		r.gap(spec.get("connectCluster").at, 0, "connectCluster must be the target of each mirror. The scenario has the worker there.")
 	}
 	m.WorkerAt = target.at
 	r.configureStrimziMirror(m, entry, configOf(target.get("config")))
@@ -125,14 +125,15 @@ func (r *reader) configureStrimziMirror(m *Mirror, entry *tree, ofWorker []Prope
 	}
 }
 
+// compareConnectors notes a gap, so that a check cannot pass a mirror that works only in the scenario.
 func (r *reader) compareConnectors(ofCopier, ofCheckpointer []Property) {
 	for _, name := range ofBothConnectors {
 		first, _ := last(ofCopier, name)
 		second, _ := last(ofCheckpointer, name)
 		a, b := settingsWith(first), settingsWith(second)
 		if a.Identity != b.Identity || a.Separator != b.Separator || a.SyncsOnTarget != b.SyncsOnTarget {
-			r.problem(cmp.Or(first.At, second.At), "%s differs between sourceConnector and checkpointConnector, which breaks the "+
-				"translation of offsets. The scenario gives both the value of sourceConnector.", name)
+			r.gap(cmp.Or(first.At, second.At), 0, "%s differs between sourceConnector and checkpointConnector, which breaks the "+
+				"translation of offsets. Give both the same value. The scenario runs as if you had.", name)
 		}
 	}
 }

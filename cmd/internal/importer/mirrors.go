@@ -33,7 +33,10 @@ func (m *model) addMirrors() {
 		mirrors, targets := m.mirrors, m.targets
 		if err := m.addMirror(d); err != nil {
 			m.mirrors, m.targets = mirrors, targets
-			m.problem(d.At, "the mirror from %s to %s is left out: %s.", d.Source, d.Target, messageOf(err))
+			text := fmt.Sprintf("the mirror from %s to %s is left out: %s.", d.Source, d.Target, messageOf(err))
+			if gap := (clusterfile.Gap{Note: clusterfile.Note{At: d.At, Text: text}}); !slices.Contains(m.files.Gaps, gap) {
+				m.files.Gaps = append(m.files.Gaps, gap) // a check without the mirror's drills must not pass
+			}
 		}
 	}
 	if len(m.mirrors) == 0 {

@@ -49,6 +49,9 @@ func mirrorsOf(s *scenarios.Scenario) string {
 			fmt.Fprintf(&out, "  %s=%s, line %d\n", kv.Name, kv.Value, s.OriginsOf("mirrors." + m.Name + ".config." + kv.Name)[0].Line)
 		}
 	}
+	for _, gap := range s.NotRead { // with which no check passes
+		fmt.Fprintf(&out, "not read: %s\n", gap.What)
+	}
 	for _, o := range s.Origins {
 		if o.Subject == SubjectMirroredClusters || o.Subject == SubjectMirrorSettings {
 			fmt.Fprintf(&out, "assumed: %s\n", o.Assumed)

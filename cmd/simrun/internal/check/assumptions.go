@@ -68,7 +68,7 @@ var unresolvedSettings = unknown{key: "unresolved-settings", words: []string{"ha
 
 // decisive matches the paths of the properties that can decide a drill, apart from those of unknowns.
 var decisive = regexp.MustCompile(`\.config\..*(retries|idempotence|in\.flight|timeout|max\.block|buffer\.memory|poll\.interval|` +
-	`offset\.reset|bootstrap\.servers|retention|replica\.lag|transaction\.state)`)
+	`offset\.reset|bootstrap\.servers|retention|replica\.lag|transaction\.state)|^mirrors\.[^.]*\.(topics|groups|config\.)`)
 
 // unresolved returns the place and the reason of each of those properties.
 func (c *Check) unresolved() (reasons []string) {
