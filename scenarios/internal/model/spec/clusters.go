@@ -20,7 +20,7 @@ import (
 type ClusterLink struct {
 	Between   []string      `key:"between" need:"yes" doc:"The two clusters."`
 	Latency   time.Duration `key:"latency" default:"35ms" min:"0s" max:"1m" doc:"One-way delay."`
-	Jitter    time.Duration `key:"jitter" default:"0s" min:"0s" max:"1m" doc:"Extra delay, uniformly distributed from zero to this."`
+	Jitter    time.Duration `key:"jitter" default:"1ms" min:"0s" max:"1m" doc:"Extra delay, uniformly distributed from zero to this. Without any, a fault meets the same phase of a mirror's fetches in every seed."`
 	Loss      PPM           `key:"loss" default:"0%" doc:"Share of packets that are lost."`
 	Bandwidth Bandwidth     `key:"bandwidth" default:"0bit" doc:"Capacity in each direction, shared by all machines of the two clusters; 0bit is no limit."`
 }

@@ -49,7 +49,10 @@ const (
 )
 
 // setups run in this order, several at a time. Neighbors have different rates, which spreads the load.
-var setups = []setup{defaults(200), shortIntervals(1000), killedMirror(200), defaults(1000), shortIntervals(200), killedMirror(1000)}
+var setups = []setup{
+	defaults(200), shortIntervals(1000), killedMirror(200), defaults(1000), shortIntervals(200), killedMirror(1000),
+	farRegion(), sparseSyncs(),
+}
 
 // defaults kills the source midway between two commits: the group joins after 3 s, and so commits at 98 s and 103 s.
 func defaults(rate int) setup {
@@ -82,6 +85,33 @@ func killedMirror(rate int) setup {
 	s := defaults(rate)
 	s.Name = fmt.Sprintf("killed-mirror-%d", rate)
 	s.Outage = &outage{At: 72 * time.Second, For: 5 * time.Second}
+	return s
+}
+
+// farRegion and sparseSyncs test the model on values that were not used to build it.
+func farRegion() setup {
+	s := defaults(500)
+	s.Name = "far-region-500"
+	s.Partitions = 6
+	s.Latency = 90 * time.Millisecond
+	s.KillAt = 52 * time.Second
+	s.Mirror = map[string]string{"emit.checkpoints.interval.seconds": "20"}
+	return s
+}
+
+func sparseSyncs() setup {
+	s := defaults(300)
+	s.Name = "sparse-syncs-300"
+	s.Partitions = 3
+	s.CommitEvery = 2 * time.Second
+	s.KillAt = 47 * time.Second
+	s.Offsets = fromSynced
+	s.Mirror = map[string]string{
+		"offset.lag.max":                      "1500",
+		"emit.checkpoints.interval.seconds":   "10",
+		"sync.group.offsets.enabled":          "true",
+		"sync.group.offsets.interval.seconds": "5",
+	}
 	return s
 }
 
