@@ -54,6 +54,18 @@ func TestFailoversThatFail(t *testing.T) {
 		"copied nothing after": {"timeline=[{ at: 5s, fault: kill, target: { mirror: mm2 } }]"},
 		"had not discovered":   {"topics.orders.created_at=2s", "workload.producers.shop.start_at=2s", "mirrors.mm2.start_at=0s"},
 		"No mirror copies":     {"topics.other={ partitions: 1, replication.factor: 3 }", "mirrors.mm2.topics=[other]"},
+		"those copies in standby are down": {
+			ofMirror + "replication.factor=1", "timeline=[" + regionLost + ", { at: 35s, fault: kill, target: { cluster: standby } }]",
+		},
+		"Mirror hop copied nothing": {
+			"clusters.hub={ zones: 3, controllers: 1, brokers: 3 }",
+			"mirrors=[{ name: first, from: main, to: hub }, { name: hop, from: hub, to: standby }]",
+			"timeline=[{ at: 5s, fault: kill, target: { mirror: hop } }, " + regionLost + "]",
+		},
+		"before the mirror read them": {
+			"topics.orders.config={ retention.ms: 3000, segment.ms: 2000 }", "cluster.brokers.config.log.retention.check.interval.ms=1000",
+			"timeline=[{ at: 5s, for: 30s, fault: kill, target: { mirror: mm2 } }]",
+		},
 		"reads uncommitted": {
 			"workload.producers.shop.transaction={ every: 200ms, abort: 30% }", "workload.producers.shop.config.transactional.id=shop",
 			"workload.consumers.billing.config.isolation.level=read_committed", "timeline.1.offsets=reset",

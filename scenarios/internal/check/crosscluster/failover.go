@@ -31,12 +31,13 @@ type Records struct {
 	Count int64
 	Acked history.Span
 	// Topic has the most of them, in Cluster.
-	Cluster *Cluster
-	Topic   string
+	Cluster  *Cluster
+	Topic    string
+	Obstacle Obstacle
 }
 
 func (t *Tracker) describe(records set) Records {
-	r, most := Records{Count: records.count(), Acked: t.ackedDuring(records)}, int64(0)
+	r, most := Records{Count: records.count(), Acked: t.ackedDuring(records), Obstacle: t.obstacleOf(records)}, int64(0)
 	for _, c := range t.Clusters {
 		for topic, logs := range c.logs {
 			count := int64(0)

@@ -16,10 +16,12 @@ type Report struct {
 	Lost       int64
 	Gone       Records
 	LostWithin time.Duration // from the first acknowledgement of a lost record to the last
-	// Repeats counts the records that mirrors have read and written again, and Uncopied what they have left out or what a target has lost.
-	Repeats, Uncopied int64
-	Groups            []GroupReport
-	Findings          []reports.Anomaly
+	// Repeats counts the records that mirrors have read and written again.
+	Repeats int64
+	// Uncopied is what they have left out, or what a target has lost.
+	Uncopied Records
+	Groups   []GroupReport
+	Findings []reports.Anomaly
 }
 
 // GroupReport is the account of a group whose records come from several clusters.
@@ -42,7 +44,7 @@ const (
 type closing struct {
 	*Tracker
 	Report
-	acked, uncommitted, lost set
+	acked, uncommitted, lost, uncopied set
 }
 
 // Finish closes the accounts. checked has the report of each cluster's own checker.
@@ -51,7 +53,7 @@ func (t *Tracker) Finish(checked []*lin.Report) *Report {
 	for _, f := range t.Failovers {
 		f.Measure()
 	}
-	c := &closing{Tracker: t, acked: t.allAcked(), uncommitted: t.uncommitted(), lost: set{}}
+	c := &closing{Tracker: t, acked: t.allAcked(), uncommitted: t.uncommitted(), lost: set{}, uncopied: set{}}
 	c.countLoss(checked)
 	if t.Overflowed {
 		return &c.Report
@@ -61,6 +63,7 @@ func (t *Tracker) Finish(checked []*lin.Report) *Report {
 			c.checkFlow(m.flow(f.source.at))
 		}
 	}
+	c.Uncopied = c.describe(c.uncopied)
 	for _, g := range t.groups {
 		c.Groups = append(c.Groups, c.account(g))
 	}
@@ -109,7 +112,7 @@ func (c *closing) countLoss(checked []*lin.Report) {
 // checkFlow looks for records below the mirror's position that its target lacks.
 func (c *closing) checkFlow(f *flow) {
 	lacking := f.source.contents(span{0, f.position()}).and(c.acked).without(f.target.contents(everything), c.uncommitted, c.compacted)
-	c.Uncopied += lacking.count()
+	c.uncopied.addAll(lacking)
 	excused := len(f.source.truncations)+len(f.target.truncations) > 0 || f.mirror.Stopped != "" || f.mirror.Producer.MaxInFlight > 1 ||
 		!f.target.cluster.Guarantees.MadeOf(lin.ClaimNoLostAcks, f.target.topic().Name) ||
 		f.source.cluster.Plan.Transactional(f.source.topic().Name) && f.mirror.Consumer.Isolation == clientconfig.ReadCommitted

@@ -159,9 +159,10 @@ func (j *joint) checkMirrors() {
 			}
 		}
 	}
-	text := fmt.Sprintf("mirrors have moved past %s acknowledged records that their targets lack", reports.CountText(j.all.Report.Uncopied))
+	text := fmt.Sprintf("mirrors have moved past %s acknowledged records that their targets lack",
+		reports.CountText(j.all.Report.Uncopied.Count))
 	switch {
-	case j.all.Report.Uncopied == 0:
+	case j.all.Report.Uncopied.Count == 0:
 	case j.all.Plan.Expect.Loss == "none":
 		j.fail(reports.RecordsSkipped, text)
 	default:
@@ -175,7 +176,7 @@ func (j *joint) warn(text string) { j.result.Warnings = append(j.result.Warnings
 func (j *joint) checkSkipped() {
 	for _, g := range j.all.Report.Groups {
 		if g.Missed.Count > 0 && !j.bounds("skipped_records", g.Name) {
-			j.fail(reports.RecordsSkipped, fmt.Sprintf("group %s never received %s acknowledged records that still exist. "+
+			j.fail(reports.RecordsSkipped, fmt.Sprintf("group %s never received %s acknowledged records that no cluster has lost. "+
 				"To accept that, set a threshold on skipped_records.", g.Name, reports.CountText(g.Missed.Count)))
 		}
 	}

@@ -87,8 +87,7 @@ func (x *jointExplainer) explainBetweenClusters() {
 	if x.result.HasReason(reports.RecordsSkipped) {
 		c, found := x.ofMissed(&miss{Assertion: new(scenarios.Assertion)})
 		if !found {
-			c = x.lasting("", say(reports.CauseMirror, "", nil,
-				"Retention or auto.offset.reset moved a mirror past them, or its target lost copies that it had acknowledged"))
+			c = x.uncopiedCause(x.Report.Uncopied)
 		}
 		x.add(c, reports.Symptom{Kind: reports.SymptomReason, Name: string(reports.RecordsSkipped)})
 	}

@@ -194,6 +194,9 @@ func (x *jointExplainer) ofMissed(miss *miss) (reports.Cause, bool) {
 	effect := fmt.Sprintf("Group %s never received %s that had been acknowledged between %s and %s.",
 		worst.Name, plural(missed.Count, "record"), clockText(missed.Acked.From), clockText(missed.Acked.To))
 	m, moved := x.worstMove(worst.Name, func(m *crosscluster.Move) int64 { return m.Skipped })
+	if !moved && 2*missed.Obstacle.Count > missed.Count {
+		return x.lasting(effect, x.describeObstacle(missed)), true
+	}
 	if !moved {
 		return x.lasting(effect, say(reports.CauseMirror, "", nil,
 			"They were written to %s in %s, and have no copy in a topic that the group reads",
@@ -205,7 +208,7 @@ func (x *jointExplainer) ofMissed(miss *miss) (reports.Cause, bool) {
 func (x *jointExplainer) describeSkip(m move, missed crosscluster.Records) description {
 	_, copied := x.mirrorFrom(missed.Cluster.Plan, missed.Topic)
 	switch {
-	case missed.Cluster != m.To && !copied:
+	case missed.Cluster != m.To && (!copied || 2*missed.Obstacle.Count > missed.Count):
 	case m.Keys().Offsets == spec.FromTime:
 		d := x.describeStart(m)
 		enough := (2 * m.Launched.Sub(missed.Acked.From)).Round(10 * time.Second)

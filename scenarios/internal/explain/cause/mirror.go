@@ -61,7 +61,7 @@ func (x *jointExplainer) ofRecoveryPoint(m *miss) (reports.Cause, bool) {
 }
 
 func (x *jointExplainer) uncopiedCause(r crosscluster.Records) reports.Cause {
-	c := x.lasting(fmt.Sprintf("No copy existed of %s that %s had acknowledged between %s and %s.", plural(r.Count, "record"),
+	c := x.lasting(fmt.Sprintf("A copy was missing of %s that %s had acknowledged between %s and %s.", plural(r.Count, "record"),
 		r.Cluster.Plan.ClusterName, clockText(r.Acked.From), clockText(r.Acked.To)), x.describeUncopied(r))
 	c.FromSeconds, c.ToSeconds = seconds(r.Acked.From), seconds(r.Acked.To)
 	return c
@@ -70,6 +70,9 @@ func (x *jointExplainer) uncopiedCause(r crosscluster.Records) reports.Cause {
 func (x *jointExplainer) describeUncopied(r crosscluster.Records) description {
 	source := r.Cluster.Plan
 	m, copies := x.mirrorFrom(source, r.Topic)
+	if copies && r.Obstacle.Mirror != nil {
+		return x.describeObstacle(r)
+	}
 	if copies {
 		return x.describeLag(m, r.Acked)
 	}
@@ -78,6 +81,52 @@ func (x *jointExplainer) describeUncopied(r crosscluster.Records) description {
 		hint = x.propose(filterSetting(m.Mirror, "topics", m.Settings.Topics.Include, r.Topic))
 	}
 	return say(reports.CauseReplicasGone, "", hint, "No mirror copies the topic %s from %s", r.Topic, source.ClusterName)
+}
+
+func (x *jointExplainer) describeObstacle(r crosscluster.Records) description {
+	m, count := r.Obstacle.Mirror, reports.CountText(r.Obstacle.Count)
+	source, target := m.Source.ClusterName, m.Target.ClusterName
+	moreReplicas := func() *reports.Setting {
+		if m.Settings.Replicas >= 3 {
+			return nil
+		}
+		return x.propose(mirrorSetting(m.Mirror, mirrorconfig.ReplicationFactor, m.Settings.Replicas, 3))
+	}
+	switch r.Obstacle.Fate {
+	case crosscluster.Jumped:
+		if m.Consumer.AutoOffsetReset != clientconfig.ResetEarliest {
+			hint := x.propose(mirrorSetting(m.Mirror, "consumer.auto.offset.reset", "latest", "earliest"))
+			return say(reports.CauseMirror, "", hint, "Mirror %s had no valid position, and jumped over %s of them to the end", m.Name, count)
+		}
+		d := x.describeLag(m, history.Span{From: m.PeakAt.Add(-m.PeakDelay / 2), To: m.PeakAt})
+		d.sentence += fmt.Sprintf(" Retention, or an operator, deleted %s of the records in %s before the mirror read them.", count, source)
+		return d
+	case crosscluster.CopiesGone:
+		return say(reports.CauseReplicasGone, "", moreReplicas(),
+			"Mirror %s had copied %s of them, but all replicas of those copies in %s are down for good", m.Name, count, target)
+	case crosscluster.CopiesLost:
+		return say(reports.CauseMirror, "", nil, "Mirror %s had passed %s of them, but %s has not kept the copies%s. "+
+			"A mirror does not go back for them", m.Name, count, target, x.afterFaultOf(target))
+	case crosscluster.OriginalsLost:
+		return say(reports.CauseMirror, "", nil, "%s itself lost %s of them%s. No mirror brings a copy back to the cluster of its original",
+			source, count, x.afterFaultOf(source))
+	default:
+		return x.describeLag(m, r.Acked)
+	}
+}
+
+// afterFaultOf names the faults of a cluster's nodes, as the end of a sentence; "" without any.
+func (x *jointExplainer) afterFaultOf(cluster string) string {
+	var faults []string
+	for _, f := range x.result.Faults {
+		if strings.HasPrefix(cmp.Or(f.Nodes...), cluster+"/") {
+			faults = append(faults, fmt.Sprintf("the %s at %s", strings.ReplaceAll(f.Name, "_", " "), reports.ClockText(f.FromSeconds)))
+		}
+	}
+	if len(faults) == 0 {
+		return ""
+	}
+	return " after " + yamltree.ListNames(faults)
 }
 
 // filterSetting adds a name to a mirror's topics or groups.
