@@ -66,6 +66,11 @@ func TestFailoversThatFail(t *testing.T) {
 			"topics.orders.config={ retention.ms: 3000, segment.ms: 2000 }", "cluster.brokers.config.log.retention.check.interval.ms=1000",
 			"timeline=[{ at: 5s, for: 30s, fault: kill, target: { mirror: mm2 } }]",
 		},
+		"had no offsets in main.orders": {noGroupSync, "workload.consumers.billing.config.auto.offset.reset=latest"},
+		"discovered new partitions": {
+			"mirrors.mm2.start_at=0s", "workload.producers.shop.config.metadata.max.age.ms=1000",
+			"timeline=[{ at: 3s, operator: add_partitions, topic: orders, partitions: 4 }, " + regionLost + "]",
+		},
 		"reads uncommitted": {
 			"workload.producers.shop.transaction={ every: 200ms, abort: 30% }", "workload.producers.shop.config.transactional.id=shop",
 			"workload.consumers.billing.config.isolation.level=read_committed", "timeline.1.offsets=reset",

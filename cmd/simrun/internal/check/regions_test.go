@@ -27,6 +27,7 @@ func TestWeaknessesOfAMirror(t *testing.T) {
 	for rule, edit := range map[string][2]string{
 		"none":               {"", ""},
 		"sync-group-offsets": {"enabled: true", "enabled: false"},
+		"groups":             {"[orders]", `[orders], groups: ["billing-.*"]`},
 		"topics":             {"[orders]", "[other]"},
 	} {
 		t.Run(rule, func(t *testing.T) {

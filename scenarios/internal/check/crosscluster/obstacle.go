@@ -6,6 +6,7 @@ type Fate uint8
 // The fates.
 const (
 	NotCopiedYet  Fate = iota + 1
+	Undiscovered       // they are in a partition that was added later, and that the mirror has never read
 	Jumped             // auto.offset.reset has moved the mirror past them
 	CopiesGone         // all replicas of their copies are down for good
 	CopiesLost         // the mirror has passed them, and its target lacks them
@@ -34,6 +35,9 @@ func (t *Tracker) obstacleOf(records set) (worst Obstacle) {
 			take(CopiesGone, f.target.contents(everything))
 			take(Jumped, f.jumped)
 			take(CopiesLost, f.source.contents(span{0, m.flow(f.source.at).position()}))
+			if at := f.source.at; f.readEnd == 0 && m.Stopped == "" && int64(at.Index) >= m.Source.Topics[at.Topic].Partitions {
+				take(Undiscovered, rest)
+			}
 			take(NotCopiedYet, rest)
 		}
 		for fate, count := range counts {

@@ -75,6 +75,7 @@ func DecideSeveral(s *Several) (*reports.Result, map[string][]byte) {
 		j.checkMinimums()
 		j.checkExpectedLoss()
 		j.checkSkipped()
+		j.warnOfMissingOffsets()
 	}
 	j.checkThresholds()
 	j.conclude()
@@ -178,6 +179,18 @@ func (j *joint) checkSkipped() {
 		if g.Missed.Count > 0 && !j.bounds("skipped_records", g.Name) {
 			j.fail(reports.RecordsSkipped, fmt.Sprintf("group %s never received %s acknowledged records that no cluster has lost. "+
 				"To accept that, set a threshold on skipped_records.", g.Name, reports.CountText(g.Missed.Count)))
+		}
+	}
+}
+
+// warnOfMissingOffsets keeps a failover from looking sound only because its groups had no lag, or the topics no history.
+func (j *joint) warnOfMissingOffsets() {
+	for _, f := range j.all.Tracker.Failovers {
+		for _, m := range f.Moves {
+			if topics := f.Untranslated(m); f.Translates() && len(topics) > 0 {
+				j.warn(fmt.Sprintf("Group %s had no offsets in %s of %s. By its auto.offset.reset, it skips any lag or reads everything again.",
+					m.Group, strings.Join(topics, ", "), f.To.Plan.ClusterName))
+			}
 		}
 	}
 }

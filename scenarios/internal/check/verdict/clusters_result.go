@@ -245,9 +245,12 @@ func (j *joint) joinShortfalls() {
 		add(reports.Shortfall{Kind: reports.ShortfallSkipped, Records: g.Account.Skipped, Of: g.Account.Outcomes()})
 		add(reports.Shortfall{Kind: reports.ShortfallUnread, Records: g.Account.Unread, Of: g.Account.Outcomes()})
 	}
-	local := []reports.ShortfallKind{
-		reports.ShortfallAborted, reports.ShortfallArchived, reports.ShortfallRejected, reports.ShortfallUncommitted,
+	aborted := reports.Shortfall{Kind: reports.ShortfallAborted, Of: res.Records.Acked}
+	for _, part := range j.parts {
+		aborted.Records += part.History.Counts.AbortedUnwillingly
 	}
+	add(aborted)
+	local := []reports.ShortfallKind{reports.ShortfallArchived, reports.ShortfallRejected, reports.ShortfallUncommitted}
 	for _, part := range j.parts {
 		for _, s := range part.result.Shortfalls {
 			if slices.Contains(local, s.Kind) {

@@ -48,6 +48,7 @@ func ExplainSeveral(runs []Run, several *verdict.Several, result *reports.Result
 	x.explainBetweenClusters()
 	x.divideThresholds()
 	for _, f := range x.Tracker.Failovers {
+		x.proposeMissingOffsets(f)
 		x.add(x.failoverCause(f), reports.Symptom{Kind: reports.SymptomStall, Name: f.Event.Verb()})
 	}
 	for i := range x.causes {

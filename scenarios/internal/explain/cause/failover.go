@@ -60,16 +60,21 @@ func (x *jointExplainer) worstMove(group string, records func(*crosscluster.Move
 	for _, f := range x.Tracker.Failovers {
 		for _, m := range f.Moves {
 			if cmp.Or(group, m.Group) == m.Group && records(m) > 0 && (!found || records(m) > records(worst.Move)) {
-				worst, found = move{Failover: f, Move: m}, true
+				worst, found = x.moveOf(f, m), true
 			}
 		}
 	}
-	for _, m := range x.Tracker.Mirrors {
-		if found && m.Source == worst.From.Plan && m.Target == worst.To.Plan {
-			worst.mirror = m
+	return worst, found
+}
+
+func (x *jointExplainer) moveOf(f *crosscluster.Failover, of *crosscluster.Move) move {
+	m := move{Failover: f, Move: of}
+	for _, mirror := range x.Tracker.Mirrors {
+		if mirror.Source == f.From.Plan && mirror.Target == f.To.Plan {
+			m.mirror = mirror
 		}
 	}
-	return worst, found
+	return m
 }
 
 // untranslated returns a copy in which the group had no offset, or "".
@@ -145,6 +150,15 @@ func (x *jointExplainer) proposeForConsumer(m move, name, value, try string) *re
 	return own.ownSetting(s)
 }
 
+// proposeMissingOffsets offers the cures for groups that had no translated offsets, even if that has cost them no record.
+func (x *jointExplainer) proposeMissingOffsets(f *crosscluster.Failover) {
+	for _, of := range f.Moves {
+		if m := x.moveOf(f, of); f.Translates() && m.untranslated() != "" {
+			x.describeStart(m)
+		}
+	}
+}
+
 // describeStart says why a group did not start at translated offsets.
 func (x *jointExplainer) describeStart(m move) description {
 	to, mode := m.To.Plan.ClusterName, m.Keys().Offsets
@@ -199,7 +213,7 @@ func (x *jointExplainer) ofMissed(miss *miss) (reports.Cause, bool) {
 	}
 	if !moved {
 		return x.lasting(effect, say(reports.CauseMirror, "", nil,
-			"They were written to %s in %s, and have no copy in a topic that the group reads",
+			"They were written to %s in %s, and have no copy in a topic that the group reads. No failover moved the group",
 			missed.Topic, missed.Cluster.Plan.ClusterName)), true
 	}
 	return x.aboutMove(m, effect, x.describeSkip(m, missed)), true
@@ -216,11 +230,11 @@ func (x *jointExplainer) describeSkip(m move, missed crosscluster.Records) descr
 		return d
 	case len(m.WithoutOffset) > 0 && !m.To.Group(m.Group).Earliest:
 		earliest := x.proposeForConsumer(m, "auto.offset.reset", "latest", "earliest")
-		if m.untranslated() != "" {
+		if m.untranslated() != "" && missed.Cluster != m.To {
 			return x.describeStart(m)
 		}
 		return say(reports.CauseOffsetReset, "", earliest, "Producers wrote to %s in %s before the group had joined. "+
-			"The group had no offsets in that topic, and started at its end", m.WithoutOffset[0], m.To.Plan.ClusterName)
+			"The group had no offsets in that topic, and started at its end", missed.Topic, m.To.Plan.ClusterName)
 	case missed.Cluster == m.To || m.mirror != nil && m.mirror.Stopped == "":
 		return say(reports.CauseOffsetTranslation, "", nil, "The group's offsets in %s lay behind those records", m.To.Plan.ClusterName)
 	}

@@ -93,6 +93,8 @@ func (x *jointExplainer) describeObstacle(r crosscluster.Records) description {
 		return x.propose(mirrorSetting(m.Mirror, mirrorconfig.ReplicationFactor, m.Settings.Replicas, 3))
 	}
 	switch r.Obstacle.Fate {
+	case crosscluster.Undiscovered:
+		return x.describeDiscovery(m)
 	case crosscluster.Jumped:
 		if m.Consumer.AutoOffsetReset != clientconfig.ResetEarliest {
 			hint := x.propose(mirrorSetting(m.Mirror, "consumer.auto.offset.reset", "latest", "earliest"))
@@ -155,9 +157,7 @@ func (x *jointExplainer) describeLag(m *crosscluster.Mirror, waited history.Span
 		return x.describeStopped(m)
 	}
 	if x.Behind[m.Number].Undiscovered > 0 || x.createdDuring(m, waited) {
-		every := m.Settings.TopicRefresh.Seconds
-		return say(reports.CauseMirror, "", x.propose(mirrorSetting(m.Mirror, mirrorconfig.TopicsInterval, every, every/10)),
-			"Mirror %s had not discovered new partitions, for which it looks every %d s", m.Name, every)
+		return x.describeDiscovery(m)
 	}
 	if waited.Length() < history.StallMin {
 		return say(reports.CauseMirror, "", nil, "Mirror %s was keeping up. It copies a record after the record's acknowledgement, "+
@@ -173,6 +173,12 @@ func (x *jointExplainer) describeLag(m *crosscluster.Mirror, waited history.Span
 	}
 	return say(reports.CauseMirror, "", x.proposeThroughput(m), "Mirror %s, with %s, copied more slowly than its source was written",
 		m.Name, plural(m.Settings.Tasks, "task"))
+}
+
+func (x *jointExplainer) describeDiscovery(m *crosscluster.Mirror) description {
+	every := m.Settings.TopicRefresh.Seconds
+	return say(reports.CauseMirror, "", x.propose(mirrorSetting(m.Mirror, mirrorconfig.TopicsInterval, every, every/10)),
+		"Mirror %s had not discovered new partitions, for which it looks every %d s", m.Name, every)
 }
 
 // createdDuring reports whether the partitions of a mirrored topic came into being at the start of a time.
