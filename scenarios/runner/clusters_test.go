@@ -71,6 +71,10 @@ func TestFailoversThatFail(t *testing.T) {
 			"mirrors.mm2.start_at=0s", "workload.producers.shop.config.metadata.max.age.ms=1000",
 			"timeline=[{ at: 3s, operator: add_partitions, topic: orders, partitions: 4 }, " + regionLost + "]",
 		},
+		"behind with the partition of main/": { // the zones have the names of the clusters
+			"clusters.main.zones=[main, standby, c]", "clusters.standby.zones=[main, standby, c]",
+			"timeline=[{ at: 10s, for: 12s, fault: partition, between: [[main], [standby]] }, " + regionLost + "]",
+		},
 		"reads uncommitted": {
 			"workload.producers.shop.transaction={ every: 200ms, abort: 30% }", "workload.producers.shop.config.transactional.id=shop",
 			"workload.consumers.billing.config.isolation.level=read_committed", "timeline.1.offsets=reset",

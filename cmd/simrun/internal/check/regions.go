@@ -29,6 +29,9 @@ func (c *Check) describeRegions() {
 	c.note("A mirror copies asynchronously, so the loss of a region loses the newest records. Unless the scenario limits that loss, "+
 		"a recovery point of up to %s is no risk. Of the scenario's other thresholds, only the limits on redelivered and skipped "+
 		"records and on unavailability apply.", SecondsText(probe.RecoveryPointMax.Seconds()))
+	if len(s.Links) == 0 {
+		c.note("The distance between the clusters is assumed. State their latency under links.")
+	}
 	if slices.ContainsFunc(s.Workload.Consumers, func(entry scenarios.Consumer) bool { return entry.Share }) {
 		c.note("MirrorMaker does not copy the state of share groups, so the drills of a region leave them out.")
 	}

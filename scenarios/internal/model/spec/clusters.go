@@ -220,6 +220,12 @@ func (s *Scenario) warningsOfClusters() []string {
 		for _, text := range part.ClusterWarnings() {
 			warnings = append(warnings, "In "+part.Cluster.Name+": "+text)
 		}
+		for i := range s.Mirrors {
+			if m := &s.Mirrors[i]; part.leaksAbortsThrough(m) {
+				warnings = append(warnings, "Mirror "+m.Name+" copies the records of aborted transactions as ordinary records, which any "+
+					"group in "+m.To+" can receive. Its consumer.isolation.level is read_uncommitted.")
+			}
+		}
 	}
 	for i := range s.Mirrors {
 		m := &s.Mirrors[i]

@@ -61,6 +61,9 @@ func (d *division) placeClient(c *placedClient, cluster, zone string) *Error {
 	if err := d.knownCluster(d.file, cluster, c.path+"/cluster"); cluster != "" && err != nil {
 		return err
 	}
+	if d.cluster(c.name) != nil {
+		return d.Refuse(c.path+"/name", "a cluster has this name, so a fault could not tell them apart; rename one of them")
+	}
 	topics := slices.Concat(c.reads, c.writes)
 	ofZone, _ := d.unqualified(zone)
 	home := cmp.Or(d.cluster(cluster), ofZone, d.clusterOfTopic(cmp.Or(topics...)), d.clusters[0])

@@ -52,6 +52,9 @@ func (d *division) placeEvent(number int, path string) *Error {
 	if strings.HasPrefix(e.Target.Text, mirrorTarget) && !d.isMirror(e.Target.Clients[0]) {
 		return d.Unknown(d.At(path+"/target/value"), "mirror", e.Target.Clients[0], d.file.mirrorNames())
 	}
+	if zones := append(slices.Clip(e.Zones), e.Target.Zone); slices.ContainsFunc(zones, d.namesZoneAndCluster) {
+		return d.Refuse(path, "this zone has the name of a cluster; write a zone as CLUSTER/ZONE, and clusters under between or cluster")
+	}
 	named := d.clustersOf(e)
 	in := cmp.Or(append(named, d.clusterOfTopic(cmp.Or(e.Topic, e.Target.Topic, topicOf(e.Partition), cmp.Or(e.Topics...))), d.clusters[0])...)
 	sides := slices.Concat(append(slices.Clip(e.Between), e.Zones)...)
@@ -80,6 +83,26 @@ func (d *division) placeFailover(number int, path string) *Error {
 }
 
 func (d *division) isMirror(name string) bool { return slices.Contains(d.file.mirrorNames(), name) }
+
+func (d *division) namesZoneAndCluster(name string) bool {
+	return d.cluster(name) != nil && d.firstCluster(func(c *clusterDraft) bool { return slices.Contains(c.Zones, name) }) != nil
+}
+
+// unambiguous replaces a cluster that has the name of a zone by all its zones, because a driver looks for a zone first.
+func (d *division) unambiguous(sides [][]string) (out [][]string) {
+	for _, side := range sides {
+		var names []string
+		for _, name := range side {
+			if d.namesZoneAndCluster(name) {
+				names = append(names, below(name, d.cluster(name).Zones)...)
+			} else {
+				names = append(names, name)
+			}
+		}
+		out = append(out, names)
+	}
+	return out
+}
 
 // clustersOf lists the clusters that the names in an event belong to.
 func (d *division) clustersOf(e *Event) (list []*clusterDraft) {
@@ -164,6 +187,7 @@ func (d *division) checkSharedEvents() *Error {
 			e, path := &d.file.Timeline[placed.number], fmt.Sprintf("timeline[%d]", placed.number)
 			d.Report(path, d.checkSharedEvent(e, path))
 			own := *e
+			own.Between = d.unambiguous(e.Between)
 			if placed.moved != nil {
 				own.Target = Target{Kind: TargetClients, Clients: placed.moved, Text: strings.Join(placed.moved, ", ")}
 			}

@@ -48,6 +48,7 @@ func TestErrorsOfClustersHaveTheirPlace(t *testing.T) {
 		{"topics: [orders]", "topics: [order]", ":9:", `"orders"`},
 		{"tasks.max", "task.max", ":9:", `"tasks.max"`},
 		{"tasks.max", "main.offset.flush.interval.ms", ":9:", "write standby.offset.flush.interval.ms"},
+		{"name: billing", "name: main", ":12:", "a cluster has this name"},
 		{"mirror: mm2", "mirror: mm3", ":14:", "mm2"},
 		{"broker-1", "broker-9", ":15:", "broker-9"},
 		{"to: standby }", "to: main }", ":16:", "already uses main"},

@@ -71,7 +71,7 @@ func (l *loader) placeMirror(s *Scenario, m *Mirror, path string) *Error {
 	for _, cluster := range append([]string{m.To}, without(s.clusterNames(), []string{m.To})...) {
 		for _, zone := range s.clusterNamed(cluster).Zones {
 			known = append(known, cluster+"/"+zone)
-			if slices.Contains([]string{"", cluster, zone, cluster + "/" + zone}, m.Zone) {
+			if slices.Contains([]string{"", cluster, cluster + "/" + zone}, m.Zone) || m.Zone == zone && s.clusterNamed(zone) == nil {
 				m.Zone = cluster + "/" + zone
 				return nil
 			}
@@ -175,4 +175,10 @@ func (s *Scenario) lacksBrokersFor(m *Mirror) bool {
 	}
 	return m.Settings.SyncReplicas > withSyncs.brokerCount() ||
 		max(m.Settings.CheckpointReplicas, m.Settings.PositionReplicas) > target.brokerCount()
+}
+
+// leaksAbortsThrough reports whether a mirror reads the uncommitted records of one of a part's transactional topics.
+func (s *Scenario) leaksAbortsThrough(m *Mirror) bool {
+	return m.From == s.Cluster.Name && m.Consumer.Isolation != clientconfig.ReadCommitted &&
+		slices.ContainsFunc(s.Topics, func(t Topic) bool { return s.Transactional(t.Name) && m.Settings.Copies(t.Name) })
 }
