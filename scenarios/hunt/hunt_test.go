@@ -296,15 +296,16 @@ func TestInconclusiveRuns(t *testing.T) {
 	}
 }
 
-// Goal: every shipped scenario can be hunted in, whatever its timeline and expectations are.
+// Goal: every shipped scenario with one cluster can be hunted in, whatever its timeline and expectations are. The others are refused.
 func TestEveryShippedScenario(t *testing.T) {
 	testtier.Long(t)
 	for _, name := range scenarios.Shipped() {
-		h, err := New(scenariotest.Shipped(t, name), Options{Gap: DefaultGap}, nil)
+		s := scenariotest.Shipped(t, name)
+		h, err := New(s, Options{Gap: DefaultGap}, nil)
 		if err == nil {
 			_, err = h.load(schedule{})
 		}
-		if err != nil {
+		if (err != nil) != (len(s.Clusters) > 0) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
