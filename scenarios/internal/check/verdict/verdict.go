@@ -142,7 +142,8 @@ func Decide(run *Run, result *reports.Result) map[string][]byte {
 
 // examine finishes the checkers of one cluster, and reports what they have found.
 func examine(run *Run, result *reports.Result) *decision {
-	d := &decision{Run: run, result: result, log: run.History.Checkers.Log.Finish(), doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
+	d := &decision{Run: run, result: result, doubts: slices.Clone(run.Doubts), files: map[string][]byte{}}
+	d.log = run.History.Checkers.Log.Finish()
 	run.History.Close()
 	d.withdrawGuarantees()
 	d.countUnseenLoss()
