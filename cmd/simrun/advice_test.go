@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -36,6 +37,16 @@ const incidents = "../../scenarios/internal/explain/cause/testdata/"
 // tally counts what the causes of failing runs suggested.
 type tally struct {
 	scenarios, withTested, tested, confirmed, advised, harmful, commands int
+}
+
+func (a *tally) add(b tally) {
+	a.scenarios += b.scenarios
+	a.withTested += b.withTested
+	a.tested += b.tested
+	a.confirmed += b.confirmed
+	a.advised += b.advised
+	a.harmful += b.harmful
+	a.commands += b.commands
 }
 
 // tightenings are expectations that a run has missed by half, if it has the symptom at all.
@@ -90,16 +101,38 @@ func failing(t *testing.T, s *scenarios.Scenario, number int) []byte {
 	return nil
 }
 
-// checkFailing is a subtest, so that -run can select one scenario. It reports whether the scenario could not be made to fail.
-func (a *tally) checkFailing(t *testing.T, name string, s *scenarios.Scenario, number int) (passes bool) {
-	t.Run(name, func(t *testing.T) {
-		before := a.scenarios
-		if text := failing(t, s, number); text != nil {
-			a.check(t, name, text)
-		}
-		passes = a.scenarios == before
-	})
-	return passes
+// subject is a scenario to make fail. Its number selects the expectation.
+type subject struct {
+	name     string
+	number   int
+	scenario *scenarios.Scenario
+}
+
+// checkFailing runs a subtest for each subject, so that -run can select one. It returns how many could not be made to fail.
+// Two run side by side, because a search often waits for a single run.
+func (a *tally) checkFailing(t *testing.T, subjects []subject) (passing int) {
+	var lock sync.Mutex
+	var running sync.WaitGroup
+	places := make(chan struct{}, 2)
+	for _, s := range subjects {
+		places <- struct{}{}
+		running.Go(func() {
+			defer func() { <-places }()
+			t.Run(s.name, func(t *testing.T) {
+				var own tally
+				if text := failing(t, s.scenario, s.number); text != nil {
+					own.check(t, s.name, text)
+				}
+				lock.Lock()
+				defer lock.Unlock()
+				passing += 1 - own.scenarios
+				a.add(own)
+				t.Logf("%s: so far %+v", s.name, *a)
+			})
+		})
+	}
+	running.Wait()
+	return passing
 }
 
 // check runs a scenario as a user would, and follows its advice.
@@ -140,7 +173,6 @@ func (a *tally) check(t *testing.T, name string, text []byte) {
 			t.Logf("%s: %v does not help on fresh seeds: %s", name, c.Tested.Change, c.Text)
 		}
 	}
-	t.Logf("%s: %+v", name, *a)
 }
 
 // checkHarm runs the drills on a seed that the guard has not used.
@@ -204,15 +236,19 @@ func TestAdviceHolds(t *testing.T) {
 	var a tally
 	a.check(t, "single-replica", scenarios.Marshal(scenariotest.Open(t, incidents+"single-replica.yaml")))
 	files, _ := filepath.Glob("../../scenarios/*.yaml") // the pattern is valid
+	var shipped []subject
 	for number, file := range files {
 		if s := scenariotest.Open(t, file); *adviceShipped && s.NeedsProgram() == nil && runner.Estimate(s).CPU.Seconds() < shippedRunMax {
-			a.checkFailing(t, s.Name, s, number)
+			shipped = append(shipped, subject{s.Name, number, s})
 		}
 	}
-	for number, checked := 0, 0; checked < *adviceRandom; number++ {
-		if passes := a.checkFailing(t, fmt.Sprint("random-", number), rapid.Custom(swarm.Draw).Example(number), number); !passes {
-			checked++
+	a.checkFailing(t, shipped)
+	for number, missing := 0, *adviceRandom; missing > 0; {
+		var random []subject
+		for ; len(random) < missing; number++ {
+			random = append(random, subject{fmt.Sprint("random-", number), number, rapid.Custom(swarm.Draw).Example(number)})
 		}
+		missing = a.checkFailing(t, random)
 	}
 	if a.advised == 0 || 100*a.confirmed < 95*a.tested {
 		t.Errorf("%d of %d tested settings help on fresh seeds", a.confirmed, a.tested)
