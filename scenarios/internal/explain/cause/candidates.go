@@ -157,7 +157,7 @@ func (x *explainer) turn(k *knob, all []owner) (list []reports.Candidate) {
 	} else if k.met != nil && k.met(x) != "" {
 		base.Grounds, base.Why = reports.GroundsMet, k.met(x)
 	}
-	if slices.ContainsFunc(all, func(o owner) bool { return x.isBlamed(o.prefix + k.name) }) {
+	if slices.ContainsFunc(all, func(o owner) bool { return x.isBlamed(o.prefix + cmp.Or(k.partOf, k.name)) }) {
 		base.Grounds = reports.GroundsBlamed
 	}
 	value, _ := all[0].number(k.name)

@@ -64,6 +64,18 @@ func TestCandidatesComeFromTheRun(t *testing.T) {
 	}
 }
 
+// Goal: franz-go waits for the sum of two timeouts, so a cause that names one of them blames both.
+func TestBothPartsOfATimeoutAreBlamed(t *testing.T) {
+	t.Parallel()
+	candidates := candidatesOf(t, apply(t, base, "duration=40s", producer+"client=franz-go",
+		during+"produce_unavailability=max<=12s", "timeline=[{ at: 5s, for: 30s, fault: power_loss, target: { leader_of: orders/0 } }]"))
+	for _, name := range []string{"RequestTimeoutOverhead", "ProduceRequestTimeout"} {
+		if !slices.ContainsFunc(candidates, func(c reports.Candidate) bool { return c.Name == name && c.Grounds == reports.GroundsBlamed }) {
+			t.Errorf("%s is not blamed", name)
+		}
+	}
+}
+
 // Goal: more brokers are no cure for a crash. They would only move the partitions away from the broker that crashes.
 func TestMoreBrokersNeedAShortage(t *testing.T) {
 	t.Parallel()

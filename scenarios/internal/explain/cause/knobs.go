@@ -20,6 +20,8 @@ type knob struct {
 	used func(*explainer) bool
 	// met returns a sentence on how the timeout expired or the limit bound, or "". Clients record that themselves.
 	met func(*explainer) string
+	// partOf names a timeout to which some libraries add this one. A cause that names that timeout blames this one too.
+	partOf string
 }
 
 // owners is a set of those that have a property.
@@ -44,7 +46,7 @@ var knobs = []knob{
 	{name: "reconnect.backoff.max.ms", of: ofClients, used: disturbed, lower: true},
 
 	{name: "delivery.timeout.ms", of: ofProducers, higher: true},
-	{name: "produce.timeout.ms", of: ofProducers, used: disturbed, lower: true},
+	{name: "produce.timeout.ms", of: ofProducers, used: disturbed, lower: true, partOf: "request.timeout.ms"},
 	{name: "metadata.min.age.ms", of: ofClients, used: disturbed, lower: true},
 	{name: "max.block.ms", of: ofProducers, higher: true},
 	{name: "retries", of: ofProducers, higher: true},
