@@ -44,6 +44,8 @@ type Problem struct {
 	Draft bool
 	// KeepsBase keeps the search away from the settings that the base has changed.
 	KeepsBase bool
+	// ConfirmsClosest judges Result.Closest by the worst of all Cases, so that a plan cannot come closest by the luck of one seed.
+	ConfirmsClosest bool
 	Budget
 }
 
@@ -183,14 +185,37 @@ func (s *search) try(r round) error {
 				continue
 			}
 			children = append(children, child)
-			if child.distance < 0.85*s.best.distance { // a smaller gain is no attempt worth showing
-				s.best = child
+			if err := s.keepIfClosest(child); err != nil {
+				return err
 			}
 		}
 	}
 	slices.SortStableFunc(children, func(a, b *node) int { return cmp.Compare(a.distance, b.distance) })
 	for _, child := range children[:min(len(children), childrenMax)] {
 		s.enqueue(child)
+	}
+	return nil
+}
+
+// keepIfClosest makes a node the best if it is clearly closer to the goal. With ConfirmsClosest, the node moves to its worst case.
+func (s *search) keepIfClosest(n *node) error {
+	isCloser := func() bool { return n.distance < 0.85*s.best.distance } // a smaller gain is no attempt worth showing
+	for cases := range slices.Chunk(s.Cases, 2) {
+		if !s.ConfirmsClosest || !isCloser() {
+			break
+		}
+		outcomes, ok := s.Bench.RunWithin(s.EventsMax, probe.Jobs(n.Variant, cases...))
+		if !ok {
+			return errStopped
+		}
+		for _, o := range outcomes {
+			if distance := s.distance(o); distance > n.distance {
+				n.outcome, n.distance = o, distance
+			}
+		}
+	}
+	if isCloser() {
+		s.best = n
 	}
 	return nil
 }

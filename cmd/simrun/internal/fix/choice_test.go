@@ -207,3 +207,22 @@ func TestCauseOfALossComesFirst(t *testing.T) {
 	}}
 	y.expect(t, "d1 a1")
 }
+
+// Goal: the best attempt helps on every seed, and is shown with its worst.
+func TestBestAttemptIsNoLuckOfOneSeed(t *testing.T) {
+	y := system{blamed: "a1 b1", behave: func(r *fakeRun) {
+		switch {
+		case r.has("a") && r.Seed == 1:
+			r.stall(11)
+		case r.has("b") && r.Seed == 7:
+			r.stall(20)
+		case r.has("b"):
+			r.stall(15)
+		default:
+			r.stall(40)
+		}
+	}}
+	if r := y.expect(t, "no fix: b1"); r.BestAttempt.Seed != 7 {
+		t.Errorf("shown with seed %d", r.BestAttempt.Seed)
+	}
+}

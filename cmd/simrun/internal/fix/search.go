@@ -79,7 +79,7 @@ func (r *Report) findFailure(bench *probe.Bench) (*advice.Problem, error) {
 			bench.Lab.EventsMax = 4*worst.Trial.Events + 1_000_000
 		}
 		return &advice.Problem{
-			Base: base, Before: before, Failing: []probe.Case{worst.Case},
+			Base: base, Before: before, Failing: []probe.Case{worst.Case}, ConfirmsClosest: true,
 			Goal:  advice.Goal{Distance: advice.Badness, HasMargin: advice.MarginOf(advice.Missed(before))},
 			Cases: lists.AppendNew([]probe.Case{worst.Case}, probe.Seeds{First: r.Seed, Count: Seeds}.Own()...),
 			Fresh: probe.Seeds{First: r.Seed + uint64(max(Seeds, len(before))), Count: Seeds},
