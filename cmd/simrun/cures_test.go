@@ -20,7 +20,10 @@ func TestCuresAreFitForProduction(t *testing.T) {
 		{"two-zones", `three replicas are in one zone.*replication.factor=4`, `min.insync.replicas=1`, true},
 		{"sarama-loses-a-zone", `FIXED.*Retry.Max=100\b`, `session.timeout.ms=|Without idempotence`, true},
 		{"kafkajs-few-retries", `FIXED.*reordered records.*retries=10\b`, `retries=1000`, true},
-		{"franz-go-power-loss", `FIXED.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
+		// With the shortest timeouts that advice may set, franz-go can wait 5 s + 5 s for a response, and then dial twice for 3 s.
+		// So a limit of 15 s has no cure that is fit for production, and a limit of 20 s has one.
+		{"franz-go-power-loss", `NO FIX.*best attempt.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
+		{"franz-go-twenty-seconds", `FIXED.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
 		{"noisy-neighbour", `glue.config.compression.type=lz4`, `pay.config.linger.ms=\d{3}`, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
