@@ -89,8 +89,14 @@ func arrange(s *scenarios.Scenario, brokers, controllers []string) (changes []re
 	if slices.Equal(brokers, BrokerZones(s)) && slices.Equal(controllers, ControllerZones(s)) {
 		return nil
 	}
-	changes = slices.Concat(SetList(PathBrokerZones, brokers), SetList(PathControllerZones, controllers),
-		SetList("cluster.zones", lists.AppendNew(nil, slices.Concat(c.Zones, brokers, controllers)...)))
+	replace := func(path string, written, zones []string) {
+		if !slices.Equal(written, zones) {
+			changes = append(changes, SetList(path, zones)...)
+		}
+	}
+	replace(PathBrokerZones, c.Brokers.Nodes, brokers)
+	replace(PathControllerZones, c.Controllers.Nodes, controllers)
+	replace("cluster.zones", c.Zones, lists.AppendNew(nil, slices.Concat(c.Zones, brokers, controllers)...))
 	remove := func(path string, value int64) {
 		if value > 0 {
 			changes = append(changes, Unset(path)...)
