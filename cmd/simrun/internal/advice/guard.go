@@ -115,7 +115,7 @@ func (g *Guard) findHarm(plan Plan, cases []probe.Case) Review {
 			return Review{Unfinished: true}
 		}
 		for _, o := range after {
-			if review := g.compareWithBase(plan.Base, o); review.Harm != "" || review.Unfinished {
+			if review := g.compareWithBase(plan, o); review.Harm != "" || review.Unfinished {
 				return review
 			}
 		}
@@ -124,31 +124,43 @@ func (g *Guard) findHarm(plan Plan, cases []probe.Case) Review {
 }
 
 // compareWithBase runs the base on more and more cases, until they show whatever a plan's outcome shows.
-func (g *Guard) compareWithBase(base *lab.Variant, after *probe.Outcome) Review {
+func (g *Guard) compareWithBase(plan Plan, after *probe.Outcome) Review {
 	var before []*probe.Outcome
+	avoidable := avoidableSymptoms(plan)
 	controls := probe.Seeds{First: g.Seeds.First, Count: max(controlSeeds, g.Seeds.Count)}
 	for _, cases := range [][]probe.Case{nil, {after.Case}, g.Seeds.Of(g.Drills...), controls.Of(after.Drill)} {
-		more, ok := g.run(base, cases)
+		more, ok := g.run(plan.Base, cases)
 		if !ok {
 			return Review{Unfinished: true}
 		}
 		before = append(before, more...)
-		if gained(before, after) == "" {
+		if gained(before, after, avoidable...) == "" {
 			return Review{}
 		}
 	}
 	return Review{Harm: fmt.Sprintf("%s The change causes this in the drill %q.",
-		gained(before, after), after.Drill.Title), Harmed: after.Case}
+		gained(before, after, avoidable...), after.Drill.Title), Harmed: after.Case}
+}
+
+// avoidableSymptoms returns the symptoms that a plan could avoid by also making the producers that it changes idempotent.
+func avoidableSymptoms(plan Plan) []probe.SymptomKind {
+	for _, p := range plan.Variant.Scenario.Workload.Producers {
+		if lacksIdempotence(&p) && plan.changesOwnerOf(setting.Acks(&p)) {
+			return []probe.SymptomKind{probe.Duplicates, probe.Reordering}
+		}
+	}
+	return nil
 }
 
 // gained returns a sentence on a risk that a drill has only with a plan, or "". A drill may trade a symptom for a lesser one that
 // the cluster has in other drills anyway: a record that is reordered and no longer given up is no new risk.
-func gained(before []*probe.Outcome, after *probe.Outcome) string {
+// An avoidable symptom is never such a trade.
+func gained(before []*probe.Outcome, after *probe.Outcome, avoidable ...probe.SymptomKind) string {
 	same := probe.OfDrill(before, after.Drill)
 	for _, symptom := range after.Symptoms {
 		graver := probe.Gravity[:slices.Index(probe.Gravity, symptom.Kind)]
 		hadGraver := slices.ContainsFunc(graver, func(kind probe.SymptomKind) bool { return probe.Shows(same, kind) })
-		isTrade := hadGraver && probe.Shows(before, symptom.Kind) && after.Drill.Kind != drill.Noise
+		isTrade := hadGraver && probe.Shows(before, symptom.Kind) && after.Drill.Kind != drill.Noise && !slices.Contains(avoidable, symptom.Kind)
 		// A drill that could not apply, as with one broker, may now show a weakness that the cluster has always had.
 		wasSkipped := len(same) > 0 && same[0].Skipped != ""
 		if !probe.Shows(same, symptom.Kind) && !isTrade && !wasSkipped {

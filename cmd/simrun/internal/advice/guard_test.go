@@ -133,6 +133,57 @@ func TestWhatADrillMayGain(t *testing.T) {
 	}
 }
 
+// Goal: a change of a producer may trade a loss for duplicates only if idempotence could not prevent them.
+func TestAvoidableTrade(t *testing.T) {
+	const plain = shop + "config.acks=0 " + shop + "config.enable.idempotence=false"
+	slow, other := probe.Case{Drill: &drill.Drill{}}, probe.Case{Drill: &drill.Drill{Name: "other"}}
+	duplicates := []probe.Symptom{{Kind: probe.Duplicates, Text: "duplicates"}}
+	before := []*probe.Outcome{{Case: slow, Symptoms: []probe.Symptom{{Kind: probe.Loss}}}, {Case: other, Symptoms: duplicates}}
+	for _, c := range []struct{ base, change, want string }{
+		{plain, shop + "config.acks=all", "duplicates"},
+		{plain, shop + "config.enable.idempotence=true", ""},
+		{plain, session + "=6000", ""},
+		{shop + "client=kafkajs", shop + "config.retry.retries=10", ""},
+	} {
+		avoidable := avoidableSymptoms(newFixture(t, c.base).plan(c.change))
+		if got := gained(before, &probe.Outcome{Case: slow, Symptoms: duplicates}, avoidable...); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+// Goal: retries that would duplicate records come with idempotence, and another producer stays as it is.
+func TestRepairAddsIdempotence(t *testing.T) {
+	f := newFixture(t, "", "slow-disk")
+	var err error
+	f.base, err = f.Bench.Lab.Vary(setting.Set("workload.producers", `[
+		{ name: shop, topic: orders, rate: 5/s, config: { acks: 0, enable.idempotence: false, request.timeout.ms: 1000 } },
+		{ name: logs, topic: orders, rate: 5/s, config: { acks: 0, enable.idempotence: false } }]`)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cases := probe.Seeds{First: 1, Count: 1}.Own()
+	s := search{Advisor: &f.Advisor, Problem: Problem{
+		Base: f.base, Goal: Goal{Distance: Badness}, Before: f.Bench.Run(f.base, cases...), Failing: cases, Cases: cases,
+	}}
+	s.root = &node{outcome: s.Before[0]}
+	if err := s.review(&Cure{Plan: f.plan(shop + "config.acks=all")}); err != nil || len(s.result.Cures) != 1 {
+		t.Fatalf("%v, %+v", err, s.result)
+	}
+	if got := s.result.Cures[0].Changes(); !slices.Equal(got, changesOf(shop+"config.acks=all "+shop+"config.enable.idempotence=true")) {
+		t.Error(got)
+	}
+}
+
+// Goal: more controllers change only the controllers, and do not repeat what the file says about brokers and zones.
+func TestMoreControllersChangeNothingElse(t *testing.T) {
+	f := newFixture(t, "cluster.controllers.count=1 cluster.brokers.count=null cluster.zones=[a,b,c] cluster.brokers.nodes=[a,b,c]")
+	const want = "[cluster.controllers.nodes=[a, b, c] cluster.controllers.count=null]"
+	if got := fmt.Sprint(f.Safeguards(f.base, true).Changes()); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 // Goal: a cure may not halt a node, or make an operator's action several times as long.
 func TestHarmInTheOwnTimeline(t *testing.T) {
 	f := newFixture(t, "")

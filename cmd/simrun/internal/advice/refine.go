@@ -268,6 +268,14 @@ func (s *search) repair(harmful *Cure) *Cure {
 	for i := len(plan.Treatments) - 1; i >= len(harmful.Treatments); i-- {
 		if fewer := s.Apply(s.Base, without(plan.Treatments, i)...); !harms(fewer) {
 			plan = fewer
+			continue
+		}
+		// Other topics and clients need the safeguard only if they share a line of the user's file, or the harm remains.
+		t := plan.Treatments[i]
+		if own := lists.Filter(t.Settings, harmful.changesOwnerOf); len(own) > 0 && len(s.Files.Source.Origins) == 0 {
+			if narrower := s.Apply(s.Base, replacing(plan.Treatments, i, t.Part(own))...); !harms(narrower) {
+				plan = narrower
+			}
 		}
 	}
 	for i := len(harmful.Treatments); i < len(plan.Treatments); i++ {
@@ -277,8 +285,12 @@ func (s *search) repair(harmful *Cure) *Cure {
 	if failed, err := s.verify(cure); failed != nil || err != nil {
 		return nil
 	}
-	if cure.Review = s.Guard.Review(plan, s.Before, cure.After); cure.Harm != "" {
+	if cure.Review = s.Guard.Review(plan, s.Before, cure.After); cure.Harm == "" {
+		return cure
+	}
+	if cure.Harmed.Drill == nil || slices.Contains(s.harmed, cure.Harmed) {
 		return nil
 	}
-	return cure
+	s.harmed = append(s.harmed, cure.Harmed) // another drill may need one of the safeguards that were taken away
+	return s.repair(harmful)
 }

@@ -100,9 +100,7 @@ var safeguards = []*remedy{
 	moreRetries(clientconfig.KafkaJS),
 	{rule: "idempotence", value: "true", explains: "The brokers cannot recognise a record that the producer sends again",
 		find: eachProducer(func(p *scenarios.Producer) (setting.Setting, bool) {
-			// kafkajs duplicates and reorders records even with its option idempotent.
-			helps := !p.Settings.EnableIdempotence && p.Settings.Library.Family != clientconfig.KafkaJS
-			return setting.ClientProperty(setting.Producer(p), setting.Idempotence, false), helps
+			return setting.ClientProperty(setting.Producer(p), setting.Idempotence, false), lacksIdempotence(p)
 		})},
 	{rule: "roll-waits-for-ready", value: "null", weakness: readyIsNotInSync, cost: "A rolling restart takes longer.",
 		cure: "Restart the next broker only when no partition is under-replicated, as the operators of Strimzi and Confluent do.",
@@ -128,6 +126,11 @@ func moreRetries(families ...clientconfig.Family) *remedy {
 		return setting.ClientProperty(setting.Producer(p), "retries", p.Settings.Retries), tooFew
 	})
 	return r
+}
+
+// lacksIdempotence leaves out kafkajs, which duplicates and reorders records even with its option idempotent.
+func lacksIdempotence(p *scenarios.Producer) bool {
+	return !p.Settings.EnableIdempotence && p.Settings.Library.Family != clientconfig.KafkaJS
 }
 
 func hasSmallQuorum(s *scenarios.Scenario) bool {

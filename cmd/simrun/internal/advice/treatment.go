@@ -97,6 +97,14 @@ func (p Plan) Changes() (changes []reports.Change) {
 	return changes
 }
 
+// changesOwnerOf reports whether the plan changes the topic or the client that has a setting.
+func (p Plan) changesOwnerOf(s setting.Setting) bool {
+	return slices.ContainsFunc(p.Changes(), func(c reports.Change) bool {
+		kind, owner := patch.OwnerOf(c.Path)
+		return kind != "" && kind == s.Kind && owner == s.Owner
+	})
+}
+
 // size counts the different properties and keys that the plan changes.
 func (p Plan) size() int {
 	var names []string

@@ -137,7 +137,7 @@ func figuresOf(r *reports.Result) *Figures {
 // unrestOf returns an Outcome's Unrest.
 func unrestOf(r *reports.Result, kind drill.Kind) (unrest []string) {
 	if len(r.Halts) > 0 {
-		unrest = append(unrest, "A node halts.")
+		unrest = append(unrest, "A node halts, or a client exits with an error.")
 	}
 	if missed(r, none(leaderMoves)) != nil {
 		unrest = append(unrest, "The controller elects new leaders.")
