@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,9 +16,11 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/windtunnel/windtunnel/cmd/internal/drill"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/advice"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/fix"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/lab"
+	"github.com/windtunnel/windtunnel/cmd/simrun/internal/probe"
 	"github.com/windtunnel/windtunnel/internal/testtier"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -187,10 +190,44 @@ func (a *tally) checkHarm(t *testing.T, l *lab.Lab, tested *reports.Tested) {
 	a.advised++
 	guard := advice.NewGuard(l.Options, uint64(base.Scenario.Seed)+fresh)
 	plan := advice.Plan{Base: base, Variant: changed}
-	if lab.Weakens(base.Scenario, changed.Scenario) || guard.Harms(plan, guard.Seeds.Of(guard.Drills...)...) {
+	t.Logf("advice: %v", changes)
+	cases := guard.Seeds.Of(guard.Drills...)
+	harms := func(c probe.Case) bool { return guard.Harms(plan, c) && !isChance(t, guard.Bench, plan, c) }
+	if lab.Weakens(base.Scenario, changed.Scenario) || guard.Harms(plan, cases...) && slices.ContainsFunc(cases, harms) {
 		a.harmful++
 		t.Errorf("%v does harm: %s\n%s", changes, guard.Review(plan, nil, nil).Harm, l.Source)
 	}
+}
+
+// isChance reports whether the unchanged cluster has each symptom of a case too, and about as often. The guard's six seeds
+// usually miss a symptom that one seed in twenty has, and thousands of drills are sure to meet such a symptom.
+func isChance(t *testing.T, bench *probe.Bench, plan advice.Plan, c probe.Case) bool {
+	count := func(v *lab.Variant, cases ...probe.Case) map[string]float64 {
+		seeds := map[string]float64{}
+		for _, o := range bench.Run(&lab.Variant{Scenario: drill.Light(v.Scenario)}, cases...) {
+			for _, symptom := range o.Symptoms {
+				seeds[string(symptom.Kind)]++
+			}
+			for _, text := range o.Unrest {
+				seeds[text]++
+			}
+			if o.Doubt != "" {
+				seeds["undecided"]++
+			}
+		}
+		return seeds
+	}
+	others := probe.Seeds{First: c.Seed + 1, Count: 100}.Of(c.Drill)
+	before, after := count(plan.Base, others...), count(plan.Variant, others...)
+	t.Logf("%s, seeds of %d with a symptom: %v without the change, and %v with it", c.Drill.Name, len(others), before, after)
+	for symptom := range count(plan.Variant, c) {
+		was, is := before[symptom], after[symptom]
+		deviation := math.Sqrt((was + is) * (1 - (was+is)/float64(2*len(others)))) // of the difference, if the rates are equal
+		if was == 0 || is-was > 2*deviation {
+			return false
+		}
+	}
+	return true
 }
 
 // checkAccepted gives a sweep to the shell, as a shard that has nothing to run.
