@@ -234,3 +234,16 @@ func TestWorkOfADisconnectedClient(t *testing.T) {
 		h.check(reports.Pass, "")
 	})
 }
+
+// Goal: input whose leader dies as it acknowledges keeps its leader epoch, by which a check tells it from later records.
+func TestEpochOfInputWithoutALeader(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		h.input(0, 1)
+		h.inject("{fault: kill, target: brokers}")
+		h.lock()
+		defer h.unlock()
+		if got, want := h.storedEnd(h.inputs[0].partitionID, 0, 1), h.inputs[0]; got != want {
+			h.t.Errorf("got %+v, want %+v", got, want)
+		}
+	})
+}

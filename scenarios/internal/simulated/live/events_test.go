@@ -187,3 +187,24 @@ func TestFailureFindsItsName(t *testing.T) {
 		}
 	})
 }
+
+// Goal: a fault after a fetch begins once the consumer has its records.
+func TestFaultAfterAFetch(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		h.input(0, 1)
+		e := h.inject("{when: after_fetch, fault: pause, for: 500ms, target: brokers}")
+		h.poll(h.client("billing", kgo.ConsumeTopics("orders")), 1)
+		h.must(e.Wait(h.ctx, time.Second))
+	})
+}
+
+// Goal: a schedule can tell an event that finds nothing to hit, which it skips, from an invalid event, which fails the test.
+func TestEventWithoutATarget(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		for event, want := range map[string]bool{"{fault: kill, target: {coordinator_of: nobody}}": true, "{fault: kil}": false} {
+			if _, err := h.Inject(event); err == nil || errors.Is(err, ErrNoTarget) != want {
+				h.t.Errorf("%s: %v", event, err)
+			}
+		}
+	})
+}

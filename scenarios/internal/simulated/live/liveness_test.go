@@ -7,7 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/windtunnel/windtunnel/internal/stuck"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/program"
 )
 
 // lagging returns a consumer that has fetched all records of orders/0 and committed the first, and the other records.
@@ -209,5 +211,96 @@ func TestWaitEndsAtACertainFailure(t *testing.T) {
 		}
 		h.input(0, 1)
 		h.wantText(h.Check(h.ctx, h.since, &h.expect), "did not wait for the groups")
+	})
+}
+
+// Goal: the lags that may be harmless do not crowd out a lag that fails the test.
+func TestDoubtfulLagsHideNoCertainLag(t *testing.T) {
+	var l liveness
+	for range examplesMax + 1 {
+		l.addStuck(lag{Reading: program.Reading{Fetched: 1}, end: 1}, "", "")
+	}
+	l.addStuck(lag{end: 1}, "", "")
+	if len(l.findings) != examplesMax+1 || l.findings[examplesMax].Severity != reports.Fails {
+		t.Errorf("%+v", l.findings)
+	}
+}
+
+// Goal: a client that fails to fetch the offsets does not make a group look as if it had none.
+func TestOffsetsAreFetchedAgain(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		billing, _ := h.lagging(1)
+		billing.Close()
+		offsets, err := h.fetchOffsets(h.ctx, billing, "billing")
+		h.must(err)
+		if committed, _ := offsets.Lookup("orders", 0); committed.At != 1 {
+			h.t.Errorf("%+v", offsets)
+		}
+	})
+}
+
+// Goal: a group whose last request came just before a mark does not count as active since the mark.
+func TestGroupOfAnEarlierTestIsNotAwaited(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		billing, _ := h.lagging(0)
+		billing.Close()
+		h.advance(time.Second)
+		h.since = h.Mark()
+		h.since.sequence = h.tracker.Consumers()[0].LastSeen
+		h.wantError(h.WaitForWork(h.ctx, h.since, &h.expect, nil), "no client reads a topic")
+	})
+}
+
+// Goal: a check does not wait for a disconnected consumer that has committed everything.
+func TestDisconnectedConsumerWithoutLag(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		h.input(0, 1)
+		cl := h.client("billing", kgo.ConsumeTopics("orders"))
+		h.must(kadm.NewClient(cl).CommitAllOffsets(h.ctx, "billing", kadm.OffsetsFromRecords(*h.poll(cl, 1)[0])))
+		kill := h.inject("{fault: kill, target: brokers}")
+		h.advance(time.Second)
+		cl.Close()
+		kill.Heal()
+		h.must(h.WaitHealthy(h.ctx, time.Minute))
+		began := time.Now()
+		h.check(reports.Pass, "")
+		if took := time.Since(began); took >= reconnectMax {
+			h.t.Errorf("the check took %s", took)
+		}
+	})
+}
+
+// Goal: work outside Kafka is hopeless only if records were skipped, and a late result gets its time from the first such look on.
+func TestWhenWaitingCannotHelp(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		w := workWait{cluster: h.Cluster, expect: &h.expect}
+		for i, look := range []struct {
+			skipped int64
+			givesUp bool
+		}{{0, false}, {0, false}, {1, false}, {1, true}} {
+			w.noteDoom(&reports.Program{
+				Skipped: &look.skipped, Work: []reports.ProgramWork{{Missing: new(int64(1))}}, Findings: []reports.Finding{{Text: "missing"}},
+			})
+			if w.givesUp(h.ctx, &stuck.Patience{Settle: time.Minute, Advanced: time.Now()}, 0) != look.givesUp {
+				h.t.Fatalf("look %d: %q", i, w.gaveUp)
+			}
+			h.advance(doomTime)
+		}
+	})
+}
+
+// Goal: input that the leader has and does not expose yet keeps a wait from ending, since no group could show its lag.
+func TestInputAboveTheHighWatermark(t *testing.T) {
+	withCluster(t, 3, func(h *harness) {
+		shop := h.client("shop", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck()))
+		h.input(0, 1)
+		h.inject("{fault: link, between: [[broker-1], [broker-2, broker-3]], latency: 400ms}")
+		h.must(h.send(shop, 0))
+		h.lock()
+		defer h.unlock()
+		h.inputs[0].to++ // as a new leader sees input that its predecessor has acknowledged
+		if got := h.unreadable(); got != "the input in orders/0 is not replicated" {
+			h.t.Errorf("got %q", got)
+		}
 	})
 }

@@ -92,3 +92,30 @@ func TestTransactionWithoutRecords(t *testing.T) {
 		h.check(reports.Pass, "")
 	})
 }
+
+// Goal: a group owes nothing behind the open transaction of an earlier test.
+func TestRecordsBehindAnOpenTransactionAreNoLag(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		h.lagging(0)
+		h.transactional(10 * time.Minute)
+		h.input(0, 1)
+		h.since = h.Mark()
+		h.check(reports.Pass, "")
+	})
+}
+
+// Goal: a record that was stored after a wait took the partitions' ends is no lag, also if only aborted records precede it.
+func TestLaterRecordIsNoLag(t *testing.T) {
+	withCluster(t, 1, func(h *harness) {
+		billing, _ := h.lagging(0)
+		h.must(h.transactional(time.Minute).EndTransaction(h.ctx, kgo.TryAbort))
+		h.advance(time.Second)
+		h.lock()
+		ends := h.ends()
+		h.unlock()
+		h.input(0, 1)
+		if lags, err := h.lags(h.ctx, billing, h.runningMembers(), ends); err != nil || len(lags) > 0 {
+			h.t.Error(lags, err)
+		}
+	})
+}
