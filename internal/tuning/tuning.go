@@ -113,9 +113,15 @@ func (r *Range) fillIn(text string, value int64) string {
 		spelled = "an unlimited amount"
 	case r.isSize():
 		spelled = spell(value, []unit{{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"bytes", 1}})
+	case value == 1:
+		text = singular.Replace(text)
 	}
 	return strings.ReplaceAll(text, "{value}", spelled)
 }
+
+// singular has the nouns that the ranges count.
+var singular = strings.NewReplacer("{value} retries", "1 retry", "{value} deliveries", "1 delivery", "{value} records", "1 record",
+	"{value} requests for", "1 request for", "{value} threads", "1 thread", "{value} consumers and producers", "1 consumer and producer")
 
 type unit struct {
 	name string

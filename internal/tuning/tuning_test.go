@@ -43,3 +43,13 @@ func TestValues(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a count of one takes the singular.
+func TestOneTakesTheSingular(t *testing.T) {
+	retries := Range{Names: []string{"retries"}}
+	for value, want := range map[int64]string{0: "after 0 retries", 1: "after 1 retry", 11: "after 11 retries"} {
+		if got := retries.fillIn("after {value} retries", value); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
