@@ -18,8 +18,11 @@ func TestCuresAreFitForProduction(t *testing.T) {
 		{"sarama-duplicates", `one request in flight.*Idempotent=true.*MaxOpenRequests=1`, `waits for the followers`, false},
 		{"full-disk", `FIXED.*retention.bytes=.*segment.bytes=`, `session`, false},
 		{"two-zones", `three replicas are in one zone.*replication.factor=4`, `min.insync.replicas=1`, true},
-		{"sarama-loses-a-zone", `FIXED.*Retry.Max=100\b`, `session.timeout.ms=|Without idempotence`, true},
-		{"kafkajs-few-retries", `FIXED.*reordered records.*retries=10\b`, `retries=1000`, true},
+		// sarama and kafkajs spend no retry while a metadata request waits behind a Produce with acks=all, so few retries outlast
+		// a failover. simrun --real --against kafka shows the same.
+		{"sarama-loses-a-zone", `NOTHING TO FIX`, `--set`, true},
+		{"sarama-one-retry", `FIXED.*Retry.Max=10\b`, `session.timeout.ms=|Without idempotence`, true},
+		{"kafkajs-few-retries", `FIXED.*reordered records.*retries=5\b`, `retries=1000`, true},
 		// With the shortest timeouts that advice may set, franz-go can wait 5 s + 5 s for a response, and then dial twice for 3 s.
 		// So a limit of 15 s has no cure that is fit for production, and a limit of 20 s has one.
 		{"franz-go-power-loss", `NO FIX.*best attempt.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
