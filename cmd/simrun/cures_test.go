@@ -25,7 +25,8 @@ func TestCuresAreFitForProduction(t *testing.T) {
 		{"kafkajs-few-retries", `FIXED.*reordered records.*retries=5\b`, `retries=1000`, true},
 		// With the shortest timeouts that advice may set, franz-go can wait 5 s + 5 s for a response, and then dial twice for 3 s.
 		// So a limit of 15 s has no cure that is fit for production, and a limit of 20 s has one.
-		{"franz-go-power-loss", `NO FIX.*best attempt.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
+		// The search cannot try every combination of timeouts, so it must not claim that there is no cure.
+		{"franz-go-power-loss", `OUT OF TIME.*best attempt.*RequestTimeoutOverhead=5s`, `NO FIX|(Overhead|Timeout)=1s`, true},
 		{"franz-go-twenty-seconds", `FIXED.*RequestTimeoutOverhead=5s`, `(Overhead|Timeout)=1s`, true},
 		{"noisy-neighbour", `glue.config.compression.type=lz4`, `pay.config.linger.ms=\d{3}`, true},
 	} {
