@@ -18,6 +18,7 @@ func TestGenerationAfterACommitWithoutMembership(t *testing.T) {
 	}{
 		"only after leaving": {[]int32{-1}, lin.Ok},
 		"as a member":        {[]int32{2}, lin.Violation},
+		"in generation 0":    {[]int32{0}, lin.Violation},
 		"both":               {[]int32{2, -1}, lin.Violation},
 	} {
 		s := historytest.New(t, "workload.consumers.reader.count=2").At(1)

@@ -35,3 +35,11 @@ func TestDefaultSelectorOfASink(t *testing.T) {
 		}
 	}
 }
+
+// Goal: every output topic of an entry of work reaches the checker.
+func TestWorkWithSeveralOutputs(t *testing.T) {
+	work, err := workOf(new(scenarios.Program), &scenarios.Work{From: "orders", To: "accepted,rejected", Match: "key"})
+	if err != nil || work.To != "accepted" || len(work.Others) != 1 || work.Others[0].Topic != "rejected" {
+		t.Errorf("%+v, %v", work, err)
+	}
+}

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -28,5 +29,14 @@ func TestEndsOfEachKind(t *testing.T) {
 			t.Errorf("%s: port %d, and %d dependencies: %v", url, port, len(s.dependencies), err)
 		}
 		s.Close()
+	}
+}
+
+// Goal: a scenario without the key program has no ends, no dependencies and nothing to set up.
+func TestScenarioWithoutAProgram(t *testing.T) {
+	s := &Supervisor{Config: Config{Plan: feederAt(t, 0).supervisor.Plan}}
+	s.Plan.Program = nil
+	if err := errors.Join(s.openDependencies(), s.openEnds()); err != nil || len(s.describeEnds()) > 0 || !s.setUp() {
+		t.Errorf("%v, with the doubts %v", err, s.doubts)
 	}
 }

@@ -2,6 +2,8 @@ package supervisor
 
 import (
 	"context"
+	"os"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,6 +36,11 @@ func fetchOnce(p *Process) {
 	request.Topics = []kmsg.FetchRequestTopic{{Topic: "in", Partitions: []kmsg.FetchRequestTopicPartition{{}}}}
 	fetched := []kmsg.FetchResponseTopicPartition{{RecordBatches: batch.Finish()}}
 	response.Topics = []kmsg.FetchResponseTopic{{Topic: "in", Partitions: fetched}}
+	exchange(p, request, response)
+}
+
+// exchange shows the checker a request of a process, and its response.
+func exchange(p *Process, request kmsg.Request, response kmsg.Response) {
 	conn := p.checked.Connect()
 	conn.Request(wire.AppendRequest(nil, 1, "", request)[frame.PrefixBytes:], time.Now())
 	conn.Response(wire.AppendResponse(nil, 1, response)[frame.PrefixBytes:], time.Now())
@@ -123,4 +130,21 @@ func TestRestartsOfAService(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Goal: a clean stop after a failed call is no crash, so the last line that the program has listed counts without its newline.
+func TestCleanStopAfterAFailedCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := feederAt(t, duringLoad).supervisor
+		s.Dir, s.provoked, s.Plan.Program.RestartOnFailure = t.TempDir(), true, true
+		s.Run = func(ctx context.Context, p *Process) error {
+			fetchOnce(p)
+			<-ctx.Done()
+			return os.WriteFile(p.ProcessedFile(), []byte("malformed"), 0o600)
+		}
+		s.start(s.instances[0])
+		if s.stop(s.instances[0]); len(s.doubts) != 1 || !strings.Contains(s.doubts[0].Text, "malformed") {
+			t.Errorf("the doubts are %v", s.doubts)
+		}
+	})
 }

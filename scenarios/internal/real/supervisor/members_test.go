@@ -2,12 +2,16 @@ package supervisor
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/program"
 )
 
@@ -35,5 +39,33 @@ func TestInstanceThatOnlyCrashes(t *testing.T) {
 		if doubted := len(s.doubts) > 0; doubted != c.doubted || doubted && !strings.Contains(s.doubts[0].Text, "already in use") {
 			t.Errorf("%s: got %v", name, s.doubts)
 		}
+	}
+}
+
+// Goal: only the running instances of the target leave their groups, and a request that fails is an error of the fault.
+func TestExpel(t *testing.T) {
+	cluster := kfake.MustCluster(kfake.NumBrokers(1))
+	defer cluster.Close()
+	admin, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	s := feederAt(t, duringLoad).supervisor
+	s.Admin, s.instances = admin, []*instance{{name: "unstarted"}}
+	for _, name := range []string{"running", "exited", "bystander"} {
+		p := &Process{checked: s.checker.Process(name), exited: make(chan struct{})}
+		exchange(p, &kmsg.JoinGroupRequest{Group: "billing"}, &kmsg.JoinGroupResponse{MemberID: name})
+		if s.instances = append(s.instances, &instance{name: name, last: p}); name == "exited" {
+			close(p.exited)
+		}
+	}
+	target := &scenarios.Target{Kind: scenarios.TargetClients, Clients: []string{"unstarted", "running", "exited"}}
+	if names, err := s.Expel(t.Context(), target); err != nil || !slices.Equal(names, []string{"running"}) {
+		t.Errorf("got %q, %v", names, err)
+	}
+	admin.Close()
+	if names, err := s.Expel(t.Context(), target); err == nil {
+		t.Errorf("a closed client has removed %q", names)
 	}
 }

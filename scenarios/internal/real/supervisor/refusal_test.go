@@ -98,3 +98,13 @@ timeline:
 		}
 	}
 }
+
+// Goal: the end of a refusal leaves another refusal armed, which would otherwise seem to have met its write.
+func TestOverlappingRefusals(t *testing.T) {
+	first, link := armRefusal(t)
+	second := *first
+	link.supervisor.refusals = append(link.supervisor.refusals, &second)
+	if first.End() || second.End() {
+		t.Error("a refusal has had an effect without a write")
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: only the rows of a table count, as psql, mysql and sqlite3 print it.
@@ -70,4 +71,17 @@ func TestEndpoint(t *testing.T) {
 			t.Errorf("%q: got %q with status %d", request, got, response.Code)
 		}
 	}
+}
+
+// Goal: an endpoint at a fixed address is served there. The program bypasses every proxy then, so it is no dependency.
+func TestEndpointAtAFixedAddress(t *testing.T) {
+	s, taken := feederAt(t, 0).supervisor, httptest.NewServer(nil)
+	defer taken.Close()
+	if err := s.serveEndpoint(&scenarios.Sink{Name: "calls", Endpoint: taken.URL}); err == nil {
+		t.Error("an address that is in use is no error")
+	}
+	if err := s.serveEndpoint(&scenarios.Sink{Name: "calls", Endpoint: "http://127.0.0.1:0"}); err != nil || len(s.dependencies) > 0 {
+		t.Errorf("%d dependencies: %v", len(s.dependencies), err)
+	}
+	s.closeEnds()
 }

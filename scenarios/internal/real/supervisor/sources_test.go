@@ -139,11 +139,11 @@ func TestSourceThatIsNotAccepted(t *testing.T) {
 	undecided := reports.Finding{Kind: reports.FindingNotAccepting, Severity: reports.Undecided}
 	exitedEarly := reports.Finding{Kind: reports.FindingExitedEarly, Severity: reports.Fails}
 	for name, c := range map[string]struct {
-		recovered, exited, failed, hadNoTime bool
-		refused                              int64
-		command                              string
-		faults                               []*Fault
-		want                                 reports.Finding
+		recovered, exited, failed, hadNoTime, unready bool
+		refused                                       int64
+		command                                       string
+		faults                                        []*Fault
+		want                                          reports.Finding
 	}{
 		"it accepts half":         {recovered: true, refused: 10},
 		"it refuses most":         {recovered: true, refused: 11, want: undecided},
@@ -155,6 +155,7 @@ func TestSourceThatIsNotAccepted(t *testing.T) {
 		"it exits":                {exited: true, want: exitedEarly},
 		"it exits after its work": {exited: true, recovered: true},
 		"it has failed already":   {failed: true},
+		"it was never ready":      {unready: true},
 	} {
 		f := feederAt(t, afterSettling)
 		s := f.supervisor
@@ -165,6 +166,9 @@ func TestSourceThatIsNotAccepted(t *testing.T) {
 		}
 		if c.failed {
 			s.failures = []reports.Reason{{Kind: reports.ProgramFailed}}
+		}
+		if c.unready {
+			s.startTime = 0
 		}
 		if c.hadNoTime {
 			s.Clock.Start(time.Now().Add(-whileSettling))
@@ -179,13 +183,14 @@ func TestSourceThatIsNotAccepted(t *testing.T) {
 
 // Goal: a source's command gets a record as data, and its status decides whether the record is accepted.
 func TestRecordOfACommand(t *testing.T) {
-	for value, failure := range map[string]error{"it's $HOME": nil, "a\x00b": errors.New("status 1")} {
+	const ordinary = "it's $HOME"
+	for value, failure := range map[string]error{ordinary: nil, strings.Repeat("x", 128<<10): nil, "a\x00b": errors.New("status 1")} {
 		f := feederAt(t, duringLoad)
 		f.source.Command, f.source.URL = "insert", ""
 		f.supervisor.Shell = func(_ context.Context, cmd *exec.Cmd, _ []string) error {
 			input, _ := io.ReadAll(cmd.Stdin)
 			hasVariable := slices.Contains(cmd.Env, "SIMRUN_RECORD="+value)
-			if string(input) != value+"\n" || cmd.Args[2] != "insert" || hasVariable == strings.Contains(value, "\x00") {
+			if string(input) != value+"\n" || cmd.Args[2] != "insert" || hasVariable != (value == ordinary) {
 				t.Errorf("%q has the input %q and the variables %q", cmd.Args, input, cmd.Env)
 			}
 			return failure
@@ -298,5 +303,40 @@ func TestLateResponse(t *testing.T) {
 	f.acceptedAt = later
 	if serveStatuses(t, f)("200"); !f.acceptedAt.Equal(later) {
 		t.Errorf("the latest accepted record is of %v", f.acceptedAt)
+	}
+}
+
+// Goal: the requests in flight are bounded, and a program that is starting gets one at a time.
+func TestRequestsInFlight(t *testing.T) {
+	for starting, want := range map[bool]int{true: 1, false: requestsMax} {
+		f := feederAt(t, duringLoad)
+		if starting {
+			f.supervisor.Clock.Hold()
+		}
+		for range requestsMax + 1 {
+			f.begin()
+		}
+		if f.inFlight != want {
+			t.Errorf("starting is %v: %d requests, want %d", starting, f.inFlight, want)
+		}
+	}
+}
+
+// Goal: a failed command counts as a rejection only between the program's first connection and the first accepted record.
+func TestWhichCommandsAreRejections(t *testing.T) {
+	for _, c := range []struct{ connected, accepted, want bool }{{}, {connected: true, want: true}, {connected: true, accepted: true}} {
+		f := feederAt(t, 0)
+		f.supervisor.Clock.Hold()
+		f.source.Command, f.source.URL = "insert", ""
+		f.supervisor.Shell = func(context.Context, *exec.Cmd, []string) error { return errors.New("no such table") }
+		if p := addProcess(f.supervisor); c.connected {
+			fetchOnce(p)
+		}
+		if c.accepted {
+			f.acceptedAt = time.Now()
+		}
+		if f.send(t.Context(), new(record.Record), 0); (f.rejections > 0) != c.want {
+			t.Errorf("%+v: %d rejections", c, f.rejections)
+		}
 	}
 }

@@ -41,14 +41,22 @@ func TestWhenTheTimelineBegins(t *testing.T) {
 	}
 }
 
-// Goal: a setup command that fails ends the run with a doubt, and starts no instance.
-func TestFailedSetup(t *testing.T) {
-	s, ended := feederAt(t, 0).supervisor, false
-	s.Clock.Hold()
-	s.Plan.Program.Setup, s.finish = "migrate", func() {}
-	s.Shell = func(context.Context, *exec.Cmd, []string) error { return errors.New("failed") }
-	s.Start(func() { ended = true })
-	if !ended || len(s.doubts) != 1 || s.instances[0].starts > 0 {
-		t.Errorf("ended is %v after %d starts, with the doubts %v", ended, s.instances[0].starts, s.doubts)
+// Goal: the instances start after the setup command. A command that fails ends the run with a doubt, and starts no instance.
+func TestStartAfterSetup(t *testing.T) {
+	for starts, failure := range []error{errors.New("failed"), nil} {
+		s, ended := feederAt(t, 0).supervisor, false
+		s.Clock.Hold()
+		s.Plan.Program.Setup, s.Dir, s.Say, s.finish = "migrate", t.TempDir(), func(string) {}, func() {}
+		s.Shell = func(context.Context, *exec.Cmd, []string) error { return failure }
+		s.Run = func(ctx context.Context, p *Process) error {
+			p.Ready()
+			<-ctx.Done()
+			return nil
+		}
+		s.feeders = nil
+		s.Start(func() { ended = true })
+		if s.stop(s.instances[0]); ended != (failure != nil) || len(s.doubts) != 1-starts || s.instances[0].starts != starts {
+			t.Errorf("%v: ended is %v after %d starts, with the doubts %v", failure, ended, s.instances[0].starts, s.doubts)
+		}
 	}
 }
