@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -121,11 +122,7 @@ func resultLines(output []byte) (lines [][]byte) {
 
 // serveEndpoint opens the endpoint of a sink. One that the program finds through a variable is a dependency too.
 func (s *Supervisor) serveEndpoint(sink *scenarios.Sink) error {
-	address := sink.FixedAddress()
-	if address == "" {
-		address = "127.0.0.1:0"
-	}
-	l, err := net.Listen("tcp", address)
+	l, err := net.Listen("tcp", cmp.Or(sink.FixedAddress(), "127.0.0.1:0"))
 	if err != nil {
 		return fmt.Errorf("serve the endpoint for the results: %w", err)
 	}
