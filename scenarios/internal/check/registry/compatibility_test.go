@@ -148,3 +148,20 @@ func TestCompatibilityLevels(t *testing.T) {
 		t.Errorf("a version that does not exist: %d", status)
 	}
 }
+
+// Goal: a JSON Schema is incompatible if the schema behind an unchanged $ref is.
+func TestChangeOfAReferencedJSONSchema(t *testing.T) {
+	for later, want := range map[string]int{`{"type": "number"}`: 200, `{"type": "string"}`: 409} {
+		r := New()
+		register := func(subject, id string) (status int, response string) {
+			send(r, http.MethodPost, "/subjects/"+subject+"/versions", jsonOf(id))
+			order := jsonOf(`{"title": "` + subject + `", "properties": {"id": {"$ref": "id.json"}}}`)
+			order.References = []sr.SchemaReference{{Name: "id.json", Subject: subject, Version: 1}}
+			return send(r, http.MethodPost, versions, order)
+		}
+		register("earlier-id", `{"type": "integer"}`)
+		if status, response := register("later-id", later); status != want {
+			t.Errorf("%s: %d %s", later, status, response)
+		}
+	}
+}

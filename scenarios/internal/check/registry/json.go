@@ -8,14 +8,25 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/confluent"
 )
 
-type jsonCodec struct{ root *jsonSchema }
+type jsonCodec struct {
+	root       *jsonSchema
+	referenced map[string]*jsonSchema // by the names of the references
+}
 
-func parseJSONSchema(text string) (jsonCodec, error) {
-	c := jsonCodec{root: new(jsonSchema)}
+func parseJSONSchema(text string, references []confluent.Reference) (jsonCodec, error) {
+	c := jsonCodec{root: new(jsonSchema), referenced: map[string]*jsonSchema{}}
 	if err := json.Unmarshal([]byte(text), c.root); err != nil {
 		return c, fmt.Errorf("parse the JSON Schema: %w", err)
+	}
+	for _, other := range references {
+		c.referenced[other.Name] = new(jsonSchema)
+		if err := json.Unmarshal([]byte(other.Text), c.referenced[other.Name]); err != nil {
+			return c, fmt.Errorf("parse the reference %q: %w", other.Name, err)
+		}
 	}
 	return c, nil
 }
@@ -31,7 +42,11 @@ func (c jsonCodec) checkReads(writer codec) error {
 	if !same {
 		return errOtherType
 	}
-	return c.root.checkAccepts(w.root, "#")
+	err := c.root.checkAccepts(w.root, "#")
+	for _, name := range slices.Sorted(maps.Keys(w.referenced)) {
+		err = cmp.Or(err, c.referenced[name].checkAccepts(w.referenced[name], name+"#"))
+	}
+	return err
 }
 
 // jsonSchema has the keywords of JSON Schema whose changes this package can compare.

@@ -139,7 +139,7 @@ func (r *Registry) compile(schema sr.Schema) (codec, error) {
 		compiled, err := confluent.CompileProtobuf(schema.Schema, r.importsOf(schema, nil))
 		return protobufCodec{compiled}, err
 	}
-	return parseJSONSchema(schema.Schema)
+	return parseJSONSchema(schema.Schema, r.importsOf(schema, nil))
 }
 
 // importsOf appends the references of a schema, each after its own. A schema can refer only to older schemas.
