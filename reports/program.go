@@ -114,6 +114,9 @@ type ProgramWork struct {
 
 	// FewestResults is the lowest number of different results of a finished source record that has any. It needs ResultsVary.
 	FewestResults int64 `json:"fewest_results,omitempty"`
+	// InDoubt counts the finished source records with a failed result, whose retry may or may not be among their other results.
+	// It needs ResultsVary.
+	InDoubt int64 `json:"in_doubt,omitempty"`
 
 	// Suggested is set if no result belongs to a source record, but the results would under other selectors.
 	Suggested *ProgramMatch `json:"suggested,omitempty"`

@@ -53,6 +53,12 @@ func (a *abandonment) find() (failed attempt, found bool) {
 	return a.unstored, a.unstored.sent > 0 && !mayBeRetried && !a.severalSenders
 }
 
+// isInDoubt comes after find. It reports whether a failed result was never stored, and no other process has taken the record over.
+// What the sender has sent since may be a retry in another form, or only the record's next result.
+func (a *abandonment) isInDoubt() bool {
+	return a.unstored.sent > 0 && a.lastSent.process == a.unstored.process
+}
+
 // retryableFrom is when the program may have taken an attempt for failed. Without an error, it may have timed out at once.
 func (a *attempt) retryableFrom() uint64 {
 	if a.errorCode != 0 {

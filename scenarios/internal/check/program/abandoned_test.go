@@ -88,3 +88,30 @@ func TestFewestResults(t *testing.T) {
 		t.Errorf("%+v", w)
 	}
 }
+
+// Goal: if a failed result was never stored, a later result proves no retry. Only the full number or another process ends that doubt.
+func TestResultsInDoubt(t *testing.T) {
+	for name, c := range map[string]struct {
+		then func(c *peer)
+		want int64
+	}{
+		"it is sent again":           {func(c *peer) { c.produce("1=y") }, 0},
+		"another result follows":     {func(c *peer) { c.produce("1=z") }, 1},
+		"that result is repeated":    {func(c *peer) { c.produce("1=z", "1=z") }, 1},
+		"the record is only fetched": {func(c *peer) { c.fetch(0, 1) }, 1},
+		"the record has all three":   {func(c *peer) { c.produce("1=y2", "1=z") }, 0},
+		"another process takes over": {func(c *peer) { c.connect(c.Process("program-2")).produce("1=y2") }, 0},
+	} {
+		p := newPlay(t, oneToThree)
+		p.refusal = kerr.InvalidRecord.Code
+		sender := p.connect(p.Process("program-1"))
+		sender.receive("1=a")
+		sender.produce("1=x")
+		sender.attempt(sender.batch("1=y"))(-1)
+		c.then(sender)
+		sender.commit("g", 1)
+		if got := p.finish().Work[0].InDoubt; got != c.want {
+			t.Errorf("%s: %d records are in doubt, want %d", name, got, c.want)
+		}
+	}
+}

@@ -11,18 +11,18 @@ import (
 // workCount sums up one Work.
 type workCount struct {
 	*workCheck
-	done, missing, repeated, pending, unmatched int64
-	sharedIDs                                   int64 // source records with the id of another
-	lastDone                                    map[*partition]int64
-	diagnoses                                   []*diagnosed
-	strayID                                     string // of the first result without a source record
-	results, ordered                            int64  // all results, and the source records whose order is checked
-	fewestResults, recovered, abandoned         int64  // see reports.ProgramWork
-	unexpectedDeadLetters                       bool
-	passedOwnResult                             bool  // a commit did not wait even for the result of its last record
-	stale                                       tally // source records whose id a sink had before the run
-	overtaking                                  tally
-	aggregate                                   aggregateCount
+	done, missing, repeated, pending, unmatched  int64
+	sharedIDs                                    int64 // source records with the id of another
+	lastDone                                     map[*partition]int64
+	diagnoses                                    []*diagnosed
+	strayID                                      string // of the first result without a source record
+	results, ordered                             int64  // all results, and the source records whose order is checked
+	fewestResults, recovered, abandoned, inDoubt int64  // see reports.ProgramWork
+	unexpectedDeadLetters                        bool
+	passedOwnResult                              bool  // a commit did not wait even for the result of its last record
+	stale                                        tally // source records whose id a sink had before the run
+	overtaking                                   tally
+	aggregate                                    aggregateCount
 }
 
 // diagnosed is the records that share a cause. The first one's diagnosis speaks for all.
@@ -98,6 +98,9 @@ func (r *report) countRecord(h *recordHistory, open *gap) {
 		w.done++
 		if different := e.results - e.equal; w.resultsVary() && different > 0 && r.wentPast(open, e.offset) {
 			w.fewestResults = min(cmp.Or(w.fewestResults, different), different)
+			if e.inDoubt && different < w.MaxResults {
+				w.inDoubt++
+			}
 		}
 		if d, unsafe := r.whyUnsafe(w, h); unsafe {
 			w.passedOwnResult = w.passedOwnResult || h.offset == h.commit.to-1

@@ -32,6 +32,7 @@ type pairedEntry struct {
 
 	attempts  attempts // if its id is its own
 	abandoned bool     // the program has given up one of several results, whose attempt is attempts.last
+	inDoubt   bool     // see abandonment.isInDoubt
 
 	isCommit bool
 	passing  commitRange
@@ -216,6 +217,7 @@ func (w *pairing) closeID(g *sameID) {
 		if failed, found := g.abandonment.find(); found && count.resultsVary() {
 			first.attempts.last, first.abandoned = failed, true
 		}
+		first.inDoubt = g.abandonment.isInDoubt()
 		w.addOrdered(g, count)
 	}
 	if g.sources > 0 || first.aborted {

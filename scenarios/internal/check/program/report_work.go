@@ -37,7 +37,7 @@ func (r *report) reportWork(w *workCount, out *reports.ProgramWork) {
 	out.Unmatched = new(w.unmatched + w.resultsWithoutID)
 	out.Filter, out.SharedIDs = w.MinResults == 0, w.sharedIDs
 	out.ResultsVary, out.FewestResults = w.resultsVary(), w.fewestResults
-	out.Recovered, out.Abandoned = w.recovered, w.abandoned
+	out.Recovered, out.Abandoned, out.InDoubt = w.recovered, w.abandoned, w.inDoubt
 	if w.abandoned > 0 {
 		r.notChecked("whether the program had stored anything for the failed requests whose results it gave up. " +
 			"A row without its event would go unnoticed.")

@@ -43,3 +43,18 @@ func TestWorkWithSeveralOutputs(t *testing.T) {
 		t.Errorf("%+v, %v", work, err)
 	}
 }
+
+// Goal: a result that may have been lost rules out a PASS, unless the user's own check decides.
+func TestResultsInDoubtAreNoPass(t *testing.T) {
+	for _, c := range []struct {
+		inDoubt int64
+		verify  string
+		want    reports.Verdict
+	}{{0, "", reports.Pass}, {1, "", reports.Inconclusive}, {1, "compare", reports.Pass}} {
+		s, checked := feederAt(t, afterSettling).supervisor, &reports.Program{Work: []reports.ProgramWork{{InDoubt: c.inDoubt}}}
+		s.Plan.Program.Verify, s.Verify, s.Say = c.verify, func(context.Context, []string) error { return nil }, func(string) {}
+		if s.verify(checked); checked.Verdict() != c.want {
+			t.Errorf("%+v: got %s", c, checked.Verdict())
+		}
+	}
+}
