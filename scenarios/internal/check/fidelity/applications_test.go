@@ -23,6 +23,9 @@ func TestBurstsAboveTheBuffer(t *testing.T) {
 		"client: librdkafka, rate: 100001/s, for: 1s":             "unpolled-producer",
 		"client: librdkafka, rate: 200000/s, for: 100ms":          "",
 		"client: librdkafka, rate: 10000/s, for: 50s":             "",
+
+		"records: 32768, message_size: 1KiB, config: { max.block.ms: 0 }": "",
+		"records: 32769, message_size: 1KiB, config: { max.block.ms: 0 }": "unpaced-sends",
 	} {
 		text := strings.Replace(fmt.Sprintf(template, -1, plainConsumer, ""), "executor: constant-arrival-rate, rate: 1/s", load, 1)
 		got := Doubts(plan.Compile(scenariotest.Parse(t, text)).Only(), &reports.Result{})

@@ -220,6 +220,8 @@ func TestRefusedRequest(t *testing.T) {
 			p.now = p.now.Add(5 * time.Second)
 			c.send(kmsg.NewPtrApiVersionsRequest())
 		}), "", ""},
+		{"a handshake without a fault", Config{}, closing(func(_ *play, c *peer) { c.send(kmsg.NewPtrApiVersionsRequest()) }),
+			"request_refused 1 warning", "a response to ApiVersions"},
 		{"idle", Config{}, closing(func(_ *play, c *peer) { c.produce("a") }), "", ""},
 		{"a fault", Config{}, closing(func(p *play, c *peer) { request(p, c); p.BeginFault(p.now) }), "", ""},
 		{"the program", Config{}, closing(func(p *play, c *peer) { request(p, c); c.conn.Close(p.now) }), "", ""},
