@@ -81,7 +81,7 @@ func (p *Program) haltedSafely(d *drill.Drill, res *reports.Result) bool {
 // mayHaveLost is about a program that has stopped. A topic keeps the pending records, but a source never sends a record again.
 func (p *Program) mayHaveLost(w reports.ProgramWork) bool {
 	isAboveZeroOrUnknown := func(count *int64) bool { return count == nil || *count > 0 }
-	return isAboveZeroOrUnknown(w.Missing) || p.hasSource() && isAboveZeroOrUnknown(w.Pending)
+	return isAboveZeroOrUnknown(w.Missing) || w.InDoubt > 0 || p.hasSource() && isAboveZeroOrUnknown(w.Pending)
 }
 
 // addHalt counts the run neither as a pass nor as a risk.

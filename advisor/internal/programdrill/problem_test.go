@@ -50,3 +50,13 @@ func TestHaltNeedsAnotherDrill(t *testing.T) {
 		t.Errorf("beside a drill that passes: %s", r.Verdict)
 	}
 }
+
+// Goal: a stop counts as safe only if no result is in doubt.
+func TestStopWithAResultInDoubt(t *testing.T) {
+	p := Program{From: "in", To: out}
+	for inDoubt, want := range map[int64]bool{0: false, 1: true} {
+		if got := p.mayHaveLost(reports.ProgramWork{Missing: new(int64), InDoubt: inDoubt}); got != want {
+			t.Errorf("%d records in doubt: got %v", inDoubt, got)
+		}
+	}
+}
