@@ -4,9 +4,10 @@ import (
 	"encoding/base64"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // reconciliation is how far a member of a consumer group (KIP-848) has come with what its
@@ -60,7 +61,8 @@ func (c *Consumer) pollConsumerGroup() {
 	g := &c.group
 	if g.forfeited {
 		c.surrender(true)
-		g.forfeited, g.committing = false, false
+		g.forfeited = false
+		c.endRebalanceCommit()
 	}
 	if g.state == stable {
 		c.reconcile()

@@ -71,13 +71,19 @@ func (c *Consumer) commitCallReturned() bool {
 		}
 		return false
 	}
+	c.abandonCommit()
+	c.commitThrows(defaultAPITimeout)
+	return true
+}
+
+// abandonCommit ends the retries of a commitSync.
+func (c *Consumer) abandonCommit() {
+	s := &c.commit
 	s.after, s.sync = false, false
 	if s.pending && !s.inFlight {
 		c.commitOutcome(false, codeRequestTimedOut)
 	}
 	s.pending = false
-	c.commitThrows(defaultAPITimeout)
-	return true
 }
 
 // commitFailed takes the error that ends a commit, and throws if the application is waiting for that commit.

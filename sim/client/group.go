@@ -4,8 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/clock"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // memberState is Java's AbstractCoordinator.MemberState.
@@ -230,7 +232,7 @@ func (c *Consumer) prepare() bool {
 	if c.settings.EnableAutoCommit && !g.forfeited && c.missingSource() == "" && !c.committedFirst() {
 		return false
 	}
-	g.committing = false
+	c.endRebalanceCommit()
 	switch {
 	case g.forfeited:
 		c.surrender(true)
@@ -239,6 +241,15 @@ func (c *Consumer) prepare() bool {
 	}
 	g.forfeited, g.prepared = false, true
 	return true
+}
+
+// endRebalanceCommit gives up the commit before a rebalance, if the member no longer waits for it. A commit that stayed pending
+// would keep every later automatic commit from being sent.
+func (c *Consumer) endRebalanceCommit() {
+	if s := &c.commit; mark.If(c.group.committing && (s.pending || s.after), "commit-abandoned-in-a-rebalance") {
+		c.abandonCommit()
+	}
+	c.group.committing = false
 }
 
 // committedFirst commits what has been handed out, before a rebalance takes any of it away.
