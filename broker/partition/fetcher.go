@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
@@ -16,7 +18,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // replicaFetchVersion is the version of Fetch between brokers: what came later than this is of no
@@ -119,7 +120,8 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 		mark.Hit("silent-since-the-power-loss")
 		m.sender.HangUp(c, f.leader, f.channel())
 	}
-	if f.inFlight || f.writing > 0 || f.backoff != 0 {
+	isBusy := f.inFlight || f.writing > 0 || f.backoff != 0
+	if isBusy || mark.If(slices.ContainsFunc(f.changed, (*Partition).seeksLogStart), "log-start-outruns-a-follower") {
 		f.due = false // until that is over
 		return
 	}

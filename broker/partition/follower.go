@@ -25,6 +25,7 @@ type fetchState struct {
 	changed    bool // in fetcher.changed
 	writing    bool
 	truncating bool
+	restarting bool // the truncation discards the whole log
 	probing    bool
 	delayed    clock.Instant // 0: not
 
@@ -38,6 +39,10 @@ type fetchState struct {
 func (s *fetchState) ready() bool {
 	return !s.writing && !s.truncating && !s.probing && s.delayed == 0
 }
+
+// seeksLogStart reports whether a replica has fallen out of the leader's log and looks for its new start. Its fetcher waits for
+// that, as Kafka's thread does. A fetch of the other partitions could wait at the leader until the start has moved again.
+func (p *Partition) seeksLogStart() bool { return p.fetch.probing || p.fetch.restarting }
 
 // becomeFollower follows the registration's leader, or nobody. The log is left
 // as it is: where it differs from the leader's, the leader will say. It is never
@@ -121,7 +126,7 @@ func (m *Manager) stopFetching(p *Partition) {
 		f.writing--
 		f.wake()
 	}
-	if len(f.parts) == 0 {
+	if len(f.parts) == 0 || p.seeksLogStart() {
 		f.wake()
 	}
 	// What the log is doing goes on; all else is over.
@@ -186,7 +191,7 @@ func (p *Partition) followLeader(c *step.Context, m *Manager) {
 
 // truncated runs when a truncation is complete.
 func (m *Manager) truncated(c *step.Context, p *Partition) {
-	p.fetch.truncating = false
+	p.fetch.truncating, p.fetch.restarting = false, false
 	if p.role == Leader {
 		// Elected meanwhile: the epoch's entry must stand, at the end as it is.
 		p.epochStart = min(p.epochStart, p.log.AppendEnd())
@@ -245,7 +250,7 @@ func (m *Manager) truncate(c *step.Context, p *Partition, at int64) {
 func (m *Manager) restartAt(c *step.Context, p *Partition, start int64) {
 	c.Logf(edge.Info, "replica %s: discarding offsets %d to %d and restarting the log at %d", p.key, p.log.StartOffset(), p.log.AppendEnd(), start)
 	m.touch(p)
-	p.fetch.truncating = true
+	p.fetch.truncating, p.fetch.restarting = true, true
 	p.fetch.leaderMark = -1
 	p.log.TruncateFullyAndStartAt(c, start)
 }
