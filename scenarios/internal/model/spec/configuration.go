@@ -187,13 +187,6 @@ func faultTraits(s *Scenario, replicationFactor int) (f lin.FaultTraits) {
 	return f
 }
 
-// leakMayCrashBrokers reports whether clients leak towards a stated limit, at which all brokers exit at about the same time.
-func (s *Scenario) leakMayCrashBrokers() bool {
-	b := &s.Cluster.Brokers
-	leaks := func(m ClientMaker) bool { return m.Leak }
-	return (b.Heap > 0 || b.OpenFiles > 0) && slices.ContainsFunc(s.Workload.ClientMakers(s.Duration), leaks)
-}
-
 // hits are brokers that events hit: each that is known once, however many events hit
 // it, and a bound on the others.
 type hits struct {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/footprint"
 )
 
 // NewClients says that an application makes clients while it runs. They are counted, and not simulated one by one.
@@ -64,6 +66,24 @@ func (m *ClientMaker) Address() Address {
 		return OfProducer.Named(m.Name).At("new_clients")
 	}
 	return OfConsumer.Named(m.Name).At("new_clients")
+}
+
+// leakMayCrashBrokers reports whether leaked connections can reach a stated limit within the run. All brokers then exit at about
+// the same time. One broker may get all the connections, and half of each limit is left for what else the broker holds.
+func (s *Scenario) leakMayCrashBrokers() bool {
+	var connections float64
+	for _, m := range s.Workload.ClientMakers(s.Duration) {
+		if m.Leak {
+			connections += m.PerSecond * float64(m.Connections) * (min(m.To, s.Duration) - m.From).Seconds()
+		}
+	}
+	b := &s.Cluster.Brokers
+	empty := footprint.Broker{TLS: b.TLS, CleanerBytes: b.Settings.LogCleanerDedupeBufferBytes}
+	reaches := func(r footprint.Resource, limit int64) bool {
+		idle, each := empty.Costs(r)
+		return limit > 0 && connections*float64(each[footprint.Connection]) > float64(max(limit-idle, 0))/2
+	}
+	return reaches(footprint.Heap, int64(b.Heap)) || reaches(footprint.OpenFiles, b.OpenFiles)
 }
 
 // newClientsMax bounds the clients that an entry makes in a second.

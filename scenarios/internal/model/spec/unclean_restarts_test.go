@@ -12,18 +12,24 @@ name: crashes
 duration: 20s
 cluster: { zones: 3, controllers: 1, brokers: { count: 3, %s } }
 topics: { t: { partitions: 1, replication.factor: 3 } }
-workload: { producers: [{ name: p, topic: t, rate: 1/s, new_clients: { rate: 1/s, leak: %t } }] }
+workload: { producers: [{ name: p, topic: t, rate: 1/s, new_clients: { connections: 2, %s } }] }
 timeline: [{ at: 1s, operator: restart, target: { nodes: [broker-1, broker-2] } }]
 `
 	for _, c := range []struct {
-		brokers string
-		leaks   bool
-		want    int
+		brokers, clients string
+		want             int
 	}{
-		{"tls: true", true, 0}, {"heap: 1GiB", false, 0}, {"heap: 1GiB", true, 3}, {"open_files: 5000", true, 3},
-		{"termination_grace_period: 1s", false, 2},
+		{"tls: true", "rate: 9000/s, leak: true", 0},
+		{"heap: 1GiB", "rate: 9000/s", 0},
+		{"heap: 1GiB", "rate: 8000/s, leak: true", 3},
+		{"heap: 1GiB", "rate: 7000/s, leak: true", 0},
+		{"heap: 1GiB, tls: true", "rate: 300/s, leak: true", 3},
+		{"open_files: 4118", "rate: 50/s, leak: true", 0},
+		{"open_files: 4118", "rate: 51/s, leak: true", 3},
+		{"open_files: 4118", "rate: 1/s, leak: true, age: 1h", 3},
+		{"termination_grace_period: 1s", "rate: 1/s", 2},
 	} {
-		s, err := Load(fmt.Appendf(nil, file, c.brokers, c.leaks), "crashes.yaml")
+		s, err := Load(fmt.Appendf(nil, file, c.brokers, c.clients), "crashes.yaml")
 		if err != nil {
 			t.Fatal(err)
 		}
