@@ -74,6 +74,7 @@ type pageView struct {
 	Causes         []causeRow
 	CausesMore     int
 	Program        string
+	OnlyProgram    bool // the result has no figures of the cluster
 	Tiles          []tile
 	ClaimsHeld     string
 	Claims         []markedRow
@@ -216,6 +217,9 @@ func newPageView(r *Result) *pageView {
 		v.Program = ProgramText(r.Program)
 		if r.Records.Offered == 0 { // the tiles are about the scenario's own load
 			v.Tiles = nil
+		}
+		if v.OnlyProgram = r.Events == 0 && !r.Real; v.OnlyProgram {
+			v.Lede = secondsText(r.VirtualSeconds) + " of virtual time"
 		}
 	}
 	v.markMissed(r)

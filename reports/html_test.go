@@ -280,3 +280,14 @@ func TestJUnitStaysXML(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a case of simrun test measures only the service, so its page shows no figure of the cluster as 0.
+func TestPageOfAServiceAlone(t *testing.T) {
+	alone := mustHTML(t, &Result{Program: &Program{Acked: 45}})
+	withCluster := mustHTML(t, &Result{Program: &Program{Acked: 45}, Events: 1})
+	for _, figure := range []string{"peak memory", "leader elections", "nothing was acknowledged", "No guarantees were checked"} {
+		if strings.Contains(alone, figure) || !strings.Contains(withCluster, figure) {
+			t.Errorf("%q belongs only on the page with a cluster", figure)
+		}
+	}
+}
