@@ -283,7 +283,12 @@ func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32, seen seenA
 		a.base, a.epoch, a.wrote = seen.base, part.epochs[newest].epoch, part.wrote(newest, seen.base)
 	}
 	if held || followsSeen {
-		part.acked.add(&a, &p.storage)
+		// No election can lose a batch that was deleted while its response was in flight.
+		isDeleted := a.end() <= p.history.Partition(history.At(b.Topic, b.Partition)).LogStart
+		mark.If(isDeleted, "deleted-before-its-ack-and-a-loss")
+		if !mark.If(isDeleted, "deleted-before-it-was-acknowledged") {
+			part.acked.add(&a, &p.storage)
+		}
 		return held
 	}
 	mark.Hit("acked-and-truncated")

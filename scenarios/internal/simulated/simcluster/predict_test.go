@@ -84,7 +84,7 @@ func TestRetryIsCutOff(t *testing.T) {
 		{seenAttempt{base: -1}, false, 1}, {seenAttempt{base: 0}, false, 0}, {seenAttempt{base: 0, acksAll: true}, false, 1},
 	} {
 		epochs := []epochBegin{{epoch: 0, before: -1}, {epoch: 1, begin: 1, before: 0}}
-		p := &predictor{history: &history.History{}, parts: [][]predicted{{{epochs: epochs[:1]}}}, storage: newAckedStorage(nil, 1)}
+		p := onePartition(epochs[0], 0)
 		part := &p.parts[0][0]
 		if c.isElectedFirst {
 			part.epochs = epochs
@@ -105,6 +105,24 @@ func TestCutOfAnOldLog(t *testing.T) {
 	for epoch, want := range map[int32]int64{noEpoch: 40, 0: 20, 2: 30, 3: 40} {
 		if got := p.cutOf(epoch, 40).From; got != want {
 			t.Errorf("epoch %d: %d, want %d", epoch, got, want)
+		}
+	}
+}
+
+func onePartition(first epochBegin, logStart int64) *predictor {
+	h := &history.History{Topics: []history.Topic{{Partitions: []history.Partition{{LogStart: logStart}}}}}
+	return &predictor{history: h, parts: [][]predicted{{{epochs: []epochBegin{first}}}}, storage: newAckedStorage(nil, 1)}
+}
+
+// Goal: an empty leader loses a batch, unless all of the batch was deleted before its acknowledgement arrived.
+func TestDeletedBeforeItsAck(t *testing.T) {
+	for logStart, want := range map[int64]int64{1: 2, 2: 0} {
+		p := onePartition(epochBegin{before: -1}, logStart)
+		p.ackedBy(&client.Batch{Count: 2}, 0, 0, seenAttempt{base: -1})
+		part := &p.parts[0][0]
+		part.epochs = append(part.epochs, epochBegin{epoch: 1, before: -1})
+		if part.resort(&p.storage); part.lost() != want {
+			t.Errorf("with the log start at %d: %d lost, want %d", logStart, part.lost(), want)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
@@ -126,9 +125,6 @@ func (c *Cluster) OverdueRetention() string {
 		for p := range c.History.Topics[t].Partitions {
 			kept, leader := &c.predictor.parts[t][p], c.Leader(history.At(t, p))
 			if leader == nil || len(kept.epochs) == 0 || kept.acked.empty() || leader.Log().LastStableOffset() < leader.Log().EndOffset() {
-				continue
-			}
-			if mark.If(leader.StartOffset() == leader.Log().EndOffset(), "deleted-before-it-was-acknowledged") {
 				continue
 			}
 			lateBy := func(since clock.Instant) time.Duration {
