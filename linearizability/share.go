@@ -72,6 +72,7 @@ type sharePartition struct {
 	term         int32
 	lost, doubts int16
 	givenUp      int64 // records that members were done with when they had been archived
+	logStart     int64
 }
 
 // shareDone is when it was confirmed that records are done with.
@@ -86,6 +87,8 @@ type shareRun struct {
 	renewing int64 // when it was last asked to let the member have them for longer
 	unsure   bool  // the broker's answer to that is lost
 	missed   int32 // responses lost since then, each of which may have delivered them again
+	// deletedSince is how far the log start has moved since they reached the delivery limit.
+	deletedSince int64
 }
 
 // shareDoubt is a finding that holds if a session was there all the time: when it ends, its broker gives
@@ -311,6 +314,9 @@ func (c *ShareChecker) Archived(key OffsetKey, first, last, now int64) bool {
 // Held calls do with the runs of [first, last] that a member has, and of which its leader will take its word.
 func (c *ShareChecker) Held(key OffsetKey, reader int32, first, last, now int64, do func(from, to int64)) {
 	p, rules := c.of(key), c.groups[key.Group]
+	if first = max(first, p.logStart); first > last {
+		return
+	}
 	for i := range p.open {
 		if r := &p.open[i]; r.Reader == reader && r.First <= last && r.Last >= first && !rules.exhausted(r, now) {
 			do(max(r.First, first), min(r.Last, last)+1)
@@ -324,9 +330,23 @@ func (c *ShareChecker) Exhausted(key OffsetKey, term int32, at int64, do func(fr
 	p, rules := c.of(key), c.groups[key.Group]
 	for i := range p.open {
 		if r := &p.open[i]; r.Term == term && !r.unsure && rules.exhausted(r, at) && p.done.covered(r.First, r.Last+1) == 0 {
-			do(r.First, r.Last+1)
+			if from := max(r.First, p.logStart-r.deletedSince); !mark.If(from > r.Last, "deleted-during-the-last-delivery") {
+				do(from, r.Last+1)
+			}
 		}
 	}
+}
+
+// LogStart says that the records below an offset are deleted. The leader archives those that members still have, so
+// [ShareChecker.Held] and [ShareChecker.Exhausted] leave them out.
+func (c *ShareChecker) LogStart(key OffsetKey, offset, now int64) {
+	p, rules := c.of(key), c.groups[key.Group]
+	for i := range p.open {
+		if r := &p.open[i]; rules.exhausted(r, now) {
+			r.deletedSince += offset - p.logStart
+		}
+	}
+	p.logStart = offset
 }
 
 // Unsure says that nobody knows whether the broker has taken a member's word.
@@ -346,6 +366,7 @@ func (c *ShareChecker) Truncated(name Partition, offset int64) {
 			p.handed.remove(offset, 1<<62)
 			p.done.remove(offset, 1<<62)
 			p.cut(offset, 1<<62)
+			p.logStart = min(p.logStart, offset)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -143,5 +144,29 @@ func TestShareOwed(t *testing.T) {
 	open(120, 5)
 	if first, count := s.c.Missing(shareKey, 0, 20); first != 15 || count != 5 {
 		t.Errorf("%d records from %d on have never been given to anybody", count, first)
+	}
+}
+
+// Goal: a dead-letter record is due for what the group gave up before retention deleted it, and not for what a member still had.
+func TestDeletedRecordsAreNotGivenUp(t *testing.T) {
+	s := &shareStory{c: NewShareChecker()}
+	s.c.Rules(1, ShareRules{Limit: 1, Lock: nanos(lockSeconds)})
+	s.given(1, 0, 9, 1, 0)
+	s.c.LogStart(shareKey, 1, nanos(1))
+	s.says(1, Released, 0, 2, 2)
+	s.c.LogStart(shareKey, 4, nanos(4))
+	s.c.LogStart(shareKey, 9, nanos(4))
+	var got [][2]int64
+	note := func(from, to int64) { got = append(got, [2]int64{from, to}) }
+	s.c.Held(shareKey, 1, 3, 8, nanos(5), note)
+	s.c.Held(shareKey, 1, 3, 9, nanos(5), note)
+	s.says(1, Released, 3, 4, 6)
+	s.says(1, Released, 5, 9, 6)
+	s.c.Exhausted(shareKey, 4, nanos(9), note)
+	s.c.Truncated(shareKey.Partition, 0)
+	s.given(1, 0, 0, 1, 10)
+	s.c.Held(shareKey, 1, 0, 0, nanos(12), note)
+	if want := [][2]int64{{9, 10}, {1, 3}, {9, 10}, {0, 1}}; !slices.Equal(got, want) {
+		t.Errorf("due: %v, want %v", got, want)
 	}
 }

@@ -101,6 +101,11 @@ func (h *History) EndListed(e ListedEnd) {
 // LogStarts records that the leader's log starts at a later offset now. A reason of 0 means that nothing permits it.
 func (h *History) LogStarts(p lin.Partition, offset int64, reason lin.LogStartReason) {
 	if part := h.Partition(p); offset > part.LogStart {
+		for _, g := range h.Groups {
+			if g.DeadLetters && len(g.Partitions[p.Topic]) > 0 {
+				h.Checkers.Shares.LogStart(g.Key(p), offset, int64(h.Now()))
+			}
+		}
 		if part.LogStart = offset; offset > part.Preloaded.End {
 			part.expired = true
 			h.Checkers.Log.LogStart(p, offset, reason, h.Event())
