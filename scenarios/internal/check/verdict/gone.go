@@ -11,6 +11,11 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
+// isGone reports whether all replicas of a partition are down for good.
+func (d *decision) isGone(p lin.Partition) bool {
+	return int(p.Index) < len(d.History.Topics[p.Topic].Partitions) && d.History.Partition(p).Gone
+}
+
 // countGone counts the records of partitions whose replicas are all down for good as lost. No final read can reach them, so
 // that is no longer a doubt. With several clusters, a copy may make up for them, and the decision on all clusters counts them.
 func (d *decision) countGone() {
@@ -21,7 +26,7 @@ func (d *decision) countGone() {
 		}
 		doubt := undrained[0] // which has one entry for each such partition
 		undrained = undrained[1:]
-		if int(p.Name.Index) < len(h.Topics[p.Name.Topic].Partitions) && h.Partition(p.Name).Gone {
+		if d.isGone(p.Name) {
 			d.gone = append(d.gone, p.Name)
 			d.log.Inconclusive = slices.DeleteFunc(d.log.Inconclusive, func(text string) bool { return text == doubt })
 			if h.Plan.ClusterName == "" {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
@@ -38,7 +39,7 @@ func (d *decision) checkSample(sample history.Sample, number int) reports.Porcup
 		res.Anomalies = append(res.Anomalies, d.anomaly(&got.Findings[i]))
 	}
 	res.AnomaliesTotal += len(got.Findings)
-	unreachable := got.Undrained && slices.Contains(d.gone, sample.Partition)
+	unreachable := got.Undrained && mark.If(d.isGone(sample.Partition), "gone-before-its-first-write")
 	if got.Verdict == lin.Inconclusive && !d.Partial && !unreachable {
 		kind := reports.CheckerUndecided
 		if got.Undrained {

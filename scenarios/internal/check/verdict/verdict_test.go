@@ -334,3 +334,15 @@ func TestUnseenLoss(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a partition that nobody has written to needs no final read once its replicas are gone.
+func TestEmptyPartitionIsGone(t *testing.T) {
+	unread := func(isGone bool) func(*scripted) {
+		return func(s *scripted) { s.readBack, s.Partition(history.At(0, 1)).Gone = []int32{0}, isGone }
+	}
+	all := []string{"checks.porcupine=100%"}
+	checkVerdicts(t, map[string]verdictCase{
+		"gone":        {all, unread(true), reports.Pass, ""},
+		"only unread": {all, unread(false), reports.Inconclusive, "not_fully_read"},
+	})
+}
