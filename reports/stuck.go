@@ -45,6 +45,7 @@ const (
 	ObstacleTooFewRetries      Obstacle = "too_few_retries"     // records run out of retries before the previous transaction is complete
 	ObstacleHangingTransaction Obstacle = "hanging_transaction" // no coordinator can end a transaction
 	ObstacleUnassigned         Obstacle = "unassigned"          // a static group leader has overlooked added partitions (KIP-814)
+	ObstacleReplicaExpires     Obstacle = "replica_expires"     // a preferred read replica expires before the consumer can ask it
 	ObstacleDeletedTopic       Obstacle = "deleted_topic"       // the consumers wait for a leader epoch of a deleted topic
 )
 

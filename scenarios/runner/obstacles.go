@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
+	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 var bootstrapLost = liveness.Obstacle{
@@ -54,8 +55,19 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 		return obstacle(reports.ObstacleHangingTransaction, "a coordinator has lost the state of a transaction, which can therefore never end")
 	case g.ReadCommitted && mark.If(r.lostMarker(at), "marker-lost-to-an-unclean-election"):
 		return obstacle(reports.ObstacleHangingTransaction, "an election has lost the marker of a transaction, which therefore stays open")
+	case slices.ContainsFunc(g.Members, func(reader int32) bool { return r.neverAsksReplica(reader, at) }):
+		return obstacle(reports.ObstacleReplicaExpires, "its preferred read replica expires (metadata.max.age.ms) while a fetch of "+
+			"other partitions waits at that replica (fetch.max.wait.ms)")
 	}
 	return r.unavailable(at)
+}
+
+// neverAsksReplica reports whether a consumer keeps returning to a leader, because one fetch outlasts its choice of a replica.
+func (r *run) neverAsksReplica(reader int32, at lin.Partition) bool {
+	const redirectsMin = 3
+	c, s := r.Consumer(reader), &r.Plan.Workload.Consumers[r.Hosts[r.Consumers[reader]].Entry].Settings
+	return c != nil && s.FetchMaxWaitMillis >= s.MetadataMaxAgeMillis &&
+		c.Redirects(client.TopicPartition{Topic: at.Topic, Partition: at.Index}) >= redirectsMin
 }
 
 // unavailable is the obstacle of nodes that stay down, and of damaged data.

@@ -228,6 +228,10 @@ func (d *drawer) consumer(i int) {
 	property(d, kv, "fetch.max.bytes", "20000")
 	property(d, kv, "fetch.max.wait.ms", "50", "2000")
 	d.clientConfig(kv)
+	longFetch := slices.Index(*kv, scenarios.KV{Name: "fetch.max.wait.ms", Value: "2000"})
+	if c.Racks && longFetch >= 0 && slices.Contains(*kv, scenarios.KV{Name: "metadata.max.age.ms", Value: "2000"}) {
+		(*kv)[longFetch].Value = "1000" // a preferred read replica must outlast a fetch; see reports.ObstacleReplicaExpires
+	}
 	d.copies(&c)
 	d.applicationPod(&c)
 	// A JoinGroup waits this long and five seconds for its answer: with Kafka's

@@ -99,9 +99,10 @@ type readPartition struct {
 	retryAt      clock.Instant
 	replica      int32 // preferred read replica; -1
 	replicaUntil clock.Instant
-	buffered     bool // a completed fetch waits
-	revoking     bool // it goes once its position is committed
-	restoring    bool // it is not fetched before its state store is complete
+	redirects    int32 // responses in a row that named a preferred read replica
+	buffered     bool  // a completed fetch waits
+	revoking     bool  // it goes once its position is committed
+	restoring    bool  // it is not fetched before its state store is complete
 
 	committed int64 // the offset at which it began, or that was last committed
 	pipelined int64 // the offset of the last automatic commit that was due
@@ -250,6 +251,16 @@ func (c *Consumer) Position(of TopicPartition) int64 {
 		}
 	}
 	return -1
+}
+
+// Redirects returns how often in a row the leader of a partition has named a replica to read from, without a response of that replica.
+func (c *Consumer) Redirects(of TopicPartition) int32 {
+	for i := range c.partitions {
+		if p := &c.partitions[i]; p.assigned && c.public(p) == of {
+			return p.redirects
+		}
+	}
+	return 0
 }
 
 // Stats returns the counts so far.

@@ -5,13 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 func durationOf(n int) time.Duration { return time.Duration(n) }
@@ -440,6 +441,9 @@ func (c *Consumer) fetchedPartition(n *fetchNode, p *readPartition, a *wire.Fetc
 		mark.Hit("follower-behind-its-leader")
 		p.replica, p.replicaUntil = a.PreferredReadReplica, c.net.now.Add(millis(c.net.common.MetadataMaxAgeMillis))
 		c.placedAs = neverPlaced
+		p.redirects++
+	} else {
+		p.redirects = 0
 	}
 	if len(a.Slices) == 0 {
 		return

@@ -35,6 +35,10 @@ func (x *explainer) ofStuck(s *liveness.Stuck) []reports.Cause {
 		return x.ofTransactionTimeout(s)
 	case s.Obstacle == reports.ObstacleOffsetDeleted:
 		return x.ofDeletedOffset(s)
+	case s.Obstacle == reports.ObstacleReplicaExpires:
+		d := say(reports.CauseClientTimeout, "", nil, "The leader named a replica to read from, but that choice expired while "+
+			"another fetch waited at the replica: raise metadata.max.age.ms above fetch.max.wait.ms")
+		return x.untilTheEnd(d, x.Consumers[x.History.Group(s.Name).Members[0]], s)
 	case s.Role != reports.StuckGroup && s.Obstacle == reports.ObstacleMembersStopped:
 		d := say(reports.CauseDowntime, "", nil,
 			"The last producer of %s was killed at %s and never restarted", s.Name, reports.ClockText(s.SinceSeconds))
