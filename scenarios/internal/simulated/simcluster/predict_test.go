@@ -36,6 +36,8 @@ func TestReasonOfALogStart(t *testing.T) {
 		{"too young, deleted before the election", Retention{deletes: true, age: 61 * time.Second, Bytes: -1}, leaderLog{4, 20, 0}, lin.RetentionReason},
 		{"the last of them is old, and size took the first", Retention{deletes: true, age: 65 * time.Second, Bytes: 1000}, leaderLog{3, 20, 999}, lin.RetentionReason},
 		{"the last of them is young, whatever size took", Retention{deletes: true, age: 60 * time.Second, Bytes: 1000}, leaderLog{3, 30, 999}, 0},
+		{"the last of them has no ack", Retention{deletes: true, age: time.Minute, Bytes: 1000}, leaderLog{3, 31, 999}, lin.RetentionReason},
+		{"too young, before one without an ack", Retention{deletes: true, age: time.Minute, Bytes: -1}, leaderLog{3, 31, 999}, 0},
 		{"too young, unless a cleaner has taken those", Retention{deletes: true, age: 61 * time.Second, Bytes: -1, compacted: true}, leaderLog{3, 20, 0}, lin.RetentionReason},
 		{"older than the cluster", Retention{deletes: true, age: 101 * time.Second, Bytes: -1}, leaderLog{4, 20, 0}, 0},
 		{"clocks are set", Retention{deletes: true, age: 101 * time.Second, Bytes: -1, vague: true}, leaderLog{3, 20, 0}, lin.RetentionReason},

@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
@@ -96,17 +97,19 @@ func (x *Retention) reason(p *predicted, log leaderLog, now clock.Instant) lin.L
 // retention.bytes the last of it. One check may take segments by size, with what was
 // still behind them, and then those by age.
 func (x *Retention) aged(p *predicted, start int64, now clock.Instant) bool {
-	last, young := int64(-1), int64(-1)
+	var ackedEnd, youngEnd int64
 	for b := range p.acked.all() {
 		if b.base < start {
-			last = max(last, b.base)
+			ackedEnd = max(ackedEnd, b.end())
 			// A timestamp may be a millisecond below the time at which its record was due.
 			if now.Sub(b.due) < x.age-time.Millisecond {
-				young = max(young, b.base)
+				youngEnd = max(youngEnd, b.end())
 			}
 		}
 	}
-	return young < 0 || x.Bytes >= 0 && young < last
+	// The last segments may hold only batches without an acknowledgement, whose age is not known.
+	mark.If(youngEnd > 0 && youngEnd == ackedEnd, "old-segments-that-nobody-acknowledged")
+	return youngEnd == 0 || x.Bytes >= 0 && youngEnd < start
 }
 
 // RetentionOf is the retention that a topic is checked against.
