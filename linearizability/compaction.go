@@ -323,17 +323,18 @@ func (c *Checker) foundOther(p *partitionState, n *newestRecord, at placed) {
 
 // shadowed tells whether compaction explains that an acknowledged batch was never seen.
 func (c *Checker) shadowed(p *partitionState, b *pendingBatch) bool {
-	return c.superseded(p, b, func(n *newestRecord, index int) bool {
+	return c.superseded(p, b, func(key int64, index int) bool {
+		n, written := p.keys.newest[key]
 		if b.told >= 0 {
-			return n.offset > b.told+int64(index)
+			return written && n.offset > b.told+int64(index)
 		}
-		return n.tick > b.tick
+		return written && n.tick > b.tick
 	})
 }
 
 // superseded tells whether compaction may have taken a whole batch: each of its records has
 // a later one, or is a tombstone whose time is over.
-func (c *Checker) superseded(p *partitionState, b *pendingBatch, later func(n *newestRecord, index int) bool) bool {
+func (c *Checker) superseded(p *partitionState, b *pendingBatch, hasLater func(key int64, index int) bool) bool {
 	sent, known := c.keyed[b.id]
 	if !known || p.keys == nil {
 		return false
@@ -341,15 +342,29 @@ func (c *Checker) superseded(p *partitionState, b *pendingBatch, later func(n *n
 	if c.transactions.outcomeOf(b.id) != isCommitted {
 		return true
 	}
-	records := sent.records
-	for i := range records {
-		n, written := p.keys.newest[records[i].Key]
-		over := records[i].Tombstone && c.seen.FetchedMillis+roundingMillis >= p.keys.tombstoneUntil(records[i].DueMillis)
-		if !over && !(written && later(&n, i)) {
+	for i, r := range sent.records {
+		if !c.isExpiredTombstone(p, r) && !hasLater(r.Key, i) {
 			return false
 		}
 	}
 	return true
+}
+
+func (c *Checker) isExpiredTombstone(p *partitionState, r Keyed) bool {
+	return r.Tombstone && c.seen.FetchedMillis+roundingMillis >= p.keys.tombstoneUntil(r.DueMillis)
+}
+
+// keysDeletedUnseen returns the keys of which a tombstone may have come and gone without an acknowledgement or a reader.
+func (c *Checker) keysDeletedUnseen(p *partitionState) map[int64]bool {
+	deleted := map[int64]bool{}
+	for i := range c.pending {
+		if b := &c.pending[i]; b.partition == p.index && c.isUnplaced(i) {
+			for _, r := range c.keyed[b.id].records {
+				deleted[r.Key] = deleted[r.Key] || c.isExpiredTombstone(p, r)
+			}
+		}
+	}
+	return deleted
 }
 
 // Resequenced says that a producer sent count records again with new sequence numbers, so that they may be stored twice.
@@ -367,9 +382,10 @@ func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []inte
 		return nil // second copies, whose keys those that are known have written again, or markers
 	}
 	var filled int64
+	deleted := c.keysDeletedUnseen(p)
 	for _, h := range slices.Backward(holes) {
 		switch size := h.to - h.from; {
-		case filled+size <= c.compactedUnseen(p, h.to):
+		case filled+size <= c.compactedUnseen(p, h.to, deleted):
 			filled += size
 		case p.asserted.NoLostAcks && c.mayFill(p):
 			c.report.Unverified += size
@@ -388,11 +404,14 @@ func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []inte
 
 // compactedUnseen counts the records of batches whose place nobody knows, and of which
 // compaction need not have left anything if they stood before an offset.
-func (c *Checker) compactedUnseen(p *partitionState, before int64) (records int64) {
+func (c *Checker) compactedUnseen(p *partitionState, before int64, deleted map[int64]bool) (records int64) {
+	hasLater := func(key int64, _ int) bool {
+		n, written := p.keys.newest[key]
+		return written && n.offset >= before || mark.If(deleted[key], "value-and-tombstone-both-unseen")
+	}
 	for i := range c.pending {
 		b := &c.pending[i]
-		if b.partition == p.index && c.isUnplaced(i) &&
-			c.superseded(p, b, func(n *newestRecord, _ int) bool { return n.offset >= before }) {
+		if b.partition == p.index && c.isUnplaced(i) && c.superseded(p, b, hasLater) {
 			records += int64(b.count)
 		}
 	}

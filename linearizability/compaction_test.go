@@ -511,3 +511,27 @@ func TestCompactionMemory(t *testing.T) {
 		t.Errorf("%d records of 50 keys: %d newest, %d in order, %d values, %d pending", len(m.all), len(k.newest), len(k.order), len(k.values), len(m.checker.keyed))
 	}
 }
+
+// Goal: a value that nobody saw may be gone only if an unseen tombstone of its key has expired. Method: two batches time out at
+// the producer, and the final read finds both offsets empty.
+func TestUnseenValueAndTombstone(t *testing.T) {
+	for second, unverified := range map[Keyed]int64{
+		{Key: 1, Tombstone: true}: 0, {Key: 2, Tombstone: true}: 2, {Key: 1}: 2, {Key: 1, Tombstone: true, DueMillis: 4500}: 2,
+	} {
+		c := NewChecker(Config{Asserted: assertAll()})
+		c.Compacted(compacted, Compaction{DeleteRetentionMillis: 1000})
+		for i, record := range []Keyed{{Key: 1}, second} {
+			id := NewBatchID(0, uint64(i+1))
+			c.Invoke(compacted, id, 1, true, 1)
+			c.SentKeys(id, []Keyed{record})
+			c.Unknown(compacted, id, false, 2)
+		}
+		c.ReaderReset(drainer, compacted, 0, 3)
+		c.HighWatermark(drainer, compacted, 2, -1, false, 4)
+		c.PassedOver(drainer, compacted, 2, Seen{AskedMillis: 5000, FetchedMillis: 5000}, 5)
+		c.Drained(drainer, compacted, 2, 6)
+		if r := c.Finish(); r.Unverified != unverified || r.Findings.Total > 0 {
+			t.Errorf("%+v: %d unverified, %v", second, r.Unverified, r.Findings.List)
+		}
+	}
+}
