@@ -6,14 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
-	"go.etcd.io/raft/v3"
-	pb "go.etcd.io/raft/v3/raftpb"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 const (
@@ -189,6 +191,9 @@ func (k *Controller) electionTimer(c *step.Context) {
 	} else if q.writing == writeLog || q.fresh && k.lastIndex() > firstIndex {
 		// The vote of the last round is being written; or we may lack what was committed.
 		k.armElection(c, false)
+		if mark.If(len(q.ids) == 1, "sole-voter-on-a-slow-disk") { // its timer is due at once, and this step would never end
+			k.prolongRound(c, millis(k.cfg.Broker.ControllerQuorumElectionTimeoutMillis))
+		}
 	} else {
 		must(q.node.Campaign())
 		q.campaigned = c.Now
