@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -109,21 +111,23 @@ func (s *Soak) runMissing(journal *shard.Journal, finished map[int]bool, tally *
 	begin, ticker := time.Now(), time.NewTicker(progressEvery)
 	defer ticker.Stop()
 	results := make(chan finishedRun, s.Workers)
-	for next, busy := 0, 0; ; {
-		for ; busy < s.Workers && s.Limit.allows(next, time.Since(begin)); next++ {
+	running := map[int]time.Time{} // since when, by number
+	for next := 0; ; {
+		for ; len(running) < s.Workers && s.Limit.allows(next, time.Since(begin)); next++ {
 			if s.Shard.Owns(next) && !finished[next] {
-				busy++
+				running[next] = time.Now()
 				go func(number int) { results <- finishedRun{number, s.runOne(number)} }(next)
 			}
 		}
-		if busy == 0 {
+		if len(running) == 0 {
 			return nil
 		}
 		select {
 		case <-ticker.C:
 			s.logf("after %v: %s", time.Since(begin).Round(time.Second), tally.headline())
+			s.logSlowRuns(running, time.Now())
 		case run := <-results:
-			busy--
+			delete(running, run.number)
 			tally.Add(run.outcome)
 			if err := shard.Append(journal, run.number, run.outcome); err != nil {
 				return fmt.Errorf("write the journal: %w", err)
@@ -132,12 +136,26 @@ func (s *Soak) runMissing(journal *shard.Journal, finished map[int]bool, tally *
 	}
 }
 
+// logSlowRuns names the runs that may never end. A step that spins produces no events, so no limit of the simulator stops it.
+func (s *Soak) logSlowRuns(running map[int]time.Time, now time.Time) {
+	const slowAfter = 2 * time.Minute
+	for _, number := range slices.Sorted(maps.Keys(running)) {
+		if took := now.Sub(running[number]); took >= slowAfter {
+			s.logf("run %d has not ended after %v. To run it alone: %s", number, took.Round(time.Second), s.commandOf(number))
+		}
+	}
+}
+
+func (s *Soak) commandOf(number int) string {
+	return fmt.Sprintf("WINDTUNNEL_SOAK_SEED=%d make soak SOAK=1", s.Seed+number)
+}
+
 func (s *Soak) runOne(number int) Outcome {
 	seed := s.Seed + number
 	scenario, err := s.Draw(seed)
 	if err != nil {
 		s.logf("run %d cannot be drawn: %v", number, err)
-		return Outcome{Failure: "cannot be drawn", Text: err.Error(), Replay: fmt.Sprintf("WINDTUNNEL_SOAK_SEED=%d make soak SOAK=1", seed)}
+		return Outcome{Failure: "cannot be drawn", Text: err.Error(), Replay: s.commandOf(number)}
 	}
 	scenario.Name = fmt.Sprintf("swarm-%x", uint64(seed))
 	outcome := s.Try(scenario)

@@ -166,3 +166,12 @@ func TestParseLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowRunIsNamed(t *testing.T) {
+	var log strings.Builder
+	s, now := &Soak{Seed: 100, Log: &log}, time.Now()
+	s.logSlowRuns(map[int]time.Time{7: now.Add(-2 * time.Minute), 8: now.Add(-time.Minute)}, now)
+	if want := "soak: run 7 has not ended after 2m0s. To run it alone: WINDTUNNEL_SOAK_SEED=107 make soak SOAK=1\n"; log.String() != want {
+		t.Errorf("got %q, want %q", log.String(), want)
+	}
+}
