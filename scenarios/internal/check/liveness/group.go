@@ -167,11 +167,30 @@ func (c *Checker) checkGroup(g *history.Group, r *Report) {
 		}
 		return
 	}
+	if stuck, found := c.disconnectedGroup(g); found {
+		r.Stuck = append(r.Stuck, stuck)
+		return
+	}
 	_, running := g.Presence.Since(c.History.Now())
 	if at, found := c.uncommitted(g); found && running {
 		r.Unproven = append(r.Unproven, c.uncommittedGroup(g, at).Text+". The run ended too soon to show whether the group recovers: "+
 			"raise settle in the scenario")
 	}
+}
+
+// disconnectedGroup describes a group that can never find the cluster again. Such a group is stuck even without a backlog.
+func (c *Checker) disconnectedGroup(g *history.Group) (Stuck, bool) {
+	if _, running := g.Presence.Since(c.History.Now()); !running {
+		return Stuck{}, false
+	}
+	for at := range c.History.PartitionsOf(g) {
+		if o := c.Cluster.GroupObstacle(g, at); mark.If(o.Kind == reports.ObstacleBootstrapLost, "idle-group-without-a-broker") {
+			s := c.newStuckGroup(g, at, max(history.Origin, lastProgress(g)))
+			s.Text = fmt.Sprintf("group %s would not receive new records of %s", g.Name, s.Partition)
+			return explained(s, o), true
+		}
+	}
+	return Stuck{}, false
 }
 
 // strandedGroup describes a group that is before the start of a log, and whose consumers fail instead of resetting their offset.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history/historytest"
 )
@@ -236,6 +237,35 @@ func TestStrandedGroup(t *testing.T) {
 		s.At(2).Write(0)
 		s.Groups[0].RefusedReset, s.Partition(history.At(0, 0)).LogStart = c.refused, c.logStart
 		checker := Checker{History: s.History, Cluster: Outside{s.History}, Settled: s.Now()}
+		if got := summary(checker.Check()); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+// obstructed is a cluster in which every group meets one obstacle.
+type obstructed struct {
+	Outside
+	kind reports.Obstacle
+}
+
+func (o obstructed) GroupObstacle(*history.Group, lin.Partition) Obstacle {
+	return Obstacle{Kind: o.kind}
+}
+
+// Goal: a running group that cannot find the cluster is stuck, even with nothing to read.
+func TestDisconnectedGroup(t *testing.T) {
+	for _, c := range []struct {
+		kind    reports.Obstacle
+		changes []string
+		want    string
+	}{
+		{reports.ObstacleBootstrapLost, nil, "stuck"},
+		{reports.ObstacleUnavailable, nil, ""},
+		{reports.ObstacleBootstrapLost, []string{"workload.consumers.reader.stop_at=1s"}, ""},
+	} {
+		s := historytest.New(t, c.changes...).At(2)
+		checker := Checker{History: s.History, Cluster: obstructed{Outside{s.History}, c.kind}, Settled: s.Now()}
 		if got := summary(checker.Check()); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
