@@ -307,9 +307,14 @@ func starvedByTimeouts(s *scenarios.Scenario, res *reports.Result, stuck *report
 		return slices.Contains(c.Explains, reports.Symptom{Kind: reports.SymptomStuck, Name: stuck.Name}) &&
 			slices.ContainsFunc(c.Parts, func(p reports.CausePart) bool { return p.Kind == reports.CauseClientTimeout })
 	})
-	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && p.Records > 0 })
+	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && hasFixedLoad(&p) })
 	dropsIdle := s.Cluster.Network.IdleTimeout > 0 && stuck.Obstacle == reports.ObstacleTransactionTimeout
 	return waited && (mark.If(fixed, "one-record-on-a-dropped-connection") || mark.If(dropsIdle, "connections-dropped-in-turn"))
+}
+
+// hasFixedLoad reports whether a longer run gives a producer nothing more to send.
+func hasFixedLoad(p *scenarios.Producer) bool {
+	return p.Records > 0 || mark.If(len(p.Stages) > 0 && p.Stages[len(p.Stages)-1].Target.Count == 0, "ramp-that-ends-in-a-fault")
 }
 
 // permitted tells whether an anomaly is legal in this configuration, or what a fault
