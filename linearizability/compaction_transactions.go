@@ -34,8 +34,8 @@ func (c *TransactionChecker) outcomeOf(id BatchID) outcome {
 	return isOpen
 }
 
-// Compacted says that the reader of everything has moved over offsets that compaction has emptied. They may have held
-// the markers of the records before them, so the next marker says nothing about those.
+// Compacted says that the reader of everything has moved over offsets that compaction or retention has emptied. They may have
+// held the markers of the records before them, so the next marker says nothing about those.
 func (c *TransactionChecker) Compacted(name Partition) {
 	u := c.unmarkedOf(name)
 	for i := range u.batches {

@@ -147,6 +147,10 @@ func (f *FinalRead) PassedOver(p *client.PassedOver) {
 
 // Position implements client.ConsumerObserver.
 func (f *FinalRead) Position(reader int32, p client.TopicPartition, offset int64, why client.PositionReason) {
+	isOvertaken := why == client.PositionOutOfRange && offset > f.Partitions[p.Topic][p.Partition].Position
+	if mark.If(isOvertaken && reader == f.Auditor, "marker-deleted-before-it-was-read") {
+		f.history.Checkers.Transactions.Compacted(at(p))
+	}
 	if why != client.PositionCarried { // an auditor starts again in a recreated topic
 		f.Observer.Position(reader, p, offset, why)
 		f.moved(reader, at(p), offset)
