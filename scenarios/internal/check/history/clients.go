@@ -87,12 +87,22 @@ func (r *Reader) consumerProtocol() bool {
 
 // work is the time that a reader's application spends on records.
 type work struct {
-	sum   time.Duration // for all that it has received
-	until clock.Instant // when it will be done with them
+	sum     time.Duration // for all that it has received
+	until   clock.Instant // when it will be done with them
+	longest time.Duration // the most that it has had before it at once
 }
 
 func (w *work) add(now clock.Instant, d time.Duration) {
 	w.sum, w.until = w.sum+d, max(w.until, now).Add(d)
+	w.longest = max(w.longest, w.until.Sub(now))
+}
+
+// LongestWork is the longest time that a member of a group has needed for the records of one poll.
+func (h *History) LongestWork(g *Group) (longest time.Duration) {
+	for _, reader := range g.Members {
+		longest = max(longest, h.Readers[reader].work.longest)
+	}
+	return longest
 }
 
 // done is how long it has worked so far.

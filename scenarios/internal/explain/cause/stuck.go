@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
@@ -135,7 +136,7 @@ func (x *explainer) ofTransactionTimeout(s *liveness.Stuck) []reports.Cause {
 	var id netsim.HostID
 	if s.Role == reports.StuckGroup {
 		id = x.Consumers[x.History.Group(s.Name).Members[0]]
-		if !x.outlastsTransaction(id) {
+		if mark.If(!x.outlastsTransaction(id), "slow-application-without-a-record") {
 			if causes := x.ofLastStall(x.fetchStalls(s.Name), s); len(causes) > 0 {
 				return causes
 			}
@@ -159,8 +160,8 @@ func (x *explainer) ofTransactionTimeout(s *liveness.Stuck) []reports.Cause {
 // outlastsTransaction reports whether a consumer that copies has had a transaction time out, and one poll's work explains that.
 func (x *explainer) outlastsTransaction(id netsim.HostID) bool {
 	c := x.consumer(id)
-	return c.CopiesOnce() && x.History.Transactions().TimedOut > 0 &&
-		x.Plan.SlowestProcessing(c)*time.Duration(c.Settings.MaxPollRecords) > millis(c.CopyProducer().TransactionTimeoutMillis)
+	return c.CopiesOnce() && x.History.Transactions().TimedOut > 0 && x.Plan.SlowestProcessing(c) > 0 &&
+		x.History.LongestWork(x.History.Group(c.Group)) > millis(c.CopyProducer().TransactionTimeoutMillis)
 }
 
 func (x *explainer) describeLongPoll(id netsim.HostID) description {
@@ -170,7 +171,7 @@ func (x *explainer) describeLongPoll(id netsim.HostID) description {
 	return say(reports.CauseTransactionTimeout, "a poll of "+x.name(id)+" outlasting its transaction", x.clientSetting(id, "max.poll.records", records, fitting),
 		"%s needs up to %s to process the records of one poll, but its transactions time out after %s. "+
 			"The coordinator aborts the transaction, and the consumer receives the same records again",
-		x.name(id), lengthText(x.Plan.SlowestProcessing(c)*time.Duration(records)), lengthText(millis(timeout)))
+		x.name(id), lengthText(x.History.LongestWork(x.History.Group(c.Group))), lengthText(millis(timeout)))
 }
 
 // explainBacklogs explains the groups that were still behind when the run ended. Their applications' own work counts
