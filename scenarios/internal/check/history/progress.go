@@ -20,6 +20,7 @@ type Streak struct {
 	Reason            string        // of the last failure, as the application saw it
 	Permanent         bool          // a retry cannot cure the last failure
 	PermanentFrom     clock.Instant // nor any failure of work that was due since then
+	InvalidAt         clock.Instant // the last failure with Failure.Invalid
 }
 
 func (s *Streak) add(due Due, now clock.Instant) {
@@ -31,7 +32,7 @@ func (s *Streak) add(due Due, now clock.Instant) {
 	s.FailedAt = now
 }
 
-// Merge adds the failures of another streak, which began later. It leaves Permanent and PermanentFrom to the caller.
+// Merge adds the failures of another streak, which began later. It leaves Permanent, PermanentFrom and InvalidAt to the caller.
 func (s *Streak) Merge(other *Streak) {
 	s.Count += other.Count
 	s.LastDue = max(s.LastDue, other.LastDue)
@@ -139,7 +140,7 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 		streak.add(due, h.Now())
 	}
 	if f.Invalid {
-		p.InvalidAt, p.InvalidReason = h.Now(), f.Reason
+		streak.InvalidAt, p.InvalidAt, p.InvalidReason = h.Now(), h.Now(), f.Reason
 	}
 	if f.Premature {
 		p.PrematureAt = h.Now()

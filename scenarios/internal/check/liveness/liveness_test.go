@@ -121,6 +121,22 @@ func TestRejectedAfterATimeout(t *testing.T) {
 	}
 }
 
+// Goal: a recent rejection is the obstacle although later records expire, unless those are for another partition.
+func TestTimeoutAfterARejection(t *testing.T) {
+	for _, c := range []struct {
+		partition int32
+		at        float64
+		want      reports.Obstacle
+	}{{1, 59, reports.ObstacleRejected}, {1, 60, ""}, {0, 59, ""}} {
+		s := historytest.New(t)
+		s.At(40).Failed(s.Send(1, 40), history.Failure{Reason: "refused", Definite: true, Permanent: true, Invalid: true})
+		s.At(c.at).Failed(s.Send(c.partition, c.at), history.Failure{Reason: "expired", Definite: true})
+		if got := rejection(s.Producer(0), &failuresOf(s.Producer(0))[0].Streak); got.Kind != c.want {
+			t.Errorf("%+v: %q", c, got.Kind)
+		}
+	}
+}
+
 func summary(r Report) string {
 	switch {
 	case len(r.Stuck) > 0:

@@ -96,12 +96,15 @@ func failuresOf(p *history.ProducerProgress) []failure {
 	if all.Count == 0 || all.FirstDue < p.AckedAt.Add(-history.StallMin) { // other partitions went on working
 		return each
 	}
-	all.Permanent, all.PermanentFrom = true, all.LastDue
+	all.Permanent, all.PermanentFrom, all.InvalidAt = true, all.LastDue, p.InvalidAt
 	for _, f := range each {
 		// A timeout long ago, in a partition that has had no record since, says nothing about why the others fail now.
 		isOldTimeout := !f.Permanent && all.LastDue.Sub(f.LastDue) > failingMin
 		if f.LastDue > p.AckedAt && !mark.If(isOldTimeout, "rejected-after-an-old-timeout") {
 			all.Permanent, all.PermanentFrom = all.Permanent && f.Permanent, min(all.PermanentFrom, f.PermanentFrom)
+			if f.at.Index >= 0 { // rejections in one partition do not explain timeouts in another
+				all.InvalidAt = min(all.InvalidAt, f.InvalidAt)
+			}
 		}
 	}
 	return append([]failure{all}, each...)
@@ -225,8 +228,10 @@ func (c *Checker) failingProducer(number int32, f *failure) Stuck {
 }
 
 // rejection is the obstacle of records that the leader refuses for good. A fenced producer gets such errors too.
+// While the leader refuses record after record, others may expire in the producer's queue.
 func rejection(p *history.ProducerProgress, s *history.Streak) Obstacle {
-	if !s.Permanent || p.TimedOut {
+	isAmongOthers := !s.Permanent && s.InvalidAt > max(0, s.FailedAt.Add(-failingMin))
+	if !s.Permanent && !mark.If(isAmongOthers, "rejected-with-a-full-buffer") || p.TimedOut {
 		return Obstacle{}
 	}
 	return Obstacle{Kind: reports.ObstacleRejected}

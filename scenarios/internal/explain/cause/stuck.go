@@ -88,6 +88,12 @@ func (x *explainer) ofStuckProducer(s *liveness.Stuck) []reports.Cause {
 			return causes
 		}
 	}
+	if s.Obstacle == reports.ObstacleRejected && s.At.Topic >= 0 {
+		// A rejected record does not wait, and other producers may keep its partition from stalling.
+		var part recorder.Part
+		part.Topic, part.To = x.History.Topics[s.At.Topic].Name, x.History.Now()
+		return x.untilTheEnd(x.describeRejected(&part), x.Producers[s.Producer], s)
+	}
 	since := history.Origin.Add(time.Duration(s.SinceSeconds * float64(time.Second)))
 	headline := fmt.Sprintf("%s was stuck from %s on.", s.Client, clockText(since))
 	causes := x.ofProfile(headline, profileQuery{least: history.StallMin, is: func(r *recorder.Row) bool { return !r.Fetch && r.Entry == entry }})
@@ -97,13 +103,7 @@ func (x *explainer) ofStuckProducer(s *liveness.Stuck) []reports.Cause {
 	if d, full := x.describeFullQueue(x.Producers[s.Producer]); full && len(causes) == 0 {
 		return x.untilTheEnd(d, x.Producers[s.Producer], s)
 	}
-	if len(causes) > 0 || s.Obstacle != reports.ObstacleRejected || s.At.Topic < 0 {
-		return causes
-	}
-	// A rejected record does not wait, and other producers may keep its partition from stalling.
-	var part recorder.Part
-	part.Topic, part.To = x.History.Topics[s.At.Topic].Name, x.History.Now()
-	return x.untilTheEnd(x.describeRejected(&part), x.Producers[s.Producer], s)
+	return causes
 }
 
 // untilTheEnd is the one cause that has kept a client stuck.
