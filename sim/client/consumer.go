@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -228,6 +229,10 @@ func (c *Consumer) KeptUntil(coordinator int32, elected clock.Instant) clock.Ins
 	until := kept.Add(millis(c.settings.SessionTimeoutMillis))
 	if by := c.group.reconciliation.revokeBy; by > 0 {
 		until = min(until, by)
+	}
+	// The member joins again under the same id, so a late request to leave removes it without its knowledge.
+	if mark.If(c.group.openLeaves > 0 && c.group.state == stable, "leave-that-arrives-after-the-rejoin") {
+		until = min(until, kept)
 	}
 	return until
 }

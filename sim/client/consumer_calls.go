@@ -3,8 +3,9 @@ package client
 import (
 	"math"
 
-	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
 func (c *Consumer) answered(from *peer, r *call, body []byte, frame *edge.Buffer) {

@@ -1,8 +1,9 @@
 package client
 
 import (
-	"github.com/windtunnel/windtunnel/clock"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/clock"
 )
 
 // The member epochs that say something else (KIP-848).
@@ -229,6 +230,7 @@ func (c *Consumer) leaveConsumerGroup() {
 		req.MemberEpoch = leaveEpochStatic
 	}
 	g.leaving, g.beating = true, false
+	g.openLeaves++
 	g.attempt++
 	g.keptAt = c.net.now.Add(-millis(c.settings.SessionTimeoutMillis))
 	c.net.send(to, c.ofGroup(req), callLeave, 0)
