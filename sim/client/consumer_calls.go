@@ -16,7 +16,7 @@ func (c *Consumer) answered(from *peer, r *call, body []byte, frame *edge.Buffer
 	case callFetch:
 		ok = c.fetched(from, r, body, frame)
 	case callListOffsets, callListEnds:
-		ok = c.listed(r, body)
+		ok = c.listed(from, r, body)
 	case callEpochs:
 		ok = c.validated(r, body)
 	case callOffsetFetch:

@@ -223,6 +223,7 @@ type ListedEnd struct {
 	Offset    int64
 	Epoch     int32         // in which the broker that answered leads
 	Invoked   clock.Instant // when the question was sent
+	Broker    int32         // that has responded
 }
 
 // ConsumerObserver is told what a consumer sees. The calls are made inside

@@ -3,11 +3,12 @@ package client
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // The timestamps of ListOffsets that mean no time.
@@ -188,7 +189,7 @@ func (c *Consumer) askEnds() {
 }
 
 // listed takes the answer to a ListOffsets.
-func (c *Consumer) listed(r *call, body []byte) bool {
+func (c *Consumer) listed(from *peer, r *call, body []byte) bool {
 	resp := kmsg.NewPtrListOffsetsResponse()
 	q := &c.commit.questions[r.slot]
 	if err := r.read(resp, body); err != nil {
@@ -207,7 +208,7 @@ func (c *Consumer) listed(r *call, body []byte) bool {
 			}
 			if a.ErrorCode == codeNone && latest && !c.committedOnly() { // who is given the last stable offset learns of no end
 				c.observer.ListedEnd(&ListedEnd{Reader: c.cfg.Index, Topic: c.cfg.Topics[topic].Index, Partition: a.Partition,
-					Offset: a.Offset, Epoch: a.LeaderEpoch, Invoked: q.sent})
+					Offset: a.Offset, Epoch: a.LeaderEpoch, Invoked: q.sent, Broker: from.id})
 			}
 			if r.kind == callListEnds || !p.assigned || p.state != positionResetting {
 				continue

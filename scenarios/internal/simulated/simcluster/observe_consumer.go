@@ -3,7 +3,6 @@ package simcluster
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -127,14 +126,7 @@ func (o *Observer) ListedEnd(e *client.ListedEnd) {
 // broker may have known another one of that name.
 func (o *Observer) isAboutTopic(e *client.ListedEnd) bool {
 	t := &o.history.Topics[e.Topic]
-	if !t.Recreated() {
-		return true
-	}
-	leader := int32(meta.NoLeader)
-	if registration := o.cluster.Registration(history.At(e.Topic, e.Partition)); registration != nil {
-		leader = registration.Leader
-	}
-	return t.KnownTo(leader, e.Invoked)
+	return !mark.If(t.Recreated() && !t.KnownTo(e.Broker, e.Invoked), "end-offset-of-the-deleted-topic")
 }
 
 var positionReasons = [...]history.PositionReason{
