@@ -131,6 +131,11 @@ func (h *History) Assigned(reader, generation int32, partitions []lin.Partition)
 			mark.Hit("expired-while-it-believed-itself-a-member")
 			mark.Hit("a-week-in-a-second")
 		}
+		// Under the consumer protocol the retention counts from the commit, however briefly the group was empty.
+		countsFromCommit := slices.ContainsFunc(g.Members, func(member int32) bool { return h.Readers[member].consumerProtocol() })
+		if mark.If(countsFromCommit && now.Sub(g.expiredBefore) > h.commits.retention, "old-commit-of-a-briefly-empty-group") {
+			g.expiredBefore = now.Add(-h.commits.retention)
+		}
 		if before := g.generation; generation <= before && h.mayBeForgotten(g) {
 			h.Checkers.Owners.Forgotten(g.Number) // it may have reached the same generation again
 			mark.If(g.renewed, "reset-of-a-forgotten-group")
