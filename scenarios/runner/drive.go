@@ -166,6 +166,10 @@ func (r *run) checkLoadFinished() {
 		if number >= len(r.Producers) && !r.allCopied() {
 			r.doubt(reports.LoadUnfinished, fmt.Sprintf("a group was still copying %s after the load and the faults had ended",
 				reports.SecondsText(drainMax.Seconds())))
+		} else if r.World.Now().Sub(r.History.Producer(int32(number)).AckedAt) < history.HealthyMin {
+			mark.Hit("backlog-of-tiny-transactions")
+			r.doubt(reports.LoadUnfinished, fmt.Sprintf("a producer was still sending its backlog %s after the load and the faults had ended",
+				reports.SecondsText(drainMax.Seconds())))
 		} else {
 			r.doubt(reports.BatchesUndecided, fmt.Sprintf("producers still had batches without an outcome %s after the load and the "+
 				"faults had ended", reports.SecondsText(drainMax.Seconds())))
