@@ -155,8 +155,8 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 	} else if missing := rules.unheard(&a, 0); missing > 0 && p.given.covered(a.First, a.Last+1) == 0 && !p.given.overflow {
 		c.exceeds(shareExcess{key, a.Answered, missing, found(WrongDeliveryCount, a.First, shareRun{}, "with delivery count %d, although they had never been delivered", a.Count)})
 	}
-	counted := a.Count
-	for _, r := range p.cut(a.First, a.Last) {
+	counted, earlier := a.Count, p.cut(a.First, a.Last)
+	for _, r := range earlier {
 		switch {
 		case deposed:
 			counted = max(counted, r.Count)
@@ -177,6 +177,13 @@ func (c *ShareChecker) Acquired(key OffsetKey, a Acquisition, event uint64) {
 	p.given.add(a.First, a.Last+1)
 	a.Count = counted
 	p.insert(shareRun{Acquisition: a, event: event})
+	for _, r := range earlier {
+		// The lock expired while the response was in flight, and the next delivery arrived first.
+		if mark.If(r.Term == a.Term && r.Count > a.Count && r.Answered > a.Asked, "delivery-overtaken-by-the-next") {
+			p.cut(r.First, r.Last)
+			p.insert(r)
+		}
+	}
 	c.overflow = c.overflow || len(p.open) > openRunsMax
 }
 
@@ -381,8 +388,8 @@ func (c *ShareChecker) Open(key OffsetKey, start, end, now int64) int64 {
 	}
 	open := end - start - p.done.covered(start, end)
 	for _, r := range p.open {
-		mayBeArchived := mark.If(r.released > 0 && r.Count < rules.Limit && int32(r.Count)+r.missed >= int32(rules.Limit), "share-group-after-a-restored-backup")
-		unsure := mayBeArchived || r.unsure && (r.released > 0 || now > r.Answered+rules.Lock)
+		mayBeArchived := mark.If(r.Count < rules.Limit && int32(r.Count)+r.missed >= int32(rules.Limit), "share-group-after-a-restored-backup")
+		unsure := (mayBeArchived || r.unsure) && (r.released > 0 || now > r.Answered+rules.Lock)
 		if from, to := max(r.First, start), min(r.Last+1, end); from < to && (unsure || rules.exhausted(&r, now)) {
 			open -= to - from - p.done.covered(from, to)
 		}

@@ -170,3 +170,29 @@ func TestDeletedRecordsAreNotGivenUp(t *testing.T) {
 		t.Errorf("due: %v, want %v", got, want)
 	}
 }
+
+// Goal: records are no longer open once their last delivery is over, even if its response is lost or overtakes an earlier one.
+func TestLastDeliveryOutOfSight(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(s *shareStory)
+		at   int64
+		open int64
+	}{
+		"delivered once":      {func(s *shareStory) { s.given(1, 0, 9, 1, 0) }, 99, 10},
+		"lost":                {loseSecondDelivery, 99, 0},
+		"lost, within a lock": {loseSecondDelivery, 9, 10},
+		"overtaken":           {func(s *shareStory) { s.given(2, 0, 2, 2, 40); s.given(1, 0, 9, 1, 0) }, 99, 7},
+		"counted again":       {func(s *shareStory) { s.given(2, 0, 2, 2, 0); s.given(1, 0, 9, 1, 40) }, 99, 10},
+	} {
+		s := &shareStory{c: NewShareChecker()}
+		s.c.Rules(1, ShareRules{Limit: 2, Lock: nanos(lockSeconds)})
+		if c.play(s); s.c.Open(shareKey, 0, 10, nanos(c.at)) != c.open {
+			t.Errorf("%s: %d open, want %d", name, s.c.Open(shareKey, 0, 10, nanos(c.at)), c.open)
+		}
+	}
+}
+
+func loseSecondDelivery(s *shareStory) {
+	s.given(1, 0, 9, 1, 0)
+	s.c.Unanswered(1, []Partition{shareKey.Partition}, nanos(2))
+}
