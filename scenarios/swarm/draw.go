@@ -298,7 +298,9 @@ func (d *drawer) topics() {
 		property(d, &topic.Config, "index.interval.bytes", "64", "1024")
 		// 4 and 33 entries: then a segment is full. With the shortest ones a slow disk
 		// does nothing but sync, and its broker is out of sync for minutes.
-		if d.s.Cluster.Disks.SyncLatency < 10*time.Millisecond {
+		disks := &d.s.Cluster.Disks
+		syncsInTurn := disks.QueueDepth == 1 && disks.Flush.Mode == scenarios.FlushBeforeAck
+		if disks.SyncLatency < 10*time.Millisecond && !syncsInTurn {
 			property(d, &topic.Config, "segment.index.bytes", "48", "400")
 		} else {
 			property(d, &topic.Config, "segment.index.bytes", "400")
