@@ -133,7 +133,7 @@ func TestLinearizabilityOfClusters(t *testing.T) {
 
 // Goal: porcupine's doubt makes a run inconclusive, unless no final read was possible. Its finding counts only if the guarantee applies.
 func TestWhatCountsOfASample(t *testing.T) {
-	gone := func(d *decision, _ history.Sample) { d.gone = []lin.Partition{history.At(0, 0)} }
+	gone := func(d *decision, _ history.Sample) { d.History.Partition(history.At(0, 0)).Gone = true }
 	for name, c := range map[string]struct {
 		change func(*decision, history.Sample)
 		doubts int
