@@ -46,6 +46,7 @@ const (
 	ObstacleHangingTransaction Obstacle = "hanging_transaction" // no coordinator can end a transaction
 	ObstacleUnassigned         Obstacle = "unassigned"          // a static group leader has overlooked added partitions (KIP-814)
 	ObstacleReplicaExpires     Obstacle = "replica_expires"     // a preferred read replica expires before the consumer can ask it
+	ObstacleHalfRebalanced     Obstacle = "half_rebalanced"     // a static member restarted between the two cooperative rebalances
 	ObstacleDeletedTopic       Obstacle = "deleted_topic"       // the consumers wait for a leader epoch of a deleted topic
 )
 

@@ -47,6 +47,8 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 		return obstacle(reports.ObstacleMembersStopped, "the coordinator has fenced static members, and they have stopped")
 	case r.hasStaticMembers(g) && int64(at.Index) >= r.Plan.Incarnations[at.Topic].Partitions:
 		return obstacle(reports.ObstacleUnassigned, "a static group leader that returns does not assign added partitions (KIP-814)")
+	case mark.If(r.lacksSecondRebalance(g, at), "restart-between-two-rebalances"):
+		return obstacle(reports.ObstacleHalfRebalanced, "a static member restarted in a cooperative rebalance, and the partition has no owner")
 	case r.permanentlyHurt() && r.Coordinator(g.Name) < 0:
 		mark.Hit("no-coordinator-to-be-had")
 		return obstacle(reports.ObstacleUnavailable, "every broker that could coordinate it stays down")
@@ -60,6 +62,16 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 			"other partitions waits at that replica (fetch.max.wait.ms)")
 	}
 	return r.unavailable(at)
+}
+
+// lacksSecondRebalance reports whether a stable cooperative group has left a partition without an owner. The member that revoked
+// the partition has restarted, and the return of a static member starts no rebalance. Apache Kafka 4.4 does the same.
+func (r *run) lacksSecondRebalance(g *history.Group, at lin.Partition) bool {
+	mayAssignYet := func(reader int32) bool {
+		c := r.Consumer(reader)
+		return c != nil && !c.Closed() && (c.Joining() || !c.RebalancesTwice())
+	}
+	return r.hasStaticMembers(g) && g.Progress.KilledAt == 0 && g.IsUnownedAfterRestart(at) && !slices.ContainsFunc(g.Members, mayAssignYet)
 }
 
 // neverAsksReplica reports whether a consumer keeps returning to a leader, because one fetch outlasts its choice of a replica.

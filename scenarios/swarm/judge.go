@@ -293,7 +293,7 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 		return setsClocks
 	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
 		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned, reports.ObstacleTooFewRetries,
-		reports.ObstacleOffsetDeleted:
+		reports.ObstacleOffsetDeleted, reports.ObstacleHalfRebalanced:
 		return true
 	}
 	return stuck.Expected || stuck.Name == doomed || damaged(s)
@@ -368,7 +368,9 @@ func made(res *reports.Result, claim string) bool {
 // stopped reports whether a group has stopped for a reason that the swarm checks on its own. Then no member may be left to
 // own a partition, or to read it.
 func stopped(res *reports.Result) bool {
-	obstacles := []reports.Obstacle{reports.ObstacleRejected, reports.ObstacleTransactionTimeout, reports.ObstacleHangingTransaction}
+	obstacles := []reports.Obstacle{
+		reports.ObstacleRejected, reports.ObstacleTransactionTimeout, reports.ObstacleHangingTransaction, reports.ObstacleHalfRebalanced,
+	}
 	isBlocked := func(s reports.Stuck) bool {
 		return s.Role == reports.StuckGroup && slices.Contains(obstacles, s.Obstacle)
 	}

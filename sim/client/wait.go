@@ -264,6 +264,9 @@ func (c *Consumer) StaysWhenClosed() bool {
 // Joining reports whether the consumer is joining its group.
 func (c *Consumer) Joining() bool { return c.group.state != stable }
 
+// RebalancesTwice reports whether the consumer must ask for a second rebalance to pass on what it has revoked (KIP-429).
+func (c *Consumer) RebalancesTwice() bool { return !c.inConsumerGroup() && c.cooperative() }
+
 // ReadPosition is the offset of the next record that the consumer will fetch from a partition; -1 if it has none.
 func (c *Consumer) ReadPosition(of TopicPartition) int64 {
 	if p := c.find(of); p != nil && p.assigned && p.state == positionValid {

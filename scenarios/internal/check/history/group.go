@@ -65,7 +65,8 @@ type membership struct {
 	// expiredBefore: offsets that were committed by then may have expired while the group was empty.
 	expiredBefore clock.Instant
 	// renewed is set if the coordinator may have forgotten the group before a client that is no member committed offsets for it.
-	renewed bool
+	renewed      bool
+	hasRestarted bool // some member has a new process
 }
 
 // GroupPartition is a group's progress in one partition.
@@ -268,9 +269,15 @@ func (h *History) ReaderKilled(reader int32) {
 	g.ownersChanged(now, h.Faults)
 }
 
+// IsUnownedAfterRestart reports whether a member has restarted, and a partition has no owner now.
+func (g *Group) IsUnownedAfterRestart(p lin.Partition) bool {
+	return g.hasRestarted && g.Partition(p).owner.reader == noOwner
+}
+
 // ReaderRestarted records that a consumer has a new process. The old one's partitions and requests are over.
 func (h *History) ReaderRestarted(reader int32) {
 	g := h.GroupOf(reader)
+	g.hasRestarted = true
 	h.Released(reader, g.ownedBy(reader)) // in a share group none, which means all
 	h.commits.fetches = slices.DeleteFunc(h.commits.fetches, func(f offsetFetch) bool {
 		if f.reader == reader {

@@ -36,6 +36,10 @@ func (x *explainer) ofStuck(s *liveness.Stuck) []reports.Cause {
 		return x.ofTransactionTimeout(s)
 	case s.Obstacle == reports.ObstacleOffsetDeleted:
 		return x.ofDeletedOffset(s)
+	case s.Obstacle == reports.ObstacleHalfRebalanced:
+		d := say(reports.CauseRebalance, "", nil, "A static member revoked %s, and restarted before it asked for the second rebalance. "+
+			"Its return starts none, so the partition waits until another member joins or leaves", s.Partition)
+		return x.untilTheEnd(d, x.Consumers[x.History.Group(s.Name).Members[0]], s)
 	case s.Obstacle == reports.ObstacleReplicaExpires:
 		d := say(reports.CauseClientTimeout, "", nil, "The leader named a replica to read from, but that choice expired while "+
 			"another fetch waited at the replica: raise metadata.max.age.ms above fetch.max.wait.ms")
