@@ -228,6 +228,8 @@ type PassedOver struct {
 	Group   string `json:"group"`
 	Records int64  `json:"records"`
 	Why     string `json:"why"`
+	// OfOlderEpoch is how many of the records an unclean election brought back, at offsets that the group had passed.
+	OfOlderEpoch int64 `json:"of_older_epoch,omitempty"`
 	// Unfinished is set if the records were delivered, but no application finished them.
 	Unfinished bool `json:"unfinished,omitempty"`
 }

@@ -47,6 +47,7 @@ const (
 	ObstacleUnassigned         Obstacle = "unassigned"          // a static group leader has overlooked added partitions (KIP-814)
 	ObstacleReplicaExpires     Obstacle = "replica_expires"     // a preferred read replica expires before the consumer can ask it
 	ObstacleHalfRebalanced     Obstacle = "half_rebalanced"     // a static member restarted between the two cooperative rebalances
+	ObstacleNoLaterPoll        Obstacle = "no_later_poll"       // the application commits after a poll with records, and no records have come
 	ObstacleDeletedTopic       Obstacle = "deleted_topic"       // the consumers wait for a leader epoch of a deleted topic
 )
 

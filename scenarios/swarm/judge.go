@@ -135,7 +135,9 @@ func longerLoad(s *scenarios.Scenario, res *reports.Result, failed bool) time.Du
 		return 0
 	}
 	others := *res
-	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool { return x.Role != reports.StuckGroup })
+	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool {
+		return x.Role != reports.StuckGroup || x.Obstacle == reports.ObstacleNoLaterPoll
+	})
 	if Judge(s, &others).Failed {
 		return 0
 	}
@@ -189,7 +191,7 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		}
 	}
 	for _, c := range res.Claims {
-		if c.Made && !c.Held && c.Name == "all_read" && !stopped(res) { // the others fail by their anomalies
+		if c.Made && !c.Held && c.Name == "all_read" && !stopped(res) && !skipsOnlyOlderEpochs(res) { // the others fail by their anomalies
 			fail("missed: all_read", c.Why)
 		}
 	}
@@ -225,6 +227,14 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 		fail("inconclusive: a reason without a kind", strings.Join(res.Reasons, "\n"))
 	}
 	return j
+}
+
+// skipsOnlyOlderEpochs reports whether the groups have read everything but the records that Kafka's consumer also skips after an
+// unclean election.
+func skipsOnlyOlderEpochs(res *reports.Result) bool {
+	return len(res.PassedOver) > 0 &&
+		!slices.ContainsFunc(res.PassedOver, func(p reports.PassedOver) bool { return p.OfOlderEpoch != p.Records }) &&
+		!slices.ContainsFunc(res.Groups, func(g reports.Group) bool { return g.Unread > 0 })
 }
 
 // isUndecided reports whether a run is inconclusive, or would be without the shortage that its scenario brings about.

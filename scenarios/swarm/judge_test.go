@@ -48,6 +48,10 @@ workload:
 		r.Claims = []reports.Claim{{Name: "all_read", Made: true}}
 		return r
 	}
+	skipped := func(records, left int64) reports.Result {
+		passed := []reports.PassedOver{{Records: records, OfOlderEpoch: 2}}
+		return unread(reports.Result{PassedOver: passed, Groups: []reports.Group{{Unread: left}}})
+	}
 	producer := reports.Result{Stuck: []reports.Stuck{{Role: reports.StuckProducer, Obstacle: reports.ObstacleRejected}}}
 	undecided, twoBatches, reordered := producer, seenAt("c-0", 83), seenAt("c-0", 83)
 	undecided.TypedReasons = []reports.Reason{{Kind: reports.BatchesUndecided}, {Kind: reports.NoProgress, Client: "p"}}
@@ -85,6 +89,12 @@ workload:
 		"late after a refused decommission": {inSync, late(reports.Reason{Kind: reports.NoEffect, Verb: "decommission"}), true},
 		"batches of a rejected producer":    {days, undecided, false},
 		"rejected by two clocks 40m off":    {"timeline: [{ at: 1s, fault: clock, target: one, bump: 40m }]", producer, false},
+
+		"skipped in an older epoch": {"", skipped(2, 0), false},
+		"skipped beyond that epoch": {"", skipped(3, 0), true},
+		"skipped there, and unread": {"", skipped(2, 1), true},
+		"half rebalanced":           {"", unread(group(reports.ObstacleHalfRebalanced)), false},
+		"no later poll":             {"", group(reports.ObstacleNoLaterPoll), true},
 
 		"unread":                             {days, unread(reports.Result{}), true},
 		"unread by a rejected group":         {days, unread(group(reports.ObstacleRejected)), false},

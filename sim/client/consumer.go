@@ -9,7 +9,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -230,11 +229,12 @@ func (c *Consumer) KeptUntil(coordinator int32, elected clock.Instant) clock.Ins
 	if by := c.group.reconciliation.revokeBy; by > 0 {
 		until = min(until, by)
 	}
-	// The member joins again under the same id, so a late request to leave removes it without its knowledge.
-	if mark.If(c.group.openLeaves > 0 && c.group.state == stable, "leave-that-arrives-after-the-rejoin") {
-		until = min(until, kept)
-	}
 	return until
+}
+
+// LastKept returns the member that owns the consumer's partitions, and when it sent the last request that renewed its session.
+func (c *Consumer) LastKept() (memberID string, sent clock.Instant) {
+	return c.group.keptID, c.group.keptAt
 }
 
 // MayFenceItself tells whether the consumer has given up a JoinGroup in which it named no

@@ -230,7 +230,6 @@ func (c *Consumer) leaveConsumerGroup() {
 		req.MemberEpoch = leaveEpochStatic
 	}
 	g.leaving, g.beating = true, false
-	g.openLeaves++
 	g.attempt++
 	g.keptAt = c.net.now.Add(-millis(c.settings.SessionTimeoutMillis))
 	c.net.send(to, c.ofGroup(req), callLeave, 0)

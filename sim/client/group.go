@@ -51,7 +51,6 @@ type membership struct {
 	grown      bool      // a topic has more partitions than at the assignment
 	places     placement // of the replicas at the assignment, if racks matter to the one who made it
 	placesAs   int64     // of which metadata it is known to hold
-	openLeaves int32     // requests to leave a consumer group that have no response: they may arrive yet
 	overtaken  bool      // a JoinGroup of nobody known had no answer: it may arrive yet
 
 	// What has come while the application did not poll: the answer to a JoinGroup, which
@@ -355,7 +354,7 @@ func (c *Consumer) groupAnswered(r *call, body []byte) bool {
 	case callConsumerHeartbeat:
 		return c.consumerBeaten(r, body)
 	case callLeave:
-		c.group.leaving, c.group.openLeaves = false, max(c.group.openLeaves-1, 0)
+		c.group.leaving = false
 	}
 	return true
 }

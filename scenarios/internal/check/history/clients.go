@@ -89,7 +89,7 @@ func (r *Reader) consumerProtocol() bool {
 type work struct {
 	sum     time.Duration // for all that it has received
 	until   clock.Instant // when it will be done with them
-	longest time.Duration // the most that it has had before it at once
+	longest time.Duration // the longest queue of work that the application has had
 }
 
 func (w *work) add(now clock.Instant, d time.Duration) {

@@ -36,3 +36,37 @@ func TestGenerationAfterACommitWithoutMembership(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a restart is blamed only for a partition that has no owner after it.
+func TestUnownedAfterRestart(t *testing.T) {
+	s := historytest.New(t).At(1)
+	g, kept, revoked := s.Groups[0], history.At(0, 0), history.At(0, 1)
+	if g.IsUnownedAfterRestart(revoked) {
+		t.Error("no member has restarted")
+	}
+	s.ReaderRestarted(0)
+	s.Assigned(0, 1, []lin.Partition{kept})
+	if g.IsUnownedAfterRestart(kept) || !g.IsUnownedAfterRestart(revoked) {
+		t.Error("only the second partition lacks an owner")
+	}
+}
+
+// Goal: only the records between the divergence and the start of the new epoch count as those of an older epoch.
+func TestSkippedInAnOlderEpoch(t *testing.T) {
+	for epochStart, want := range map[int64]int64{2: 0, 3: 0, 4: 2} {
+		s := historytest.New(t, "workload.consumers.reader.config={ auto.offset.reset: earliest }").At(1)
+		for range 5 {
+			s.Write(0)
+		}
+		s.Read(0, 0)
+		s.At(2).Lose(0, 3)
+		s.Elected(history.At(0, 0), 2, epochStart)
+		for range 3 {
+			s.At(3).Write(0)
+		}
+		s.Read(0, 4)
+		if got := s.Skipped(s.Groups[0]); got.Records != 2 || got.OfOlderEpoch != want {
+			t.Errorf("the epoch starts at %d: %+v", epochStart, got)
+		}
+	}
+}

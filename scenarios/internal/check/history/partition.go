@@ -18,12 +18,13 @@ type Partition struct {
 	SeenEnd  int64 // the end of what any reader has received
 	// ReportedAt is when a broker first reported the highest end since the last truncation. For ListOffsets it is
 	// the time of the request.
-	ReportedAt  clock.Instant
-	reportedEnd int64
-	strict      endRequest
-	Truncation  Truncation
-	Gone        bool // all of its replicas are down for good
-	Preloaded   Preloaded
+	ReportedAt   clock.Instant
+	reportedEnd  int64
+	strict       endRequest
+	Truncation   Truncation
+	unreplicated []Offsets // see History.Elected
+	Gone         bool      // all of its replicas are down for good
+	Preloaded    Preloaded
 	availability
 	// Leaderless measures the time in which no running broker led the partition, so that no consumer could have read it.
 	Leaderless   Stall
@@ -148,6 +149,15 @@ func (h *History) Diverged(at lin.Partition, offset int64) {
 		x.Frontier, x.rewound.at = min(x.Frontier, offset), min(x.rewound.at, offset)
 		x.skips.truncate(offset)
 		h.endWaitIfCaughtUp(g, at)
+	}
+}
+
+// Elected is Diverged for a new leader whose log ends at epochStart. Between the two offsets it has records of an older epoch,
+// which its predecessor never had. A consumer asks only once where that epoch ends (KIP-320), and so it skips those records.
+func (h *History) Elected(at lin.Partition, divergence, epochStart int64) {
+	h.Diverged(at, divergence)
+	if p := h.Partition(at); divergence < epochStart {
+		p.unreplicated = append(p.unreplicated, Offsets{divergence, epochStart})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
@@ -84,11 +85,16 @@ func (h *History) Skipped(g *Group) (p reports.PassedOver) {
 			}
 			for _, x := range spans {
 				markers := h.Checkers.Transactions.Markers(At(t, i), x.From, x.To)
+				covers := func(o Offsets) bool { return o.From <= x.From && x.To <= o.To }
 				switch p.Records += x.To - x.From - markers; {
 				case s.isCarried(x.To):
 					p.Why = "its consumers continued at their offsets from the deleted topic of that name"
 				case x.To == s.byOperator:
 					p.Why = "reset_offsets took it to a later offset"
+				case x.To > s.to && x.To <= g.Partitions[t][i].Frontier &&
+					mark.If(slices.ContainsFunc(h.Topics[t].Partitions[i].unreplicated, covers), "tail-of-an-older-epoch"):
+					p.OfOlderEpoch += x.To - x.From - markers
+					p.Why = "an unclean election brought back records of an older leader epoch, at offsets that the group had already passed"
 				case x.To > s.to && x.To <= g.Partitions[t][i].Frontier && h.Topics[t].Partitions[i].Truncation.At > 0:
 					p.Why = "the partition lost records, and new ones took offsets that the group had already passed"
 				case g.Earliest && x.To <= h.Topics[t].Partitions[i].Deleted:

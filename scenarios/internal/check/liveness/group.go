@@ -107,8 +107,7 @@ func (c *Checker) undisturbed(g *history.Group) (s history.Span) {
 func (c *Checker) uncommitted(g *history.Group) (oldest lin.Partition, found bool) {
 	h := c.History
 	calm, interval := c.undisturbed(g).From, c.commitInterval(g)
-	retries := g.Copies || len(h.Faults.Windows) == 0 ||
-		slices.ContainsFunc(c.members(g), func(m *scenarios.Consumer) bool { return m.Settings.EnableAutoCommit && !g.Share })
+	retries := len(h.Faults.Windows) == 0 || c.repeatsCommits(g)
 	for at := range h.PartitionsOf(g) {
 		u := &g.Partition(at).Uncommitted
 		if u.Since == 0 || u.Last < calm {
@@ -123,6 +122,11 @@ func (c *Checker) uncommitted(g *history.Group) (oldest lin.Partition, found boo
 		}
 	}
 	return oldest, found
+}
+
+// repeatsCommits reports whether a group makes up for a failed commit without new records.
+func (c *Checker) repeatsCommits(g *history.Group) bool {
+	return g.Copies || slices.ContainsFunc(c.members(g), func(m *scenarios.Consumer) bool { return m.Settings.EnableAutoCommit && !g.Share })
 }
 
 // stuckGroup describes a group that has work, and has committed none of it or read nothing new for its patience.
@@ -143,7 +147,12 @@ func (c *Checker) stuckGroup(g *history.Group) (Stuck, bool) {
 	if span.To.Sub(max(span.From, u.Since)) < patience || !hadItsChance {
 		return Stuck{}, false
 	}
-	return c.explainGroup(g, c.uncommittedGroup(g, at)), true
+	stuck := c.explainGroup(g, c.uncommittedGroup(g, at))
+	if mark.If(stuck.Obstacle == "" && u.Rounds < roundsMin && !g.Share && !c.repeatsCommits(g), "last-commit-without-a-later-poll") {
+		why := "it commits only after a poll with records, and received the last ones at " + clockText(u.Last)
+		stuck = explained(stuck, Obstacle{reports.ObstacleNoLaterPoll, why})
+	}
+	return stuck, true
 }
 
 // roundsMin is how many rounds of deliveries without a commit show that the next will not bring one either.

@@ -287,3 +287,29 @@ func TestDisconnectedGroup(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a group is stuck whether or not it could commit again. The lack of records is blamed only if the group needs records to
+// commit, and has had few chances.
+func TestNoLaterPoll(t *testing.T) {
+	for _, c := range []struct {
+		autoCommit  string
+		rounds      int64
+		other, want reports.Obstacle
+	}{
+		{"false", 2, "", reports.ObstacleNoLaterPoll},
+		{"false", 3, "", ""},
+		{"true", 2, "", ""},
+		{"false", 2, reports.ObstacleUnavailable, reports.ObstacleUnavailable},
+	} {
+		s := historytest.New(t, fault, "workload.consumers.reader.config={ enable.auto.commit: "+c.autoCommit+" }")
+		s.Fault(10, 40)
+		for round := range c.rounds {
+			s.At(float64(50 + 30*round)).Write(0)
+			s.Read(0, round)
+		}
+		checker := Checker{History: s.At(300).History, Cluster: obstructed{Outside{s.History}, c.other}, Settled: s.Now()}
+		if r := checker.Check(); len(r.Stuck) != 1 || r.Stuck[0].Obstacle != c.want {
+			t.Errorf("%+v: %+v", c, r.Stuck)
+		}
+	}
+}

@@ -187,6 +187,9 @@ func (c *Cluster) Stepped(now clock.Instant, h netsim.HostID, ev *edge.Event, e 
 	} else if c.Plan.OffsetsHistory.Size > 0 {
 		c.observeCoordinators(now)
 	}
+	if ev.Inbound && ev.Frame != nil {
+		c.Observer.noteLeave(now, ev.Frame)
+	}
 	if e.Halt != "" {
 		c.halted(h)
 	}

@@ -4,18 +4,19 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/mark"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/sim/client"
-	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // keptUntil is until when the coordinator keeps a reader in its group.
 func (o *Observer) keptUntil(reader int32) clock.Instant {
 	if c := o.cluster.Consumer(reader); c != nil {
-		return c.KeptUntil(o.cluster.coordinatorSince(o.history.GroupOf(reader).Name))
+		return min(c.KeptUntil(o.cluster.coordinatorSince(o.history.GroupOf(reader).Name)), o.removedByLeave(reader))
 	}
 	return cmp.Or(o.keptAfterKill[reader], o.history.Now())
 }

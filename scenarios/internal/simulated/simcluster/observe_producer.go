@@ -22,6 +22,7 @@ type Observer struct {
 	history *history.History
 	// keptAfterKill is, by reader, until when the coordinator keeps a member whose process was killed.
 	keptAfterKill []clock.Instant
+	leaveArrived  []clock.Instant // by reader: when its last request to leave reached a broker
 	refusals      []refusal
 	exchanges     []exchanges // by producer, without those of consumers that copy
 	// Buffers, valid until the next call:
@@ -34,6 +35,7 @@ type Observer struct {
 func newObserver(c *Cluster) *Observer {
 	return &Observer{
 		cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers)),
+		leaveArrived: make([]clock.Instant, len(c.Consumers)),
 	}
 }
 

@@ -135,10 +135,10 @@ func (p *predictor) leads(r *partition.Partition) {
 		if end < was.End {
 			h.Diverged(at, end)
 		}
-		h.Diverged(at, part.divergence())
+		h.Elected(at, part.divergence(), part.epochs[len(part.epochs)-1].begin)
 		h.PreloadedKept(at, end)
 	} else {
-		h.Diverged(at, part.divergence())
+		h.Elected(at, part.divergence(), part.epochs[len(part.epochs)-1].begin)
 	}
 	for _, b := range part.resort(&p.storage) {
 		mark.Hit("brought-back-by-another-election")

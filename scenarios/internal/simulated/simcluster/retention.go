@@ -97,19 +97,15 @@ func (x *Retention) reason(p *predicted, log leaderLog, now clock.Instant) lin.L
 // retention.bytes the last of it. One check may take segments by size, with what was
 // still behind them, and then those by age.
 func (x *Retention) aged(p *predicted, start int64, now clock.Instant) bool {
-	var ackedEnd, youngEnd int64
+	var youngEnd int64
 	for b := range p.acked.all() {
-		if b.base < start {
-			ackedEnd = max(ackedEnd, b.end())
-			// A timestamp may be a millisecond below the time at which its record was due.
-			if now.Sub(b.due) < x.age-time.Millisecond {
-				youngEnd = max(youngEnd, b.end())
-			}
+		// A timestamp may be a millisecond below the time at which its record was due.
+		if b.base < start && now.Sub(b.due) < x.age-time.Millisecond {
+			youngEnd = max(youngEnd, b.end())
 		}
 	}
 	// The last segments may hold only batches without an acknowledgement, whose age is not known.
-	mark.If(youngEnd > 0 && youngEnd == ackedEnd, "old-segments-that-nobody-acknowledged")
-	return youngEnd == 0 || x.Bytes >= 0 && youngEnd < start
+	return youngEnd == 0 || mark.If(x.Bytes >= 0 && youngEnd < start, "old-segments-that-nobody-acknowledged")
 }
 
 // RetentionOf is the retention that a topic is checked against.
