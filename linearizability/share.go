@@ -246,7 +246,7 @@ func (c *ShareChecker) Unanswered(group int32, partitions []Partition, asked int
 		p := c.of(OffsetKey{group, name})
 		p.doubts++
 		for i := range p.open {
-			p.open[i].missed++
+			p.open[i].missed++ // even under a lock: the broker may serve an abandoned request after the lock has expired
 		}
 	}
 }

@@ -45,7 +45,11 @@ const hazardsMax = 4096
 
 // Hazards is the record of one process. It holds nothing else of the node, so a simulation
 // can keep it after the process has died.
-type Hazards struct{ list []Hazard }
+type Hazards struct {
+	// HasCutAtHole is set if recovery has cut a log at a hole between two segments. Apache Kafka keeps such a hole.
+	HasCutAtHole bool
+	list         []Hazard
+}
 
 // All returns the first hazard of each kind, partition and producer epoch, oldest first.
 func (h *Hazards) All() []Hazard { return h.list }

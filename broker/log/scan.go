@@ -89,6 +89,9 @@ func (l *Log) enterSegment(c *step.Context, s *segment) bool {
 	}
 	if s.base < x.next || s.base > x.next && !l.mayHaveGap(x.next, s.base) {
 		x.reason = "segment does not continue the one before"
+		if s.base > x.next {
+			l.m.hazards.HasCutAtHole = true
+		}
 		return false
 	}
 	l.segments[x.segment-1].end, x.next = s.base, s.base

@@ -147,3 +147,13 @@ func TestWindtunnelKeepsItsThresholds(t *testing.T) {
 		})
 	}
 }
+
+// Goal: the report names the hole that recovery has closed, because Apache Kafka would have kept it.
+func TestAClosedHoleIsReported(t *testing.T) {
+	testtier.Long(t)
+	s := behaving(t, "../testdata/regressions/lost-tail-of-a-compacted-segment.yaml", "apache-kafka")
+	gaps := runSeed(t, s, uint64(s.Seed)).Fidelity.NotModelled
+	if !slices.ContainsFunc(gaps, func(d reports.Difference) bool { return d.Name == "hole-after-roll" }) {
+		t.Errorf("%+v", gaps)
+	}
+}

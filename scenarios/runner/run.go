@@ -246,6 +246,7 @@ func (r *run) collect() *reports.Result {
 	r.Describe(res)
 	e.FaultsInjected, e.Damage = faults, r.faults.Damage()
 	res.Fidelity = fidelity.Describe(s)
+	r.History.Hazards.ReportHoles(res.Fidelity)
 	e.Unhealed = e.Partial && (!r.faults.Done() || r.History.Faults.LastHeal() > r.World.Now())
 	e.Doubts, e.Timeline = append(e.Doubts, r.Observer.Refusals()...), r.faults.Missed
 	if !e.Partial {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -76,22 +75,16 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		share      = "{ name: s, group: g, topic: orders, share: true }"
 		killBroker = "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: broker-1 } }]\n"
 		earliest   = "groups: { g: { config: { share.auto.offset.reset: earliest } } }\n"
-		powerLoss  = "timeline: [{ at: 1s, for: 5s, fault: power_loss, target: { node: broker-1 } }]\n"
 	)
-	named := map[string]bool{}
+	named := map[string]bool{holeAfterRoll.ID: true} // see TestHoleInARecoveredLog
 	for _, test := range []struct {
 		consumers, rest string
-		segments        string
 		retention       int
 		want            []string
 	}{
 		{consumers: classic},
 		{consumers: share},
 		{consumers: classic, rest: killBroker},
-		{consumers: classic, rest: killBroker, segments: "log.roll.ms: 60000, "},
-		{consumers: classic, rest: powerLoss, segments: "log.roll.ms: 60001, log.segment.bytes: 16777217, "},
-		{consumers: classic, rest: powerLoss, segments: "log.roll.ms: 60000, ", want: []string{"hole-after-roll"}},
-		{consumers: classic, rest: powerLoss, segments: "log.segment.bytes: 16777216, ", want: []string{"hole-after-roll"}},
 		{consumers: classic, rest: "timeline: [{ at: 1s, operator: rolling_restart }]"},
 		{consumers: share, rest: "timeline: [{ at: 1s, for: 5s, fault: kill, target: { clients: s } }]"},
 		{consumers: classic, rest: "timeline: [{ at: 1s, for: 5s, fault: zone_outage, target: { zone: a } }]", want: []string{"quorum-protocol"}},
@@ -113,9 +106,7 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 			test.retention = -1
 		}
 		var got []string
-		text := fmt.Sprintf(template, test.retention, test.consumers, test.rest)
-		text = strings.Replace(text, "log.retention", test.segments+"log.retention", 1)
-		for _, d := range Unmodelled(plan.Compile(scenariotest.Parse(t, text)).Only()) {
+		for _, d := range Unmodelled(plan.Compile(scenariotest.Parse(t, fmt.Sprintf(template, test.retention, test.consumers, test.rest))).Only()) {
 			got, named[d.ID] = append(got, d.ID), true
 		}
 		if !slices.Equal(got, test.want) {

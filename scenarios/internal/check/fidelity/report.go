@@ -28,10 +28,14 @@ func Describe(s *plan.Cluster) *reports.Fidelity {
 		if d.subjects != nil {
 			d.Title += " (" + strings.Join(d.subjects(s), ", ") + ")"
 		}
-		f.NotModelled = append(f.NotModelled, reports.Difference{Name: d.ID, Title: d.Title, Kafka: d.Kafka})
+		f.NotModelled = append(f.NotModelled, d.reported())
 	}
 	f.OutOfTolerance = outOfTolerance(s, missedRows())
 	return f
+}
+
+func (d *Difference) reported() reports.Difference {
+	return reports.Difference{Name: d.ID, Title: d.Title, Kafka: d.Kafka}
 }
 
 // Hazards collects the decisions in which the brokers and producers of a run followed a rule of Kafka's that

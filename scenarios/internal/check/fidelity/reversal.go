@@ -25,7 +25,7 @@ func Doubts(s *plan.Cluster, r *reports.Result) (doubts []reports.Reason) {
 	if !s.BehavesAsKafka() {
 		return nil
 	}
-	for _, d := range Unmodelled(s) {
+	for _, d := range slices.Concat(Unmodelled(s), metInRun(r)) {
 		if d.Reverses == nil || slices.Contains(s.Expect.AcceptGaps, d.ID) {
 			continue
 		}

@@ -27,12 +27,6 @@ var (
 	controllerDataLoss = Scope{"a controller's disk is lost, damaged or restored", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && canHitController(s, e) })
 	}}
-	powerLossNearRolls = Scope{"a power loss, with segments of at most a minute or 16 MiB", func(s *scenario) bool {
-		rollsOften := func(t scenarios.Topic) bool {
-			return t.Settings.SegmentMillis <= 60_000 || t.Settings.SegmentBytes <= 16<<20
-		}
-		return s.AnyEvent(spec.LosesPower) && slices.ContainsFunc(s.FullSize.Topics, rollsOften)
-	}}
 	addressFaults = Scope{"a DNS fault or a new address", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Fail || e.ChangeIP) && disturbsNodes(e) })
 	}}

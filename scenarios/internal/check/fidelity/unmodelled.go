@@ -14,13 +14,7 @@ var notModelled = []Difference{
 		Kafka: "A broker whose registration the controllers have lost stays fenced until it is restarted.",
 		Ours:  "The broker registers again.",
 	},
-	{
-		ID: "hole-after-roll", Evidence: Measured, Scope: &powerLossNearRolls,
-		Title: "holes in a recovered log",
-		Kafka: "A segment is synced in the background after it has rolled. If a power loss in that moment takes whole batches " +
-			"from its end and leaves the next segment, the log recovers with a hole.",
-		Ours: "Recovery cuts the log at the hole, and the replica fetches the rest from the leader.",
-	},
+	holeAfterRoll,
 	{
 		ID: "broker-connections", Evidence: Read, Scope: &addressFaults, Reverses: &narrowStalls,
 		Title: "the brokers' own DNS lookups",
