@@ -495,10 +495,53 @@ func TestOneOfTwoBatchesReturns(t *testing.T) {
 	c.Acked(p, second, 0, 5)
 	c.Truncated(p, 0, testCause, 6)
 	c.ReturnedBatch(p, first, 0)
+	c.ReturnedBatch(Partition{7, 7}, second, 0)
+	c.Returned(p, []int64{1})
 	c.ReturnedBatch(p, second, 1) // not where it was acknowledged
 	c.LogStart(p, 3, RetentionReason, 7)
 	c.Drained(9, p, 3, 8)
 	if r := c.Finish(); r.Lost != 2 || r.Expired != 3 {
 		t.Errorf("%d lost and %d expired, want 2 and 3", r.Lost, r.Expired)
+	}
+}
+
+// Goal: a batch has a known place before its response only if a reader has seen it.
+func TestSeenBeforeItsResponse(t *testing.T) {
+	c, p, id := NewChecker(Config{Asserted: assertAll()}), testPartition, NewBatchID(1, 1)
+	unsent := c.SeenAt(id)
+	c.Invoke(p, id, 1, true, 1)
+	unseen := c.SeenAt(id)
+	c.ReadBatch(1, p, 0, 1, id, 0, 2)
+	if seen := c.SeenAt(id); unsent != -1 || unseen != -1 || seen != 0 {
+		t.Errorf("unsent %d, unseen %d, seen %d", unsent, unseen, seen)
+	}
+}
+
+// Goal: porcupine accepts that a deposed leader's offset is used again only if the configuration permits the loss.
+func TestOffsetOfADeposedLeader(t *testing.T) {
+	for _, isDurable := range []bool{true, false} {
+		asserted := assertAll()
+		asserted.NoLostAcks = isDurable
+		c, p, first, second := NewChecker(Config{Asserted: asserted}), testPartition, NewBatchID(1, 1), NewBatchID(2, 1)
+		sample := c.Sample(p, WindowConfig{})
+		c.Invoke(p, first, 1, true, 1)
+		c.AckedInVain(p, first, 0, testCause, 2)
+		c.Invoke(p, second, 1, true, 3)
+		c.Acked(p, second, 0, 4)
+		c.ReadBatch(9, p, 0, 1, second, 0, 5)
+		c.Drained(9, p, 1, 6)
+		if got := sample.Check(); (got.Verdict == Violation) != isDurable {
+			t.Errorf("durable %t: %+v", isDurable, got)
+		}
+	}
+}
+
+// Goal: a deposed leader's response with acks=1 promises no offset, so porcupine goes on checking the partition.
+func TestWeakAckOfADeposedLeader(t *testing.T) {
+	c, id := NewChecker(Config{}), NewBatchID(1, 1)
+	sample := c.Sample(testPartition, WindowConfig{})
+	c.Invoke(testPartition, id, 1, false, 1)
+	if c.AckedInVain(testPartition, id, 0, testCause, 2); sample.limit == 0 {
+		t.Error("the sample ends at the lost batch")
 	}
 }

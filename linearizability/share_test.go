@@ -178,11 +178,20 @@ func TestLastDeliveryOutOfSight(t *testing.T) {
 		at   int64
 		open int64
 	}{
-		"delivered once":      {func(s *shareStory) { s.given(1, 0, 9, 1, 0) }, 99, 10},
-		"lost":                {loseSecondDelivery, 99, 0},
-		"lost, within a lock": {loseSecondDelivery, 9, 10},
-		"overtaken":           {func(s *shareStory) { s.given(2, 0, 2, 2, 40); s.given(1, 0, 9, 1, 0) }, 99, 7},
-		"counted again":       {func(s *shareStory) { s.given(2, 0, 2, 2, 0); s.given(1, 0, 9, 1, 40) }, 99, 10},
+		"delivered once":         {func(s *shareStory) { s.given(1, 0, 9, 1, 0) }, 99, 10},
+		"lost":                   {loseSecondDelivery, 99, 0},
+		"lost, within a lock":    {loseSecondDelivery, 9, 10},
+		"overtaken":              {func(s *shareStory) { s.given(2, 0, 2, 2, 40); s.given(1, 0, 9, 1, 0) }, 99, 7},
+		"lost, as the lock ends": {loseSecondDelivery, 31, 10},
+		"lost after a release":   {func(s *shareStory) { loseSecondDelivery(s); s.says(1, Released, 0, 3, 3) }, 9, 6},
+		"asked after the other":  {func(s *shareStory) { s.given(2, 0, 2, 2, 0); s.given(1, 0, 9, 1, 1) }, 99, 10},
+		"in order":               {func(s *shareStory) { s.given(2, 0, 2, 1, 0); s.given(1, 0, 9, 2, 0) }, 99, 0},
+		"with the same count":    {func(s *shareStory) { s.given(2, 0, 2, 2, 90); s.given(1, 0, 9, 2, 0) }, 99, 0},
+		"by a later leader": {func(s *shareStory) {
+			s.given(2, 0, 2, 2, 40)
+			s.c.Acquired(shareKey, Acquisition{Reader: 1, Term: 5, Last: 9, Count: 1, Answered: nanos(42)}, 9)
+		}, 99, 10},
+		"counted again": {func(s *shareStory) { s.given(2, 0, 2, 2, 0); s.given(1, 0, 9, 1, 40) }, 99, 10},
 	} {
 		s := &shareStory{c: NewShareChecker()}
 		s.c.Rules(1, ShareRules{Limit: 2, Lock: nanos(lockSeconds)})

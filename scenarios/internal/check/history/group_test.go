@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"testing"
+	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
@@ -53,20 +54,89 @@ func TestUnownedAfterRestart(t *testing.T) {
 
 // Goal: only the records between the divergence and the start of the new epoch count as those of an older epoch.
 func TestSkippedInAnOlderEpoch(t *testing.T) {
-	for epochStart, want := range map[int64]int64{2: 0, 3: 0, 4: 2} {
+	for _, c := range []struct {
+		divergence, epochStart int64
+		isReset                bool
+		want                   int64
+	}{{2, 2, false, 0}, {2, 3, false, 0}, {3, 4, false, 0}, {2, 4, true, 0}, {2, 4, false, 2}} {
 		s := historytest.New(t, "workload.consumers.reader.config={ auto.offset.reset: earliest }").At(1)
 		for range 5 {
 			s.Write(0)
 		}
 		s.Read(0, 0)
 		s.At(2).Lose(0, 3)
-		s.Elected(history.At(0, 0), 2, epochStart)
+		s.Elected(history.At(0, 0), c.divergence, c.epochStart)
 		for range 3 {
 			s.At(3).Write(0)
 		}
-		s.Read(0, 4)
-		if got := s.Skipped(s.Groups[0]); got.Records != 2 || got.OfOlderEpoch != want {
-			t.Errorf("the epoch starts at %d: %+v", epochStart, got)
+		if c.isReset {
+			s.ReadAfterReset(0, 4)
+		} else {
+			s.Read(0, 4)
 		}
+		if got := s.Skipped(s.Groups[0]); got.Records != 2 || got.OfOlderEpoch != c.want {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
+
+// Goal: a group that was empty for a moment may lose an offset only under the consumer protocol, and only if the commit is old.
+func TestExpiryInABrieflyEmptyGroup(t *testing.T) {
+	owned := []lin.Partition{history.At(0, 0)}
+	for _, c := range []struct {
+		protocol string
+		emptyAt  float64
+		want     lin.Verdict
+	}{{"consumer", 100, lin.Ok}, {"consumer", 50, lin.Violation}, {"classic", 100, lin.Violation}} {
+		s := historytest.New(t, "cluster.brokers.config={ offsets.retention.minutes: 1 }",
+			"workload.consumers.reader.config={ group.protocol: "+c.protocol+" }").At(1)
+		s.Assigned(0, 1, owned)
+		commit := history.Commit{Partition: owned[0], Generation: 1, Token: 1}
+		s.CommitSent(commit)
+		s.CommitReturned(commit, lin.Ok)
+		s.Readers[0].KeptUntil = historytest.Instant(c.emptyAt)
+		s.At(c.emptyAt).Released(0, owned)
+		s.At(c.emptyAt+1).Assigned(0, 2, owned)
+		s.OffsetRequested(0, owned[0])
+		s.OffsetFetched(history.FetchedOffset{Partition: owned[0], OK: true, Offset: -1})
+		if got := s.Checkers.Offsets.Finish(0).Verdict; got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+// Goal: a group's longest work is that of its largest poll.
+func TestLongestWork(t *testing.T) {
+	s := historytest.New(t, "workload.consumers.reader.processing_time=1s", "workload.consumers.reader.count=2")
+	s.At(1).Write(0)
+	s.Write(0)
+	s.Read(0, 0)
+	s.At(10).Write(0)
+	s.Read(0, 2)
+	if got := s.LongestWork(s.Groups[0]); got != 2*time.Second {
+		t.Error(got)
+	}
+}
+
+// Goal: a group has to read a batch that a second election has brought back.
+func TestReturnedBatchIsUnread(t *testing.T) {
+	s := historytest.New(t).At(1)
+	batch := s.Send(0, 1)
+	s.Ack(batch)
+	s.Lose(0, 1)
+	s.Returned(batch.Partition, batch.ID, history.Offsets{To: 1})
+	if got := s.Unread(s.Groups[0]); got != 1 {
+		t.Errorf("%d unread", got)
+	}
+}
+
+// Goal: a rejection is remembered for its producer and its partition, also after a later timeout.
+func TestRejectionIsRemembered(t *testing.T) {
+	s := historytest.New(t).At(1)
+	s.Failed(s.Send(0, 1), history.Failure{Reason: "invalid", Definite: true, Invalid: true})
+	s.At(2).Fail(0, 2)
+	p, want := s.Producer(0), historytest.Instant(1)
+	if p.InvalidAt != want || p.InvalidReason != "invalid" || p.Failing[history.At(0, 0)].InvalidAt != want {
+		t.Errorf("%+v", p)
 	}
 }

@@ -313,3 +313,39 @@ func TestNoLaterPoll(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a group makes up for a failed commit if it copies in transactions or commits automatically. A share group does neither.
+func TestWhoRepeatsCommits(t *testing.T) {
+	s := historytest.New(t)
+	checker, g := Checker{History: s.History}, s.Groups[0]
+	for _, c := range []struct{ share, copies, want bool }{{false, false, true}, {true, false, false}, {true, true, true}} {
+		if g.Share, g.Copies = c.share, c.copies; checker.repeatsCommits(g) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}
+
+// Goal: a producer's rejections count from the first in any partition since its last acknowledgement.
+func TestRejectionsOfAllPartitions(t *testing.T) {
+	at := historytest.Instant
+	rejected := func(first, from, last float64) *history.Streak {
+		return &history.Streak{Count: 1, FirstDue: at(first), LastDue: at(last), Permanent: true, PermanentFrom: at(from), InvalidAt: at(last)}
+	}
+	p := &history.ProducerProgress{AckedAt: at(10), InvalidAt: at(100), Failing: map[lin.Partition]*history.Streak{
+		history.At(0, 0):  rejected(5, 5, 10),
+		history.At(0, 1):  {Count: 1, FirstDue: at(11), LastDue: at(11)},
+		history.At(0, 2):  rejected(12, 30, 40),
+		history.At(0, 3):  rejected(13, 50, 100),
+		history.At(0, -1): {Count: 1, FirstDue: at(90), LastDue: at(90), Permanent: true, PermanentFrom: at(90)},
+	}}
+	all := failuresOf(p)[0]
+	if !all.Permanent || all.PermanentFrom != at(30) || all.InvalidAt != at(40) {
+		t.Errorf("%+v", all)
+	}
+	if rejection(p, &history.Streak{Permanent: true}).Kind != reports.ObstacleRejected {
+		t.Error("a permanent failure is no rejection")
+	}
+	if p.TimedOut = true; rejection(p, &all.Streak).Kind != "" {
+		t.Error("the failure after a transaction's timeout is a rejection")
+	}
+}

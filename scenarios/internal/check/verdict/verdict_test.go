@@ -346,3 +346,10 @@ func TestEmptyPartitionIsGone(t *testing.T) {
 		"only unread": {all, unread(false), reports.Inconclusive, "not_fully_read"},
 	})
 }
+
+// Goal: a partition that was planned but never added is not gone.
+func TestPartitionThatWasNeverAdded(t *testing.T) {
+	if d := (&decision{Run: &Run{History: historytest.New(t).History}}); d.isGone(history.At(0, 2)) {
+		t.Error("the third of two partitions is gone")
+	}
+}
