@@ -13,6 +13,10 @@ func (n *Network) passMiddlebox(d int32, now clock.Instant) {
 	}
 	if dialer.idleAt != 0 && now >= dialer.idleAt {
 		dialer.black, n.dirs[d|1].black = true, true
+		n.hosts[dialer.from].droppedAt = now
 	}
 	dialer.idleAt = now.Add(timeout)
 }
+
+// DroppedAsIdle is when a packet last found that a host's middlebox had forgotten its connection; 0 if none has.
+func (n *Network) DroppedAsIdle(h HostID) clock.Instant { return n.hosts[h].droppedAt }

@@ -102,7 +102,8 @@ type host struct {
 	address     address
 	resolver    resolver
 	idleTimeout time.Duration
-	alive       bool // the kernel answers
+	droppedAt   clock.Instant // see DroppedAsIdle
+	alive       bool          // the kernel answers
 	listening   bool
 	mute        bool   // lookups of names get no answer
 	epoch       uint32 // counts how often the process went down

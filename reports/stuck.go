@@ -48,6 +48,7 @@ const (
 	ObstacleReplicaExpires     Obstacle = "replica_expires"     // a preferred read replica expires before the consumer can ask it
 	ObstacleHalfRebalanced     Obstacle = "half_rebalanced"     // a static member restarted between the two cooperative rebalances
 	ObstacleNoLaterPoll        Obstacle = "no_later_poll"       // the application commits after a poll with records, and no records have come
+	ObstacleIdleConnection     Obstacle = "idle_connection"     // with acks=0, a producer writes to a connection that was dropped as idle
 	ObstacleDeletedTopic       Obstacle = "deleted_topic"       // the consumers wait for a leader epoch of a deleted topic
 )
 

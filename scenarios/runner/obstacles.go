@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
 	"github.com/windtunnel/windtunnel/sim/client"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 var bootstrapLost = liveness.Obstacle{
@@ -20,10 +21,21 @@ func (r *run) ProducerObstacle(producer int32, at lin.Partition) liveness.Obstac
 	if p := r.Producer(int(producer)); p != nil && r.allDecommissioned(p.Brokers()) {
 		return bootstrapLost
 	}
+	if mark.If(r.writesToDroppedConnection(producer), "no-acks-behind-a-nat") {
+		return liveness.Obstacle{Kind: reports.ObstacleIdleConnection, Text: "the network has dropped its connection as idle"}
+	}
 	if o := r.unavailable(at); o.Kind != "" || !r.Observer.Overloaded(producer) {
 		return o
 	}
 	return liveness.Obstacle{Kind: reports.ObstacleOverloaded, Text: "brokers accept its requests, but it cannot send as fast as its records are due"}
+}
+
+// writesToDroppedConnection reports whether a producer with acks=0 met an idle timeout after its last stored record.
+func (r *run) writesToDroppedConnection(producer int32) bool {
+	if int(producer) >= len(r.Producers) || r.History.ProducerEntry(producer).Settings.Acks != clientconfig.AcksNone {
+		return false
+	}
+	return r.World.Network().DroppedAsIdle(r.Producers[producer]) > r.History.Producer(producer).StoredDue
 }
 
 // GroupObstacle implements liveness.Cluster.

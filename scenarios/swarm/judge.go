@@ -303,7 +303,7 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 		return setsClocks
 	case reports.ObstacleOverloaded, reports.ObstacleUnfilledBatches, reports.ObstacleBootstrapLost,
 		reports.ObstacleMembersStopped, reports.ObstacleHangingTransaction, reports.ObstacleUnassigned, reports.ObstacleTooFewRetries,
-		reports.ObstacleOffsetDeleted, reports.ObstacleHalfRebalanced:
+		reports.ObstacleOffsetDeleted, reports.ObstacleHalfRebalanced, reports.ObstacleIdleConnection:
 		return true
 	}
 	return stuck.Expected || stuck.Name == doomed || damaged(s)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -76,7 +77,7 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		killBroker = "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: broker-1 } }]\n"
 		earliest   = "groups: { g: { config: { share.auto.offset.reset: earliest } } }\n"
 	)
-	named := map[string]bool{holeAfterRoll.ID: true} // see TestHoleInARecoveredLog
+	named := map[string]bool{holeAfterRoll.ID: true, "idle-close": true} // these have their own tests
 	for _, test := range []struct {
 		consumers, rest string
 		retention       int
@@ -132,6 +133,17 @@ func TestLibrariesWithoutAModelAreNamed(t *testing.T) {
 		gaps := Describe(plan.Compile(s).Only()).NotModelled
 		if (len(gaps) == 0) != (c[2] == "") || len(gaps) > 0 && gaps[0].Title != "libraries without a model ("+c[2]+")" {
 			t.Errorf("%v: %+v", c, gaps)
+		}
+	}
+}
+
+// Goal: the brokers' idle timeout is a gap only where it would come before the network's.
+func TestBrokersThatCloseFirst(t *testing.T) {
+	s := plan.Compile(scenariotest.Parse(t, fmt.Sprintf(template, -1, "{ name: c, group: g, topic: orders }", ""))).Only()
+	s.Network.IdleTimeout = time.Second
+	for kept, want := range map[int64]int{-1: 0, 0: 1, 999: 1, 1000: 0} {
+		if s.Brokers.Settings.ConnectionsMaxIdleMillis = kept; len(Unmodelled(s)) != want {
+			t.Errorf("%d ms: %+v", kept, Unmodelled(s))
 		}
 	}
 }

@@ -27,6 +27,10 @@ var (
 	controllerDataLoss = Scope{"a controller's disk is lost, damaged or restored", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && canHitController(s, e) })
 	}}
+	brokersCloseFirst = Scope{"that time is below `network.idle_timeout`", func(s *scenario) bool {
+		kept := s.Brokers.Settings.ConnectionsMaxIdleMillis
+		return kept >= 0 && kept < s.Network.IdleTimeout.Milliseconds()
+	}}
 	addressFaults = Scope{"a DNS fault or a new address", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return (e.Fail || e.ChangeIP) && disturbsNodes(e) })
 	}}

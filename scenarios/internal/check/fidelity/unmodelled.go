@@ -16,6 +16,12 @@ var notModelled = []Difference{
 	},
 	holeAfterRoll,
 	{
+		ID: "idle-close", Evidence: Read, Scope: &brokersCloseFirst,
+		Title: "brokers that close idle connections",
+		Kafka: "A broker closes a connection after its `connections.max.idle.ms`, so the client connects again before a NAT drops it.",
+		Ours:  "`brokerd` does that too, but a simulated broker keeps the connection.",
+	},
+	{
 		ID: "broker-connections", Evidence: Read, Scope: &addressFaults, Reverses: &narrowStalls,
 		Title: "the brokers' own DNS lookups",
 		Kafka: "Each connection between nodes finds out by its own timeout that the peer has moved, and a DNS lookup blocks the broker thread that makes it.",

@@ -36,6 +36,12 @@ func (x *explainer) ofStuck(s *liveness.Stuck) []reports.Cause {
 		return x.ofTransactionTimeout(s)
 	case s.Obstacle == reports.ObstacleOffsetDeleted:
 		return x.ofDeletedOffset(s)
+	case s.Obstacle == reports.ObstacleIdleConnection:
+		id, idle := x.Producers[s.Producer], x.Plan.Network.IdleTimeout
+		cure := x.clientSetting(id, "connections.max.idle.ms", x.common(id).ConnectionsMaxIdleMillis, idle.Milliseconds()/2)
+		d := say(reports.CauseClientTimeout, "", cure, "The network drops connections that are idle for %s, "+
+			"and with acks=0 no missing response tells the producer", lengthText(idle))
+		return x.untilTheEnd(d, id, s)
 	case s.Obstacle == reports.ObstacleHalfRebalanced:
 		d := say(reports.CauseRebalance, "", nil, "A static member revoked %s, and restarted before it asked for the second rebalance. "+
 			"Its return starts none, so the partition waits until another member joins or leaves", s.Partition)
