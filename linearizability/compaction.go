@@ -94,6 +94,14 @@ func (c *Checker) PassedOver(reader int32, name Partition, to int64, seen Seen, 
 // passOver moves a reader over offsets at which it was given nothing, which it may
 // have missed nothing by.
 func (c *Checker) passOver(p *partitionState, r *readerState, to int64, event uint64) {
+	// A reader without a leader epoch does not notice a truncation, and asks for its former position.
+	if mark.If(r.former > r.position && to >= r.former, "unnoticed-loss-in-a-compacted-log") {
+		r.start(r.former)
+		r.generation++
+		if to == r.position {
+			return
+		}
+	}
 	from := max(r.position, min(p.logStart, to))
 	c.report.Expired += from - r.position
 	r.passed += to - from - c.markersIn(p, from, to)

@@ -69,3 +69,23 @@ func TestWhatExplainsAHole(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a reader that has not noticed a loss may go on at its former position. Any other jump over young records is found.
+func TestReaderThatMissedALoss(t *testing.T) {
+	for to, isLegal := range map[int64]bool{1: false, 2: true, 3: false} {
+		asserted := assertAll()
+		asserted.NoLostAcks = false
+		c := NewChecker(Config{Asserted: asserted})
+		c.Compacted(compacted, Compaction{MinLagMillis: 5000})
+		c.ReaderReset(1, compacted, 2, 1)
+		c.Truncated(compacted, 0, testCause, 2)
+		id := NewBatchID(0, 1)
+		c.Invoke(compacted, id, 4, true, 3)
+		c.SentKeys(id, []Keyed{{Key: 1}, {Key: 2}, {Key: 3}, {Key: 4}})
+		c.Acked(compacted, id, 0, 4)
+		c.PassedOver(1, compacted, to, Seen{}, 5)
+		if r := c.Finish(); (r.Findings.Total == 0) != isLegal {
+			t.Errorf("on to %d: %v", to, r.Findings.List)
+		}
+	}
+}
