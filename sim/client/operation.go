@@ -336,8 +336,9 @@ func (a *Admin) operationEnded(code int16) {
 	mark.If(kind == Reassign && code == codeUnknownTopicPartition, "moving-what-is-recreated")
 	mark.If(code == codeInvalidReplicaAssignment, "cancelled-without-an-heir")
 	mark.If(unplaced, "partitions-added-without-brokers")
-	if o.tries > 0 && (code == codeUnknownTopicID && kind == DeleteTopic || code == codeTopicExists && kind == CreateTopic) {
-		code = codeNone // an attempt whose answer was lost has done it
+	if code == codeUnknownTopicID && kind == DeleteTopic || code == codeTopicExists && kind == CreateTopic {
+		mark.If(o.tries == 0, "forwarded-twice")
+		code = codeNone // an attempt whose response was lost has done it: ours, or that of the broker that forwards it
 	}
 	// Some broker has no software yet that could work with the levels.
 	unready := code == codeInvalidUpdateVersion && kind == UpdateFeatures
