@@ -185,7 +185,8 @@ func Judge(s *scenarios.Scenario, res *reports.Result) Judgement {
 	}
 	afterHeal := len(res.Thresholds) - len(s.Expect.AfterHeal) // they come last
 	for i := range res.Thresholds {
-		isExcused := afterHeal >= 0 && i >= afterHeal && cannotRecover(res, s.Expect.AfterHeal[i-afterHeal].Name)
+		isExcused := afterHeal >= 0 && i >= afterHeal &&
+			(cannotRecover(res, s.Expect.AfterHeal[i-afterHeal].Name) || isLateByFailedSyncs(res, &res.Thresholds[i]))
 		if t := &res.Thresholds[i]; !t.Held && !isExcused {
 			fail("missed: "+shrink.Kind(t.Name), t.Name+" was "+t.Measured)
 		}
@@ -273,6 +274,19 @@ func cannotRecover(res *reports.Result, state string) bool {
 		return slices.ContainsFunc(res.TypedReasons, isStrandedMove)
 	}
 	return false
+}
+
+// isLateByFailedSyncs reports whether repeated exits explain a late recovery. Linux reports a failed write-back at the file's next
+// sync, even to a new process and after the disk has healed. Each such file can therefore cost a restart.
+func isLateByFailedSyncs(res *reports.Result, t *reports.Threshold) bool {
+	const restartSeconds = 15
+	if t.Held || t.Value == nil || *t.Value == reports.Never {
+		return false
+	}
+	return mark.If(slices.ContainsFunc(res.Halts, func(h reports.Halt) bool {
+		isFailedSync := strings.Contains(h.Why, "sync of ") && strings.HasSuffix(h.Why, "input/output error")
+		return isFailedSync && *t.Value <= t.Limit+float64(restartSeconds*(h.Count-1))
+	}), "one-restart-for-each-failed-file")
 }
 
 // skewsTimestamps reports whether the timeline moves clocks so far that a leader may reject a record. The drift of a whole

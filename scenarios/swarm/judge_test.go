@@ -19,12 +19,13 @@ workload:
   producers: [{ name: p, topic: t, rate: 1/s }, { name: leaker, topic: t, rate: 1/s }]
   consumers: [{ name: g, group: g, topic: t }]
 `
-		days     = "timeline: [{ at: 1s, fault: clock, target: one, bump: -30d }]"
-		seconds  = "timeline: [{ at: 1s, fault: clock, target: one, bump: -30s }]"
-		bitFlip  = "timeline: [{ at: 1s, fault: disk, target: one, bitflip: 1 }]"
-		truncate = "timeline: [{ at: 1s, fault: disk, target: one, truncate: 1B }]"
-		inSync   = seconds + "\nexpect: { after_heal: { in_sync_replicas: { reach: 100%, within: 1m } } }"
-		online   = seconds + "\nexpect: { after_heal: { online_partitions: { reach: 100%, within: 1m } } }"
+		failedSync = "sync of t-0/0.log: input/output error"
+		days       = "timeline: [{ at: 1s, fault: clock, target: one, bump: -30d }]"
+		seconds    = "timeline: [{ at: 1s, fault: clock, target: one, bump: -30s }]"
+		bitFlip    = "timeline: [{ at: 1s, fault: disk, target: one, bitflip: 1 }]"
+		truncate   = "timeline: [{ at: 1s, fault: disk, target: one, truncate: 1B }]"
+		inSync     = seconds + "\nexpect: { after_heal: { in_sync_replicas: { reach: 100%, within: 1m } } }"
+		online     = seconds + "\nexpect: { after_heal: { online_partitions: { reach: 100%, within: 1m } } }"
 	)
 	group := func(o reports.Obstacle) reports.Result {
 		return reports.Result{Stuck: []reports.Stuck{{Role: reports.StuckGroup, Name: "g", Obstacle: o}}}
@@ -51,6 +52,9 @@ workload:
 	skipped := func(records, left int64) reports.Result {
 		passed := []reports.PassedOver{{Records: records, OfOlderEpoch: 2}}
 		return unread(reports.Result{PassedOver: passed, Groups: []reports.Group{{Unread: left}}})
+	}
+	restarted := func(exits int, why string, took float64) reports.Result {
+		return reports.Result{Halts: []reports.Halt{{Count: exits, Why: why}}, Thresholds: []reports.Threshold{{Value: &took, Limit: 60}}}
 	}
 	producer := reports.Result{Stuck: []reports.Stuck{{Role: reports.StuckProducer, Obstacle: reports.ObstacleRejected}}}
 	undecided, twoBatches, reordered := producer, seenAt("c-0", 83), seenAt("c-0", 83)
@@ -89,6 +93,11 @@ workload:
 		"late after a refused decommission": {inSync, late(reports.Reason{Kind: reports.NoEffect, Verb: "decommission"}), true},
 		"batches of a rejected producer":    {days, undecided, false},
 		"rejected by two clocks 40m off":    {"timeline: [{ at: 1s, fault: clock, target: one, bump: 40m }]", producer, false},
+
+		"late by a failed sync":     {online, restarted(2, failedSync, 75), false},
+		"later than that":           {online, restarted(2, failedSync, 76), true},
+		"never after a failed sync": {online, restarted(2, failedSync, reports.Never), true},
+		"late by other exits":       {online, restarted(2, "sync of t-0/0.log: no such file", 75), true},
 
 		"skipped in an older epoch": {"", skipped(2, 0), false},
 		"skipped beyond that epoch": {"", skipped(3, 0), true},
