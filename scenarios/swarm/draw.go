@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"pgregory.net/rapid"
 )
 
 // Bounds of what is drawn: large enough that every mechanism has a part in it,
@@ -358,12 +359,23 @@ func (d *drawer) expect() {
 		x.AfterHeal = append(x.AfterHeal, scenarios.Recovery{Name: name, Reach: 1_000_000, ReachText: "100%", Within: recoverWithin})
 	}
 	if d.allStay() && !d.mayOverlook() {
-		x.AfterHeal = append(x.AfterHeal, scenarios.Recovery{Name: "stable_groups", Reach: 1_000_000, ReachText: "100%", Within: recoverWithin})
+		within := recoverWithin + deadConnectionTime(d.s)
+		x.AfterHeal = append(x.AfterHeal, scenarios.Recovery{Name: "stable_groups", Reach: 1_000_000, ReachText: "100%", Within: within})
 		// A clock that jumps by days lets retention delete records that no consumer has read yet.
 		if !d.mayHang() && !d.anyEvent(spec.SkipsRecords) && !skewsTimestamps(d.s) {
 			x.Safety = append(x.Safety, "all_read")
 		}
 	}
+}
+
+// deadConnectionTime is how long a consumer can look for its coordinator over connections that were dropped silently. The Java
+// consumer prefers an idle connection, and finds each dead one only after request.timeout.ms.
+func deadConnectionTime(s *scenarios.Scenario) time.Duration {
+	const requestTimeout = 30 * time.Second
+	if s.Cluster.Network.IdleTimeout == 0 && !slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.ChangeIP }) {
+		return 0
+	}
+	return brokersMax * requestTimeout
 }
 
 // mayHang tells whether a power loss may leave a transaction open for ever: here one broker

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -126,5 +127,14 @@ workload:
 		if j := Judge(scenariotest.Parse(t, file+c.rest), &c.result); j.Failed != c.fails {
 			t.Errorf("%s: failed is %t: %s", name, j.Failed, j.Kind)
 		}
+	}
+}
+
+// Goal: a group gets more time to recover only where connections can die silently.
+func TestTimeForDeadConnections(t *testing.T) {
+	var plain, moved, behindNAT scenarios.Scenario
+	plain.Timeline, moved.Timeline, behindNAT.Cluster.Network.IdleTimeout = []scenarios.Event{{}}, []scenarios.Event{{ChangeIP: true}}, 1
+	if deadConnectionTime(&plain) != 0 || deadConnectionTime(&moved) == 0 || deadConnectionTime(&behindNAT) == 0 {
+		t.Error(deadConnectionTime(&plain), deadConnectionTime(&moved), deadConnectionTime(&behindNAT))
 	}
 }
