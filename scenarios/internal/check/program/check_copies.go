@@ -34,7 +34,7 @@ type contentEntry struct {
 }
 
 type send struct {
-	conn, concluded                            uint64 // in the checker's sequence
+	conn, concluded, overtakenAt               uint64 // in the checker's sequence
 	createdMillis, sentMillis, concludedMillis int64
 	process, rewinds, transaction              uint32
 	outcome                                    outcome
@@ -230,8 +230,8 @@ func (r *report) countCopies(g *copies, topics []topicCopies, lost *tally, order
 	topic.likelyResent.add(resent, example)
 	topic.identical += max(0, min(stored, intended)-1)
 	if intended == 1 && stored > 0 && g.first.transaction == 0 && g.places[0].partition == p.index {
-		order.Add(orderEntry{partition: p.index, offset: int64(g.places[0].order), sequence: g.first.order, firstConn: g.first.conn, lastConn: g.last.conn,
-			retried: g.certain+g.likely > 0, preview: g.first.preview})
+		order.Add(orderEntry{partition: p.index, offset: int64(g.places[0].order), sequence: cmp.Or(g.first.overtakenAt, g.first.order),
+			firstConn: g.first.conn, lastConn: g.last.conn, retried: g.certain+g.likely > 0, preview: g.first.preview})
 	}
 }
 

@@ -7,11 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"pgregory.net/rapid"
+
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/internal/extsort"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/twmb/franz-go/pkg/kmsg"
-	"pgregory.net/rapid"
 )
 
 // story is what a program does, and what must be said of it: its findings, and a part of its summary.
@@ -136,6 +137,15 @@ func TestProducers(t *testing.T) {
 			second(p.store("out", b))
 			c.produceBatch(a)
 		}, "reordered 1 warning", "max.in.flight"},
+		{"a batch shows after its successors", Config{}, func(_ *play, _ *Process, c *peer) {
+			c.producer = 7
+			batches := []record.Batch{c.batch("a", "b"), c.batch("c"), c.batch("d")}
+			c.attempt(batches[1])(-1)
+			c.attempt(batches[2])(-1)
+			for _, b := range batches {
+				c.produceBatch(b)
+			}
+		}, "", "0 reordered"},
 		{"two producers have no order", Config{}, func(p *play, process *Process, c *peer) {
 			a := c.batch("a")
 			c.attempt(a)(-1)

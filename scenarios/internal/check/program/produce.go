@@ -17,6 +17,7 @@ type sentBatch struct {
 	partition      *partition
 	conn           uint64
 	sequence       uint64 // of its first record
+	overtakenAt    uint64 // see partition.overtakenAt
 	records        []sentRecord
 	idempotent     bool
 	transaction    uint32 // 0: none
@@ -98,7 +99,8 @@ func (c *Checker) decodeSent(b *sentBatch, k *call, data []byte) error {
 		}
 		if b.idempotent && len(b.records) > first {
 			sequence := sequenceNumber{batch.ProducerID(), batch.ProducerEpoch(), batch.BaseSequence()}
-			b.reusesSequence = b.partition.noteSequence(sentSequence{sequence, b.records[first].content})
+			b.overtakenAt = b.partition.overtakenAt(sequence)
+			b.reusesSequence = b.partition.noteSequence(sentSequence{sequence, b.records[first].content, b.sequence})
 		}
 		data = rest
 	}
@@ -115,10 +117,25 @@ type sequenceNumber struct {
 type sentSequence struct {
 	sequenceNumber
 	content uint64 // of the batch's first record
+	sentAt  uint64 // in the checker's sequence
 }
 
 // sequencesMax is how many batches of a partition are remembered. A broker remembers five for each producer.
 const sequencesMax = 32
+
+// overtakenAt is when a producer first sent a batch with a higher number than this new one; 0 if it has not. The client made the
+// batches in the order of their numbers, but an attempt that fails before it has a connection never shows on the wire.
+func (p *partition) overtakenAt(number sequenceNumber) (at uint64) {
+	for _, s := range slices.Backward(p.sequences) {
+		if s.sequenceNumber == number {
+			return 0
+		}
+		if s.producer == number.producer && s.epoch == number.epoch && s.base > number.base {
+			at = s.sentAt
+		}
+	}
+	return at
+}
 
 // noteSequence reports whether a batch has the sequence number of an earlier one with other records.
 func (p *partition) noteSequence(batch sentSequence) (reused bool) {
@@ -223,7 +240,7 @@ func (c *Checker) conclude(k *call, at time.Time) {
 			c.addAttempts(b, i, k.client.process, concluded)
 			c.contents.Add(contentEntry{topic: b.partition.topic.index, content: r.content, partition: b.partition.index, order: b.sequence + uint64(i),
 				preview: r.preview, send: send{process: k.client.process.index, rewinds: k.client.process.rewinds, conn: b.conn, concluded: concluded, transaction: b.transaction,
-					offset: b.baseOffset + int64(i), reusesSequence: b.reusesSequence,
+					offset: b.baseOffset + int64(i), reusesSequence: b.reusesSequence, overtakenAt: b.overtakenAt,
 					outcome: b.outcome, idempotent: b.idempotent, createdMillis: r.timestamp, sentMillis: k.sentAt.UnixMilli(), concludedMillis: at.UnixMilli()}})
 			if b.outcome == acknowledged {
 				c.positions.Add(positionEntry{partition: b.partition.index, offset: b.baseOffset + int64(i), acked: true, content: r.content,
