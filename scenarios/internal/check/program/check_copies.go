@@ -70,6 +70,7 @@ type copies struct {
 // topicCopies sums up the contents of a topic.
 type topicCopies struct {
 	certain, likely, likelyResent tally
+	renumbered                    tally // certain retries of an idempotent producer
 	identical                     int64
 	undecided                     int64 // of likely, those sent without idempotence
 	onPurpose                     bool
@@ -220,11 +221,12 @@ func (r *report) countCopies(g *copies, topics []topicCopies, lost *tally, order
 	certain := max(0, stored-(g.sends-g.certain))
 	likely := max(0, stored-(intended+g.resent)) - certain
 	resent := max(0, stored-intended) - certain - likely
-	topic.certain.add(certain, example)
 	if g.notIdempotent {
+		topic.certain.add(certain, example)
 		topic.likely.add(likely, example)
 		topic.undecided += likely
 	} else {
+		topic.renumbered.add(certain, example)
 		resent += likely // the broker drops an idempotent client's own retries, so the application has sent it again
 	}
 	topic.likelyResent.add(resent, example)
@@ -268,11 +270,12 @@ func (r *report) checkOrder(order extsort.Sorter[orderEntry], topics []topicCopi
 }
 
 func (r *report) reportCopies(topics []topicCopies) {
-	var retried, resent, reordered tally
+	var retried, renumbered, resent, reordered tally
 	var identical, undecided int64
 	for i := range topics {
 		t, name := &topics[i], r.topics.all[i].name
 		retried.merge(&t.certain)
+		renumbered.merge(&t.renumbered)
 		identical += t.identical
 		if !t.onPurpose {
 			retried.merge(&t.likely)
@@ -288,7 +291,7 @@ func (r *report) reportCopies(topics []topicCopies) {
 		r.notChecked("whether the identical records in %s are duplicates: the program also sends equal records when nothing fails. Put a unique id in each record to check this.", name)
 	}
 	out, expect := r.out, r.config.Expect
-	out.Duplicated, out.Reordered, out.Identical = new(retried.count+resent.count), &reordered.count, &identical
+	out.Duplicated, out.Reordered, out.Identical = new(retried.count+renumbered.count+resent.count), &reordered.count, &identical
 	if undecided > 0 && *out.Duplicated == 0 {
 		if out.Duplicated = nil; expect.NoDuplicates {
 			r.undecided("up to %s may be duplicates: they followed a failed send, but the program also sends equal records when "+
@@ -305,6 +308,10 @@ func (r *report) reportCopies(topics []topicCopies) {
 	r.find(reports.FindingDuplicatedByRetry, failsIf(expect.NoDuplicates), &retried,
 		"the program stored %s twice by a retry without idempotence: the broker had stored the first attempt, but the client got no acknowledgement in time. "+
 			"Set enable.idempotence=true, and leave retries to the client. %s", plural.Of(retried.count, "record"), advice)
+	r.find(reports.FindingDuplicatedByRetry, failsIf(expect.NoDuplicates), &renumbered,
+		"the program stored %s twice despite idempotence: the broker did not recognize a retry. That happens on Apache Kafka when a "+
+			"restarted leader remembers only the last batch, or a batch has expired, and the client begins a new producer epoch. "+
+			"Use a transaction, or let consumers drop duplicates by an id. %s", plural.Of(renumbered.count, "record"), advice)
 	r.find(reports.FindingDuplicatedByResend, failsIf(expect.NoDuplicates), &resent,
 		"the program stored %s twice by a new send, not by a retry. That follows a restart, a rebalance or a timeout, after which "+
 			"a client may also begin a new producer epoch by itself. Idempotence does not cover it: use a transaction, or let "+

@@ -146,6 +146,13 @@ func TestProducers(t *testing.T) {
 				c.produceBatch(b)
 			}
 		}, "", "0 reordered"},
+		{"an idempotent retry gets a new number", Config{Expect: Expect{NoDuplicates: true}}, func(p *play, _ *Process, c *peer) {
+			c.producer = 7
+			first, again := c.batch("a"), c.batch("a")
+			p.store("out", first)
+			c.attempt(first)(-1)
+			c.produceBatch(again)
+		}, "duplicated_by_retry 1 fail", "despite idempotence"},
 		{"two producers have no order", Config{}, func(p *play, process *Process, c *peer) {
 			a := c.batch("a")
 			c.attempt(a)(-1)
