@@ -83,7 +83,11 @@ func TestReaderThatMissedALoss(t *testing.T) {
 		c.Invoke(compacted, id, 4, true, 3)
 		c.SentKeys(id, []Keyed{{Key: 1}, {Key: 2}, {Key: 3}, {Key: 4}})
 		c.Acked(compacted, id, 0, 4)
-		c.PassedOver(1, compacted, to, Seen{}, 5)
+		reader := c.reader(c.partition(compacted), 1)
+		before := reader.generation
+		if c.PassedOver(1, compacted, to, Seen{}, 5); (reader.generation > before) != (to >= 2) {
+			t.Errorf("on to %d: only a reader at its former position begins a new stretch", to)
+		}
 		if r := c.Finish(); (r.Findings.Total == 0) != isLegal {
 			t.Errorf("on to %d: %v", to, r.Findings.List)
 		}

@@ -146,13 +146,23 @@ func TestProducers(t *testing.T) {
 				c.produceBatch(b)
 			}
 		}, "", "0 reordered"},
-		{"an idempotent retry gets a new number", Config{Expect: Expect{NoDuplicates: true}}, func(p *play, _ *Process, c *peer) {
+		{"a renumbered retry", Config{Expect: Expect{NoDuplicates: true}}, renumberRetry, "duplicated_by_retry 1 fail", "despite idempotence"},
+		{"a renumbered retry is counted", Config{}, renumberRetry, "duplicated_by_retry 1 warning", " 1 duplicated"},
+		{"only a retry is out of order", Config{}, func(p *play, _ *Process, c *peer) {
+			a, b := c.batch("a"), c.batch("b")
+			c.attempt(a)(-1)
+			c.produceBatch(b)
+			p.store("out", a)
+		}, "", "0 reordered"},
+		{"the end of a batch is not below the log start", Config{Expect: Expect{NoDuplicates: true}}, func(p *play, _ *Process, c *peer) {
 			c.producer = 7
-			first, again := c.batch("a"), c.batch("a")
-			p.store("out", first)
-			c.attempt(first)(-1)
-			c.produceBatch(again)
-		}, "duplicated_by_retry 1 fail", "despite idempotence"},
+			c.produce("deleted")
+			b := c.batch("a", "b")
+			offset := p.store("out", b)
+			c.attempt(b)(-1)
+			c.attempt(b)(offset)
+			p.logs["out"] = p.logs["out"][1:]
+		}, "", "0 duplicated"},
 		{"two producers have no order", Config{}, func(p *play, process *Process, c *peer) {
 			a := c.batch("a")
 			c.attempt(a)(-1)
@@ -458,4 +468,13 @@ func FuzzFrames(f *testing.F) {
 		c.conn.Close(start)
 		p.finish()
 	})
+}
+
+// renumberRetry stores a batch of an idempotent producer, and then its retry under another sequence number.
+func renumberRetry(p *play, _ *Process, c *peer) {
+	c.producer = 7
+	first, again := c.batch("a"), c.batch("a")
+	p.store("out", first)
+	c.attempt(first)(-1)
+	c.produceBatch(again)
 }
