@@ -236,7 +236,7 @@ func (m *Manager) handle(c *step.Context, g *group, of draft, w *heartbeat) (kms
 		return nil, nil
 	}
 	resp, err := draft.Heartbeat(env, &w.req)
-	if err == nil {
+	if err == nil && !modern.IsLeaving(w.req.MemberEpoch) { // a leave does not look for new partitions
 		g.modern.checked = m.image
 	}
 	return resp, err

@@ -40,7 +40,7 @@ func (m *Manager) handleShare(c *step.Context, g *group, draft *share.Draft, w *
 		return nil, m.handleErrand(g, draft, env, w.errand)
 	}
 	resp, err := draft.Heartbeat(env, w.share)
-	if err == nil {
+	if err == nil && !modern.IsLeaving(w.share.MemberEpoch) { // a leave does not look for new partitions
 		g.modern.checked = m.image
 	}
 	return resp, err

@@ -38,7 +38,7 @@ func (r *Request) owned() (list []TopicPartition, told bool) {
 // Heartbeat takes in what a member says of itself, and moves it on towards the target
 // assignment, after the group has a new one if it needs it.
 func (d *Draft) Heartbeat(env *Env, r *Request) (*kmsg.ConsumerGroupHeartbeatResponse, *Error) {
-	if r.MemberEpoch == modern.LeaveEpoch || r.MemberEpoch == modern.LeaveStaticEpoch {
+	if modern.IsLeaving(r.MemberEpoch) {
 		return d.leave(env, r)
 	}
 	before, err := d.admit(env, r)

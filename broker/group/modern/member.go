@@ -9,6 +9,9 @@ const (
 	LeaveStaticEpoch int32 = -2 // for a while: what the member has is kept until its session ends
 )
 
+// IsLeaving reports whether a heartbeat with this member epoch leaves the group, for good or for a while.
+func IsLeaving(epoch int32) bool { return epoch == LeaveEpoch || epoch == LeaveStaticEpoch }
+
 // UnknownMember refuses who is no member.
 func UnknownMember(id, group string) *Error {
 	return Refuse(kerr.UnknownMemberID, "Member %s is not a member of group %s.", id, group)
