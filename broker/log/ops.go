@@ -1,6 +1,7 @@
 package log
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -195,9 +196,9 @@ func (l *Log) removeDead(c *step.Context) {
 		}
 		l.besideOp(c, queueSyncs, edge.DiskOp{Kind: edge.OpClose, File: s.file}, tokenPlain)
 		l.closeFiles(c, s)
-		// Else the directory goes as a whole, or a newer grave has the same name.
-		if l.state != deleted && !s.nameless && !l.reborn(s) {
-			for _, suffix := range s.suffixes() {
+		for _, suffix := range s.suffixes() {
+			// The directory of a deleted log is removed as a whole.
+			if l.state != deleted && !s.nameless && !l.isReplaced(s, suffix) {
 				l.removeFiles(c, queueSyncs, s.base, suffix+deletedSuffix)
 			}
 		}
@@ -210,11 +211,11 @@ func (l *Log) removeDead(c *step.Context) {
 	}
 }
 
-// reborn says whether a later dead segment has the same name: truncation and
-// regrowth bury a base offset twice.
-func (l *Log) reborn(s *segment) bool {
+// isReplaced reports whether a later dead segment has taken the name of one of a dead segment's files. Truncation and
+// regrowth bury a base offset twice, and only one of the two segments may have a transaction index.
+func (l *Log) isReplaced(s *segment, suffix string) bool {
 	for _, t := range l.dead {
-		if t != s && t != nil && !t.nameless && t.base == s.base && t.file > s.file {
+		if t != s && t != nil && !t.nameless && t.base == s.base && t.file > s.file && slices.Contains(t.suffixes(), suffix) {
 			return true
 		}
 	}

@@ -2,7 +2,9 @@ package log
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -151,5 +153,28 @@ func TestIndexOfWhatWasCutOff(t *testing.T) {
 	r.restart("clean")
 	if got := r.log().Aborted(nil, 0, 2); len(got) > 0 {
 		t.Errorf("aborted are %+v", got)
+	}
+}
+
+// Goal: a deleted segment's transaction index is removed, even if a segment with the same base offset and without such an index
+// is deleted right after it.
+func TestIndexOfASegmentThatIsDeletedTwice(t *testing.T) {
+	r := newRig(testConfig())
+	r.create()
+	r.abortOne(t)
+	r.restart("clean")
+	for range 2 {
+		r.log().TruncateFullyAndStartAt(&r.c, 0)
+		r.collect()
+		r.settle()
+		r.fill(t, 1)
+		r.settle()
+	}
+	r.advance(time.Hour)
+	r.settle()
+	for path := range r.disk.entries {
+		if strings.HasSuffix(path, deletedSuffix) {
+			t.Errorf("%s is left behind", path)
+		}
 	}
 }
