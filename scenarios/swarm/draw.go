@@ -381,10 +381,12 @@ func (d *drawer) expect() {
 
 // deadConnectionTime is how long a consumer can look for its coordinator over connections that were dropped silently. The Java
 // consumer prefers an idle connection, and finds each dead one only after request.timeout.ms. It has a connection to each broker.
+// If every IP address that the consumer knows has changed, it finds the cluster only after metadata.recovery.rebootstrap.trigger.ms.
 func (d *drawer) deadConnectionTime() time.Duration {
-	const requestTimeout = 30 * time.Second
+	const requestTimeout, rebootstrapTrigger = 30 * time.Second, 5 * time.Minute
 	s, brokers := d.s, d.brokers()
-	if s.Cluster.Network.IdleTimeout == 0 && !slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.ChangeIP }) {
+	changesIP := slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.ChangeIP })
+	if s.Cluster.Network.IdleTimeout == 0 && !changesIP {
 		return 0
 	}
 	for _, e := range s.Timeline {
@@ -392,7 +394,11 @@ func (d *drawer) deadConnectionTime() time.Duration {
 			brokers += len(added.Zones)
 		}
 	}
-	return time.Duration(brokers) * requestTimeout
+	wait := time.Duration(brokers) * requestTimeout
+	if changesIP && slices.Contains(s.Cluster.Brokers.Config, advertisesIP) {
+		return max(wait, rebootstrapTrigger)
+	}
+	return wait
 }
 
 // mayHang tells whether a power loss may leave a transaction open for ever: here one broker

@@ -9,6 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
+var advertisesIP = scenarios.KV{Name: "advertised.listeners", Value: "PLAINTEXT://POD_IP:9092"}
+
 // kubernetes draws what surrounds a cluster in pods. The values leave it a way to recover before the run ends.
 func (d *drawer) kubernetes() {
 	c := &d.s.Cluster
@@ -28,7 +30,7 @@ func (d *drawer) kubernetes() {
 		c.TransactionsHistory = c.OffsetsHistory
 	}
 	if !d.often("advertised addresses", 8) {
-		set(&c.Brokers.Config, "advertised.listeners", "PLAINTEXT://POD_IP:9092")
+		c.Brokers.Config = append(c.Brokers.Config, advertisesIP)
 	}
 }
 

@@ -94,7 +94,7 @@ func (a *AlterConfig) draw(g *Generator, _ *Event) bool {
 	a.Topic = topic.Name
 	if g.Scenario.Cluster.HasObjectStore() && g.chance("switch tiering", 70) {
 		a.Config = switchTiering(g, &topic.Settings)
-		return true
+		return !g.Scenario.HoldsLetters(topic.Name) // switching tiering off deletes records that the checker must read
 	}
 	if g.chance("another property", 66) {
 		a.Config = []KV{pick(g, "property",
