@@ -234,6 +234,8 @@ type ConsumerConfig struct {
 	// HolePause delays a reset if the same offset was out of range the last time too. A consumer that meets a hole in a tiered log
 	// otherwise reads up to that hole again and again, as fast as it can.
 	HolePause time.Duration
+	// RereadsWithoutPause is how many such resets come before the first HolePause.
+	RereadsWithoutPause int32
 	// Keys has the observer told each record's key (Delivery.Keys).
 	Keys bool
 	// Anew has the consumer begin a topic that was created again at its first record, which Java's does not

@@ -98,6 +98,7 @@ type readPartition struct {
 	asking       uint64         // the question about the position that is in flight; 0 is none
 	retryAt      clock.Instant
 	outOfRangeAt int64 // the last position that was out of range
+	rereads      int32 // how often that position was out of range again
 	replica      int32 // preferred read replica; -1
 	replicaUntil clock.Instant
 	redirects    int32 // responses in a row that named a preferred read replica

@@ -470,10 +470,7 @@ func (c *Consumer) fetchFailed(n *fetchNode, p *readPartition, code int16, leade
 			return
 		}
 		c.reset(p, PositionOutOfRange)
-		if c.cfg.HolePause > 0 && p.position > 0 && p.position == p.outOfRangeAt {
-			p.retryAt = c.net.now.Add(c.cfg.HolePause)
-		}
-		p.outOfRangeAt = p.position
+		c.pauseAtHole(p)
 	case codeUnknownLeaderEpoch, codeOffsetNotAvailable:
 		c.holdBack(p)
 		if code == codeOffsetNotAvailable {
@@ -490,6 +487,18 @@ func (c *Consumer) fetchFailed(n *fetchNode, p *readPartition, code int16, leade
 		if mark.If(code == kerr.CorruptMessage.Code, "fetches-of-a-corrupt-segment") {
 			c.holdBack(p)
 		}
+	}
+}
+
+// pauseAtHole delays the reset of a partition whose position keeps being out of range at one offset.
+func (c *Consumer) pauseAtHole(p *readPartition) {
+	if p.position != p.outOfRangeAt {
+		p.outOfRangeAt, p.rereads = p.position, 0
+		return
+	}
+	if p.rereads++; c.cfg.HolePause > 0 && p.position > 0 && p.rereads > c.cfg.RereadsWithoutPause {
+		mark.If(c.cfg.RereadsWithoutPause > 0, "rereads-before-a-hole")
+		p.retryAt = c.net.now.Add(c.cfg.HolePause)
 	}
 }
 

@@ -332,6 +332,10 @@ func (c *Cluster) ConsumerConfig(h *Host, identity client.Identity) client.Consu
 	for _, name := range entry.Topics {
 		out.Topics = append(out.Topics, c.topic(name))
 	}
+	if c.Plan.HasObjectStore() {
+		// A hole has failed the run already, and minutes of rereads at full speed would take hours to simulate.
+		out.HolePause, out.RereadsWithoutPause = holePause, 100
+	}
 	c.configureWork(h, &out)
 	lags := func(o scenarios.Consumer) bool { return o.Group == entry.Group && len(o.Lag) > 0 }
 	if c.Plan.HasHistory() && slices.ContainsFunc(c.Plan.Workload.Consumers, lags) {

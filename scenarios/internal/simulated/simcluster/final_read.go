@@ -22,8 +22,8 @@ const (
 	listEndsEvery = time.Second
 	// auditorMetadataMillis is how often it looks for new partitions.
 	auditorMetadataMillis = 5000
-	// auditorHolePause is how often it starts over in a log that has a hole.
-	auditorHolePause = 5 * time.Second
+	// holePause is how often it starts over in a log that has a hole.
+	holePause = 5 * time.Second
 	// movingEndAfter is how long the final read waits for a partition's end to stop moving.
 	movingEndAfter = 30 * time.Second
 )
@@ -68,7 +68,7 @@ func (c *Cluster) auditorConfig(identity client.Identity) client.ConsumerConfig 
 	settings.RequestTimeoutMillis = 5000 // an unresponsive broker must not hold up the final read
 	out := client.ConsumerConfig{
 		Identity: identity, Index: c.FinalRead.Auditor, Settings: settings, Assign: true, Start: history.Origin, Stop: clock.Never,
-		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, HolePause: auditorHolePause, Observer: c.FinalRead,
+		Ends: listEndsEvery, Keys: s.Compacts(), Anew: true, HolePause: holePause, Observer: c.FinalRead,
 	}
 	out.CrossCheck = crosscheck.New(func(text string) { c.History.Found(history.DecodersDisagree, history.At(-1, -1), -1, text) })
 	out.Earliest = func(p client.TopicPartition) int64 { return c.History.Partition(at(p)).Preloaded.End }
