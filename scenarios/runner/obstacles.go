@@ -54,7 +54,7 @@ func (r *run) GroupObstacle(g *history.Group, at lin.Partition) liveness.Obstacl
 		mark.Hit("known-brokers-all-gone")
 		mark.Hit("bootstraps-again-from-nobody")
 		return bootstrapLost
-	case mark.If(r.restoreLostBootstrap(g, at), "restores-from-nobody"):
+	case mark.If(r.restoreLostBootstrap(g, at), "restores-from-nobody"), mark.If(r.outputLostBootstrap(g, at), "copies-to-nobody"):
 		return bootstrapLost
 	case r.allStoppedByStore(g):
 		return obstacle(reports.ObstacleMembersStopped, simcluster.FailedRemoteRead)
@@ -188,6 +188,16 @@ func (r *run) restoreLostBootstrap(g *history.Group, at lin.Partition) bool {
 		}
 		brokers, isRestoring := c.RestoreBrokers(at.Index)
 		return isRestoring && r.allDecommissioned(brokers)
+	})
+}
+
+// outputLostBootstrap is lostBootstrap for the producers of a member's copies and changelog, in a partition with unfinished work.
+func (r *run) outputLostBootstrap(g *history.Group, at lin.Partition) bool {
+	isLost := func(p *client.Producer) bool { return p != nil && r.allDecommissioned(p.Brokers()) }
+	hasWork := g.Partition(at).Uncommitted.Since > 0 || r.History.UnreadIn(g, at) > 0
+	return hasWork && slices.ContainsFunc(g.Members, func(reader int32) bool {
+		member := r.World.Machine(r.Consumers[reader])
+		return isLost(client.ProducerOf(member)) || isLost(client.ChangelogProducerOf(member))
 	})
 }
 
