@@ -83,6 +83,7 @@ func (s *script) do(t *testing.T, verb string, args []string) string {
 	requests := map[string]func([]string) string{
 		"create": s.create, "alter": s.alter, "delete-topic": s.deleteTopic, "delete-records": s.deleteRecords, "produce": s.produce,
 		"abort": s.abort, "fetch": s.fetch, "offsets": s.offsets, "time-of": s.timeOf, "state": s.state, "store": s.store,
+		"uploads": s.uploads, "grow": s.grow, "coordinator": s.coordinator,
 	}
 	switch verb {
 	case "cluster":
@@ -104,7 +105,7 @@ func (s *script) do(t *testing.T, verb string, args []string) string {
 		s.properties[id] = append(s.properties[id], parseProperties(args[1:])...)
 		s.world.Start(netsim.HostID(id), 0)
 	case "config":
-		return fmt.Sprint(s.nodes[0].Image().TopicConfig("t"))
+		return fmt.Sprint(s.nodes[0].Image().TopicConfig(cmp.Or(strings.Join(args, ""), "t")))
 	case "errors":
 		text := regexp.MustCompile(`t/\S+/0*(\d+)-\w+\.segment`).ReplaceAllString(strings.Join(slices.Compact(s.errors), "\n  "), "object $1")
 		s.errors = nil
@@ -126,6 +127,30 @@ func (s *script) create(args []string) string {
 	s.topicID = r.TopicID
 	s.run(2 * time.Second)
 	return errorText(r.ErrorCode, r.ErrorMessage)
+}
+
+// grow adds t-1, on the brokers of t-0.
+func (s *script) grow([]string) string {
+	assignment := []kmsg.CreatePartitionsRequestTopicAssignment{{Replicas: []int32{0, 1}}}
+	topics := []kmsg.CreatePartitionsRequestTopic{{Topic: "t", Count: 2, Assignment: assignment}}
+	r := call[*kmsg.CreatePartitionsResponse](s.cluster, 3, &kmsg.CreatePartitionsRequest{TimeoutMillis: 5000, Topics: topics}).Topics[0]
+	s.run(2 * time.Second)
+	return errorText(r.ErrorCode, r.ErrorMessage)
+}
+
+// uploads shows what the next upload of each partition on broker 0 waits for.
+func (s *script) uploads([]string) string {
+	var states []string
+	for _, p := range s.nodes[0].Partitions().Partitions() {
+		if p.Key().Topic == "t" {
+			states = append(states, []string{"idle", "copier", "quota", "catalog", "storing"}[s.nodes[0].UploadState(p)])
+		}
+	}
+	return strings.Join(states, " ")
+}
+
+func (s *script) coordinator([]string) string {
+	return fmt.Sprint("broker ", s.nodes[0].Image().Topic(remotelog.Topic).Partitions[0].Leader)
 }
 
 func (s *script) alter(args []string) string {
@@ -150,7 +175,7 @@ func (s *script) deleteRecords(args []string) string {
 	return errorText(call[*kmsg.DeleteRecordsResponse](s.cluster, 2, req).Topics[0].Partitions[0].ErrorCode, nil)
 }
 
-// produce takes a number of records, a producer id, and the words "transactional" or "again".
+// produce takes a number of records, a producer id, and the words "transactional" or "again". With the word "second" it writes to t-1.
 func (s *script) produce(args []string) (text string) {
 	options := record.NoProducer(record.None)
 	options.ProducerID, options.ProducerEpoch, options.Transactional = number(args[1]), 0, slices.Contains(args, "transactional")
@@ -165,6 +190,9 @@ func (s *script) produce(args []string) (text string) {
 		b.Reset(nil, options)
 		b.Append(options.BaseTimestamp, nil, make([]byte, 300_000), nil)
 		topic := kmsg.ProduceRequestTopic{Topic: "t", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: b.Finish()}}}
+		if slices.Contains(args, "second") {
+			topic.Partitions[0].Partition = 1
+		}
 		req := &kmsg.ProduceRequest{TransactionID: new("x"), Acks: -1, TimeoutMillis: 30000, Topics: []kmsg.ProduceRequestTopic{topic}}
 		r := call[*kmsg.ProduceResponse](s.cluster, 9, req).Topics[0].Partitions[0]
 		s.timestamps[r.BaseOffset] = options.BaseTimestamp
