@@ -124,8 +124,9 @@ func Try(s *scenarios.Scenario, seed uint64) (j Judgement) {
 	return j
 }
 
-// loadMax is how long after the last event a producer may need to recover in a random scenario. Connections that were
+// loadMax is how long after the last event a client may need to recover in a random scenario. Connections that were
 // dropped silently are found one by one, each after a timeout, until connections.max.idle.ms has closed the rest.
+// A client that knows only old IP addresses waits five minutes before it bootstraps again.
 const loadMax = 10 * time.Minute
 
 // longerLoad is the duration with which to repeat a run, if all that is wrong with it is that a client had not
@@ -137,7 +138,8 @@ func longerLoad(s *scenarios.Scenario, res *reports.Result, failed bool) time.Du
 	}
 	others := *res
 	others.Stuck = slices.DeleteFunc(slices.Clone(res.Stuck), func(x reports.Stuck) bool {
-		return x.Role != reports.StuckGroup || x.Obstacle == reports.ObstacleNoLaterPoll
+		return x.Role != reports.StuckGroup || x.Obstacle == reports.ObstacleNoLaterPoll ||
+			mark.If(waitedForTimeouts(res, &x), "group-at-old-addresses")
 	})
 	if Judge(s, &others).Failed {
 		return 0
@@ -340,13 +342,18 @@ func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
 // would change that: it has lost the last of a fixed number of records, or the network drops its other connections
 // as idle while it waits on one.
 func starvedByTimeouts(s *scenarios.Scenario, res *reports.Result, stuck *reports.Stuck) bool {
-	waited := slices.ContainsFunc(res.Causes, func(c reports.Cause) bool {
-		return slices.Contains(c.Explains, reports.Symptom{Kind: reports.SymptomStuck, Name: stuck.Name}) &&
-			slices.ContainsFunc(c.Parts, func(p reports.CausePart) bool { return p.Kind == reports.CauseClientTimeout })
-	})
+	waited := waitedForTimeouts(res, stuck)
 	fixed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == stuck.Name && hasFixedLoad(&p) })
 	dropsIdle := s.Cluster.Network.IdleTimeout > 0 && stuck.Obstacle == reports.ObstacleTransactionTimeout
 	return waited && (mark.If(fixed, "one-record-on-a-dropped-connection") || mark.If(dropsIdle, "connections-dropped-in-turn"))
+}
+
+// waitedForTimeouts reports whether dead connections or stale addresses are among the causes of a stuck client.
+func waitedForTimeouts(res *reports.Result, stuck *reports.Stuck) bool {
+	return slices.ContainsFunc(res.Causes, func(c reports.Cause) bool {
+		return slices.Contains(c.Explains, reports.Symptom{Kind: reports.SymptomStuck, Name: stuck.Name}) &&
+			slices.ContainsFunc(c.Parts, func(p reports.CausePart) bool { return p.Kind == reports.CauseClientTimeout })
+	})
 }
 
 // hasFixedLoad reports whether a longer run gives a producer nothing more to send.
