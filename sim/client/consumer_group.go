@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -21,6 +22,8 @@ type reconciliation struct {
 	told    bool               // that is not what it was told that the member owns
 	running bool               // towards taking
 	taking  []topicIDPartition
+	// takingEpoch is the member epoch in which the coordinator wanted that assignment. A slow commit can outlast the epoch.
+	takingEpoch int32
 	// acknowledge: the next heartbeat says what the member owns, and comes at once.
 	acknowledge bool
 	// revokeBy is when the coordinator may expel the member, which has not said yet that it
@@ -82,7 +85,7 @@ func (c *Consumer) reconcile() {
 		if !r.told {
 			return
 		}
-		r.running, r.told, r.taking = true, false, r.target
+		r.running, r.told, r.taking, r.takingEpoch = true, false, r.target, c.group.generation
 		for i, stays := range c.wanted(r.taking) {
 			if p := &c.partitions[i]; p.assigned && !stays {
 				p.revoking, c.placedAs = true, neverPlaced
@@ -93,7 +96,10 @@ func (c *Consumer) reconcile() {
 	if c.settings.EnableAutoCommit && !c.committedFirst() {
 		return
 	}
-	c.own(c.wanted(r.taking))
+	if isOutdated := r.told && r.takingEpoch < c.group.generation; !mark.If(isOutdated, "assignment-outlasts-its-epoch") {
+		r.takingEpoch = c.group.generation
+	}
+	c.own(c.wanted(r.taking), r.takingEpoch)
 	r.running, r.acknowledge = false, true
 	c.group.ids = c.group.ids[:0]
 	for i := range c.meta.topics {

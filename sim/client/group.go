@@ -528,11 +528,11 @@ func (c *Consumer) assigned(a *kmsg.ConsumerMemberAssignment) {
 			}
 		}
 	}
-	g.rejoin = c.own(want) || g.rejoin
+	g.rejoin = c.own(want, g.generation) || g.rejoin
 }
 
-// own gives up what is not wanted, and begins what is new. It tells whether anything went.
-func (c *Consumer) own(want []bool) bool {
+// own applies the assignment of a generation, and reports whether that revoked a partition.
+func (c *Consumer) own(want []bool, generation int32) bool {
 	g := &c.group
 	var revoked, added []TopicPartition
 	for i := range c.partitions {
@@ -553,7 +553,7 @@ func (c *Consumer) own(want []bool) bool {
 			added = append(added, c.public(p))
 		}
 	}
-	c.observer.Assigned(c.cfg.Index, g.generation, g.memberID, added)
+	c.observer.Assigned(c.cfg.Index, generation, g.memberID, added)
 	c.commit.nextAuto = c.net.now.Add(millis(c.settings.AutoCommitIntervalMillis))
 	return len(revoked) > 0
 }
