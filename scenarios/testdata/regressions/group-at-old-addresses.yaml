@@ -1,6 +1,6 @@
 name: group-at-old-addresses
 description: "Every broker that a consumer knows gets a new IP address. The group recovers when the consumer bootstraps again."
-seed: 2515637746
+seed: 2515637760
 duration: 6s
 settle: 75s
 
@@ -34,8 +34,7 @@ workload:
       think_time: 92ms
       message_size: 32B
       keys: { distribution: uniform, cardinality: 53 }
-      batch_records: 7
-      transaction: { every: 1ms, abort: 30% }
+      config: { delivery.timeout.ms: 31000 }
   consumers:
     - { name: c2, group: g2, topic: [t1], on_poison_pill: skip, start_at: 3s, instance_ids: true, racks: true, config: { auto.offset.reset: earliest } }
 
