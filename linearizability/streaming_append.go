@@ -99,7 +99,8 @@ func (c *Checker) AckedInVain(name Partition, id BatchID, base int64, cause Caus
 	if p.sample != nil {
 		p.sample.Acked(id, base, event)
 		if mark.If(c.pending[i].acksAll && !p.asserted.NoLostAcks, "committed-by-a-deposed-leader") {
-			p.sample.Truncated(base, event) // the successor uses the offset again
+			mark.If(base < p.sample.logStart, "acked-in-vain-below-the-log-start")
+			p.sample.endAt(base) // the successor uses the offset again
 		}
 	}
 	b := &c.pending[i]

@@ -289,9 +289,14 @@ func (r *Recorder) LogStart(offset int64, reason LogStartReason, event uint64) {
 
 // Truncated ends the recording: what was lost has no place in one linear order.
 func (r *Recorder) Truncated(from int64, event uint64) {
-	r.tick()
-	r.narrow(extent{limit: min(r.limit, from), cut: true})
+	r.endAt(from)
 	r.logStart = min(r.logStart, from) // no log begins behind its end
+}
+
+// endAt ends the recording at an offset that two batches have got.
+func (r *Recorder) endAt(offset int64) {
+	r.tick()
+	r.narrow(extent{limit: min(r.limit, offset), cut: true})
 }
 
 // lose stands in for Truncated where the loss violates a guarantee. The recording goes on, so that porcupine meets the
