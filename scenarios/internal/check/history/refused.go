@@ -3,9 +3,10 @@ package history
 import "github.com/twmb/franz-go/pkg/kerr"
 
 // RefusedAcknowledgement reports whether an error means that an acknowledgement was refused before anything was written.
+// INVALID_SHARE_SESSION_EPOCH is no such error: a broker checks the epoch again when a fetch ends, after it has stored the acknowledgements.
 func RefusedAcknowledgement(code int16) bool {
 	switch code {
-	case kerr.InvalidRecordState.Code, kerr.InvalidRequest.Code, kerr.ShareSessionNotFound.Code, kerr.InvalidShareSessionEpoch.Code:
+	case kerr.InvalidRecordState.Code, kerr.InvalidRequest.Code, kerr.ShareSessionNotFound.Code:
 		return true
 	}
 	return false
