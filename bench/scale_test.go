@@ -174,7 +174,8 @@ func BenchmarkPeak(b *testing.B) {
 				r := simrun(b, args...)
 				reportCost(b, r)
 				if peak = float64(r.PeakRSSBytes); peak > peakMax || float64(r.TempFileBytes) > tempMax {
-					b.Errorf("the limits are %.0f MB of memory and %.0f MB of temporary files", peakMax/megabyte, tempMax/megabyte)
+					b.Errorf("%.0f MB of memory and %.0f MB of temporary files; the limits are %.0f and %.0f MB",
+						peak/megabyte, float64(r.TempFileBytes)/megabyte, peakMax/megabyte, tempMax/megabyte)
 				}
 			}
 		})

@@ -49,7 +49,7 @@ type windowCheck struct {
 // higher one; so on a legal history porcupine never backtracks.
 // A long history is sorted in a temporary file.
 func (r *Recorder) Check() WindowResult {
-	c := &windowCheck{Recorder: r, sorted: extsort.New(comparePositions, extsort.Options{Capacity: r.sortCapacity})}
+	c := &windowCheck{Recorder: r, sorted: extsort.New(comparePositions, extsort.Options{Capacity: r.sortCapacity, Expected: r.count + 1})}
 	defer c.sorted.Close()
 	c.result.Findings = r.faults
 	complete := c.resolve()

@@ -24,7 +24,7 @@ type batchJoin struct {
 // It returns false if a temporary file has failed.
 func (r *Recorder) joinBatches(emit func(operation), report func(Finding, operation)) bool {
 	j := batchJoin{recorder: r, emit: emit, report: report}
-	byBatch := extsort.New(compareBatches, extsort.Options{Capacity: r.sortCapacity})
+	byBatch := extsort.New(compareBatches, extsort.Options{Capacity: r.sortCapacity, Expected: r.operations.count})
 	defer byBatch.Close()
 	r.operations.each(func(o operation) {
 		switch {

@@ -12,6 +12,7 @@ type operationLog struct {
 	full  []Stored
 	page  []byte
 	last  operationWords // of the page
+	count int
 }
 
 // add writes each number of an operation as its difference from the same number of the operation before.
@@ -21,6 +22,7 @@ func (l *operationLog) add(o *operation) {
 		l.page = binary.AppendVarint(l.page, word-l.last[k])
 	}
 	l.last = words
+	l.count++
 	if len(l.page) >= pageBytes && l.store != nil {
 		l.full = append(l.full, l.store.Keep(l.page))
 		l.page, l.last = l.page[:0], operationWords{}

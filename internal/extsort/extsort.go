@@ -50,6 +50,8 @@ type section struct{ from, to int64 }
 type Options struct {
 	Capacity int  // entries in memory; 0 is as many as fit in 8 MB
 	Stable   bool // equal entries keep the order in which they were added, which is slower
+	// Expected is about how many entries will come. The buffer then need not grow, which would hold two copies of it.
+	Expected int
 }
 
 const (
@@ -63,7 +65,7 @@ func New[T any](compare func(a, b T) int, o Options) Sorter[T] {
 	if o.Capacity == 0 {
 		o.Capacity = bufferBytesDefault / int(unsafe.Sizeof(entry))
 	}
-	return &sorter[T]{compare: compare, stable: o.Stable, capacity: o.Capacity}
+	return &sorter[T]{compare: compare, stable: o.Stable, capacity: o.Capacity, buffer: make([]T, 0, min(o.Expected, o.Capacity))}
 }
 
 func (s *sorter[T]) Add(entry T) {

@@ -54,3 +54,11 @@ func TestSortedInputIsOneRun(t *testing.T) {
 		t.Errorf("got %v without an error", got)
 	}
 }
+
+func TestTheBufferHasRoomForTheExpectedEntries(t *testing.T) {
+	for expected, want := range map[int]int{7: 7, 1000: 10} {
+		if s := New(byKey, Options{Capacity: 10, Expected: expected}).(*sorter[entry]); cap(s.buffer) != want {
+			t.Errorf("room for %d of %d entries, want %d", cap(s.buffer), expected, want)
+		}
+	}
+}
