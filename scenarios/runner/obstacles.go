@@ -192,13 +192,22 @@ func (r *run) restoreLostBootstrap(g *history.Group, at lin.Partition) bool {
 }
 
 // outputLostBootstrap is lostBootstrap for the producers of a member's copies and changelog, in a partition with unfinished work.
+// One member's producer does not explain the stall of a partition that another member owns.
 func (r *run) outputLostBootstrap(g *history.Group, at lin.Partition) bool {
 	isLost := func(p *client.Producer) bool { return p != nil && r.allDecommissioned(p.Brokers()) }
 	hasWork := g.Partition(at).Uncommitted.Since > 0 || r.History.UnreadIn(g, at) > 0
-	return hasWork && slices.ContainsFunc(g.Members, func(reader int32) bool {
+	cannotWrite := func(reader int32) bool {
 		member := r.World.Machine(r.Consumers[reader])
 		return isLost(client.ProducerOf(member)) || isLost(client.ChangelogProducerOf(member))
-	})
+	}
+	isAbleOwner := func(reader int32) bool {
+		c := r.Consumer(reader)
+		if c == nil || c.Closed() || cannotWrite(reader) {
+			return false
+		}
+		return c.Position(client.TopicPartition{Topic: at.Topic, Partition: at.Index}) >= 0
+	}
+	return hasWork && slices.ContainsFunc(g.Members, cannotWrite) && !slices.ContainsFunc(g.Members, isAbleOwner)
 }
 
 func (r *run) allDecommissioned(brokers []string) bool {
