@@ -118,13 +118,26 @@ func (c *Checker) ObsoleteObject() string {
 		p, id, _ := remotelog.ParseObjectKey(key)
 		catalog, _ := c.catalogOf(p)
 		s := catalog.Find(id)
-		if s == nil || s.State == remotelog.CopyStarted || !c.CanTier(p) || c.hasLostCatalog(p) {
+		if s == nil || !c.CanTier(p) || c.hasLostCatalog(p) {
 			return false
 		}
-		if s.State == remotelog.DeleteStarted || c.newest.TopicByID(p.Topic) == nil {
-			return true
+		need := segmentNeed{isDeleted: c.newest.TopicByID(p.Topic) == nil}
+		if _, leader := c.currentLeader(c.byTopic[ledgerKey{p.Topic, p.Index}]); leader != nil {
+			need.logStart, need.isUntiered = leader.StartOffset(), !leader.Log().Config().Tiering.Enabled
 		}
-		_, leader := c.currentLeader(c.byTopic[ledgerKey{p.Topic, p.Index}])
-		return leader != nil && (s.End <= leader.StartOffset() || !leader.Log().Config().Tiering.Enabled)
+		return need.excludes(s)
 	})
+}
+
+// segmentNeed says which remote segments a partition still needs. A partition without a leader needs them all.
+type segmentNeed struct {
+	logStart              int64
+	isDeleted, isUntiered bool
+}
+
+func (n segmentNeed) excludes(s *remotelog.Segment) bool {
+	if s.State == remotelog.CopyStarted {
+		return false
+	}
+	return s.State == remotelog.DeleteStarted || n.isDeleted || n.isUntiered || s.End <= n.logStart
 }

@@ -128,3 +128,25 @@ func TestLossNeedsAShorterLog(t *testing.T) {
 		}
 	}
 }
+
+// Goal: each reason makes a segment obsolete by itself, so that no object is left behind unnoticed.
+func TestObsoleteSegments(t *testing.T) {
+	for name, c := range map[string]struct {
+		state remotelog.State
+		need  segmentNeed
+		want  bool
+	}{
+		"its last offset is retained": {remotelog.CopyFinished, segmentNeed{logStart: 9}, false},
+		"it ends at the log start":    {remotelog.CopyFinished, segmentNeed{logStart: 10}, true},
+		"its deletion has begun":      {remotelog.DeleteStarted, segmentNeed{}, true},
+		"the topic is deleted":        {remotelog.CopyFinished, segmentNeed{isDeleted: true}, true},
+		"tiering is off":              {remotelog.CopyFinished, segmentNeed{isUntiered: true}, true},
+		"its upload may still go on":  {remotelog.CopyStarted, segmentNeed{isDeleted: true}, false},
+	} {
+		s := new(remotelog.Segment)
+		s.State, s.End = c.state, 10
+		if got := c.need.excludes(s); got != c.want {
+			t.Errorf("%s: obsolete: %t", name, got)
+		}
+	}
+}
