@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Disk has the files that an import has read, so that a patch need not read them again.
@@ -87,7 +88,47 @@ func ReadEach(paths []string, options Options) (*Tree, error) {
 			t.Unread = append(t.Unread, reports.Note{Severity: reports.NoteGap, Text: fmt.Sprintf("--cluster %s: %v", one.Selector, err)})
 		}
 	}
+	t.doubtDevelopment()
 	return t, nil
+}
+
+// Add adds the clusters of another reading of the same files.
+func (t *Tree) Add(other *Tree) {
+	t.Deployments, t.Skipped = append(t.Deployments, other.Deployments...), append(t.Skipped, other.Skipped...)
+	t.Unread = append(t.Unread, other.Unread...)
+	var all []*inventory.Description
+	for _, d := range t.Deployments {
+		all = append(all, d.files)
+	}
+	t.Environments = patch.NewEnvironments(all)
+}
+
+// doubtDevelopment makes a gap of each cluster that only its name, its size or its image excuses. A Compose file beside the
+// deployment of another cluster needs no such guess.
+func (t *Tree) doubtDevelopment() {
+	hasBrokers := slices.ContainsFunc(t.Deployments, func(d Deployment) bool { return !d.IsStandard })
+	for _, d := range t.Development {
+		isBesideDeployment := hasBrokers && d.files.Cluster.ManagedBy == inventory.ByCompose
+		if len(t.Deployments) > 0 && !isBesideDeployment {
+			t.Unread = append(t.Unread, reports.Note{Severity: reports.NoteGap, File: d.File, Text: "no file says that this Kafka is not production."})
+		}
+	}
+}
+
+// Variable is a variable that selects an environment, and whose default is not production.
+type Variable struct {
+	// Likely is the value that production seems to have, and Place is where the default stands.
+	Name, Likely, Place string
+}
+
+// Variables returns the variables that leave values of the deployment's scenario unknown.
+func (d *Deployment) Variables(s *scenarios.Scenario) (list []Variable) {
+	for _, p := range cmp.Or(d.files, &inventory.Description{}).Selecting {
+		if slices.ContainsFunc(s.Origins, func(o scenarios.Origin) bool { return o.Subject != "" && o.Assumed == p.At.Why }) {
+			list = append(list, Variable{p.Name, p.Value, p.At.String()})
+		}
+	}
+	return list
 }
 
 func oneForEachFile(clusters []*inventory.Description) (list []Deployment) {

@@ -6,6 +6,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"time"
@@ -29,7 +30,10 @@ type Outage = model.Outage
 type Recorder = live.Recorder
 
 // Cluster is what is known about a Kafka cluster and its clients.
-type Cluster struct{ known *model.Cluster }
+type Cluster struct {
+	known *model.Cluster
+	files *inventory.Description
+}
 
 // Read reads files and directories. Without a path, the cluster is empty until it is measured.
 func Read(paths []string, options Options) (*Cluster, error) {
@@ -40,7 +44,12 @@ func Read(paths []string, options Options) (*Cluster, error) {
 			return nil, err
 		}
 	}
-	return &Cluster{model.FromFiles(files)}, nil
+	return &Cluster{model.FromFiles(files), files}, nil
+}
+
+// Deployment returns the cluster's names, without a scenario.
+func (c *Cluster) Deployment() Deployment {
+	return deploymentOf(cmp.Or(c.files, &inventory.Description{}))
 }
 
 // Snapshot is the state of a running cluster at one moment.
@@ -82,6 +91,7 @@ const (
 	SubjectControllerZones = model.SubjectControllerZones
 	SubjectMinISR          = model.SubjectMinISR
 	SubjectFactors         = model.SubjectFactors
+	SubjectRelease         = model.SubjectRelease
 	SubjectLoad            = model.SubjectLoad
 )
 

@@ -41,7 +41,7 @@ func (c *Cluster) SetFit(fit Fit) { c.known.SetFit(fit) }
 
 // Cluster returns the cluster of a deployment, so that more can be added to it. For the zero Deployment it is empty.
 func (d *Deployment) Cluster() *Cluster {
-	return &Cluster{model.FromFiles(cmp.Or(d.files, &inventory.Description{}))}
+	return &Cluster{model.FromFiles(cmp.Or(d.files, &inventory.Description{})), d.files}
 }
 
 // SetScenario replaces Scenario and LoadSummary with those of a cluster.

@@ -86,7 +86,8 @@ var (
 		`module) +"` + brokersName + `"|^[\s-]*(chart|image|role|releaseName) *[:=] *["']?(\S*/)?` + brokersName + `(["':@]|\s*$)`)
 	operatorName = regexp.MustCompile(`strimzi-(kafka|cluster)-operator|strimzi/operator\b|strimzi\.io/install|` +
 		`kafkas\.kafka\.strimzi\.io|confluent-for-kubernetes|confluent-operator|\bk(afka-)?operator\b`)
-	kafkaName = regexp.MustCompile(`(?i)kafka|strimzi`)
+	clusterDeclaration = regexp.MustCompile(`(?m)^kind: *Kafka *$|^resource "aws_msk_cluster"`)
+	kafkaName          = regexp.MustCompile(`(?i)kafka|strimzi`)
 	// describes matches the lines that tell about something, or watch it, and do not deploy it.
 	describes = regexp.MustCompile(`(?i)^[\s"-]*(description|summary|message|title|home|icon|expr|help)"?\s*[:=]|dashboard|grafana`)
 )

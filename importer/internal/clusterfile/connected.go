@@ -2,7 +2,6 @@ package clusterfile
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -26,14 +25,13 @@ type connected struct {
 }
 
 const (
-	// namedMax keeps the gap on one line, and placesMax bounds the warnings of a large deployment.
-	namedMax  = 6
+	// placesMax bounds the warnings of a large deployment.
 	placesMax = 50
 
 	settingsUnknown = "%s gets Kafka's address here. No file has that program's settings, so its acks are unknown."
 )
 
-// nameConnected makes one gap of all such applications.
+// nameConnected makes a gap of each such application, so that a team can accept each by itself.
 func (r *reading) nameConnected(d *inventory.Description, files []userfile.File) {
 	known := r.sourcesOf(d)
 	found, judged := r.connectedContainers(d, known)
@@ -60,26 +58,12 @@ func (r *reading) nameConnected(d *inventory.Description, files []userfile.File)
 			possible = append(possible, connected{"a program", at})
 		}
 	}
-	var names []string
 	for _, c := range found {
-		names = lists.AppendNew(names, c.name)
-	}
-	if len(names) > 0 {
-		d.Notes.Gap(found[0].at, 0, "not checked, because no file has the source or the client settings: %s. Add those files.", shortList(names))
-	}
-	if len(names) > 1 {
-		possible = append(found, possible...)
+		d.Notes.Gap(c.at, 0, "not checked, because no file has the source or the client settings. Add those files. Application: %s", c.name)
 	}
 	for _, c := range possible[:min(len(possible), placesMax)] {
 		d.Notes.Warn(c.at, settingsUnknown, c.name)
 	}
-}
-
-func shortList(names []string) string {
-	if len(names) <= namedMax {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:namedMax], ", "), len(names)-namedMax)
 }
 
 // isAside reports whether a file is documentation, a sample, or part of another environment.

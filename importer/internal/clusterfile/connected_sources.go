@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 )
@@ -39,7 +40,8 @@ func (r *reading) sourcesOf(d *inventory.Description) sources {
 		}
 	}
 	for _, n := range d.Notes.Gaps() {
-		if n.Reach == 0 && userfile.IsProgram(n.At.File) {
+		standsForClient := n.Reach == 0 || n.Reach == fact.InRestarts && slices.Contains(d.Files, n.At.File)
+		if standsForClient && userfile.IsProgram(n.At.File) {
 			s.add(n.At.File, r.Request.Paths)
 		}
 	}

@@ -50,8 +50,8 @@ func unchecked(t *testing.T, archive string, paths ...string) (names string, pos
 		t.Fatalf("%v\n%s", err, archive)
 	}
 	for _, n := range d.Notes.List {
-		if _, rest, isGap := strings.Cut(n.Text, "the source or the client settings: "); isGap {
-			names = strings.TrimSuffix(rest, ". Add those files.")
+		if _, rest, isGap := strings.Cut(n.Text, "Application: "); isGap {
+			names = strings.TrimPrefix(names+", "+rest, ", ")
 		}
 		if strings.HasPrefix(n.Text, "a program gets") {
 			possible++
@@ -158,13 +158,6 @@ func TestPossibleApplications(t *testing.T) {
 		if _, got := unchecked(t, strimziBus+archive); got != want {
 			t.Errorf("got %d places, want %d:\n%s", got, want, archive)
 		}
-	}
-}
-
-func TestShortList(t *testing.T) {
-	if got := shortList(strings.Fields("a b c d e f")) + "; " + shortList(strings.Fields("a b c d e f g h")); got !=
-		"a, b, c, d, e, f; a, b, c, d, e, f and 2 more" {
-		t.Error(got)
 	}
 }
 

@@ -79,8 +79,6 @@ func TestWhatIsDeployed(t *testing.T) {
 				"c/values.yaml,standard/6/1 d/values.yaml,standard/6/1 d/values-eu.yaml,standard/6/1 [c d] [b] [c d] [c d] [c d] [b] [b] [b]"},
 
 		"a program in a suite, and settings outside": {producer + twoServices("integration/compose.yaml"), "", "/2/0 []"},
-		"a marked cluster beside Compose": {strings.Replace(strimzi("k.yaml", "bus", 3), "api", "# For testing only.\napi", 1) +
-			twoServices("compose.yaml"), "", "a/2/0 dev []"},
 		"a sample with a topic of another cluster": {strimzi("examples/k.yaml", "bus", 3) +
 			strings.Replace(labelledTopic("b", "gone"), "-- ", "-- examples/", 1), "", "standard/6/0 /3/0 [b] []"},
 

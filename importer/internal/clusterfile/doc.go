@@ -14,7 +14,6 @@
 //   - a single broker or a Compose file in a directory such as integration or smoke, beside a program with a client.
 //   - a stray copy such as kafka copy.yaml, a directory such as archive, or an image for tests such as confluent-local.
 //   - a single broker in Compose, in such a directory, or in dev or test.
-//   - a cluster, or the enabled of its chart, below a comment such as "for testing only" or "not recommended for production".
 //   - a Compose broker that is built from a directory such as dev, beside another deployment or a platform's topics.
 //
 // In other cases:

@@ -325,7 +325,7 @@ func looksLocal(d *inventory.Description) bool {
 	return d.Cluster.ManagedBy == inventory.ByCompose || isSampleName(names) || hasOneBroker(d) && stageName.MatchString(names) || isFixture(d)
 }
 
-// saysItIsLocal reports whether a cluster's own file shows that it is not deployed: by its comments, its image or its name.
+// saysItIsLocal reports whether a cluster's own file shows that it is not deployed: by its image or its name.
 func saysItIsLocal(d *inventory.Description) bool {
 	isMarked := d.Cluster.IsMarkedLocal || strayCopy.MatchString(belowRequest(d, d.Cluster.At.File))
 	return isMarked && !productionName.MatchString(namesOf(d))

@@ -84,10 +84,6 @@ func (r *reading) readWithout(broken []fact.Note) (*inventory.Description, error
 	if err == nil {
 		r.nameConnected(d, files)
 	}
-	if err == nil && !d.Cluster.IsMarkedLocal {
-		d.Cluster.IsMarkedLocal = isMarkedLocal(r.Loaded[userfile.Absolute(d.Cluster.At.File)], d.Cluster.At.Line) ||
-			isSwitchMarkedLocal(r.Loaded[userfile.Absolute(d.Cluster.SwitchAt.File)], d.Cluster.SwitchAt.Line)
-	}
 	return d, err
 }
 

@@ -2,7 +2,9 @@ package fact
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/internal/lists"
 )
@@ -16,6 +18,7 @@ type Note struct {
 	// Reach is zero unless the note is a gap.
 	Reach Reach
 	// Within may be a list of absolute paths, as in PATH. The gap then overrides only what those files state.
+	// A gap puts no value in doubt outside its own module and the modules of those files.
 	Within string
 	// Literals has the places, each on a line, of values in those files that the gap cannot override.
 	Literals string
@@ -76,6 +79,12 @@ type Notes struct {
 // Gap notes something that concerns Kafka, is not in the scenario, and could hide a loss or an outage.
 func (n *Notes) Gap(at Origin, reach Reach, format string, args ...any) {
 	n.Append(Note{At: at, Severity: Gap, Text: fmt.Sprintf(format, args...), Reach: reach})
+}
+
+// GapWithin is Gap for something that can override what some files state. It takes their absolute paths.
+func (n *Notes) GapWithin(files []string, at Origin, reach Reach, format string, args ...any) {
+	within := strings.Join(files, string(filepath.ListSeparator))
+	n.Append(Note{At: at, Severity: Gap, Text: fmt.Sprintf(format, args...), Reach: reach, Within: within})
 }
 
 // TieringGap notes tiered storage that the scenario cannot describe. The scenario then has cluster.tiered.

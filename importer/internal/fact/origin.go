@@ -10,6 +10,10 @@ import (
 // Origin. The zero Origin means that nothing is known.
 type Origin struct {
 	Kind Kind
+	// IsUnknown is set for an unresolved value, and for each assumption that takes the place of such a value.
+	IsUnknown bool
+	// IsInherited is set for a topic's value that comes from the brokers. It is as certain as the brokers' value.
+	IsInherited bool
 	// File, Line and Column are where the user would change the value. Line is 0 for a whole file, and Column for a whole line.
 	File         string
 	Line, Column int
@@ -69,7 +73,7 @@ func (o Origin) FollowingFromGap(gap Origin) Origin {
 
 // UnresolvedBy returns the origin of a value that this place sets in a way that could not be evaluated.
 func (o Origin) UnresolvedBy(format string, args ...any) Origin {
-	o.Kind, o.Why = Unresolved, fmt.Sprintf(format, args...)
+	o.Kind, o.IsUnknown, o.Why = Unresolved, true, fmt.Sprintf(format, args...)
 	return o
 }
 

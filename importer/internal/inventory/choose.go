@@ -172,7 +172,7 @@ func (r *Reader) labels(c *Candidate) []string {
 
 func (r *Reader) matching(candidates []*Candidate, term string) []*Candidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c *Candidate) bool {
-		labels := r.labels(c)
+		labels := append(r.labels(c), c.At.File)
 		return !slices.Contains(labels, term) && !slices.Contains(labels, cmp.Or(userfile.EnvironmentSynonyms[term], filepath.Clean(term)))
 	})
 }

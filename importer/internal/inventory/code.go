@@ -1,8 +1,10 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
@@ -48,6 +50,9 @@ func (r *Reader) addJavaDefaults() {
 func (c *Client) AddDefaults(l *library.Library, use library.Use) {
 	simulated := l.Simulated(use.Version)
 	use.At, use.Role = c.At, c.Role
+	if release := use.Version.JavaRelease(); l == library.Java && release != "" && !strings.Contains(c.Library.Value, "@") {
+		c.Library = fact.Of(cmp.Or(c.Library.Value, "java")+"@"+release, cmp.Or(c.Library.At, c.At))
+	}
 	has := func(name, value string) bool {
 		return slices.ContainsFunc(c.Config, func(p fact.Property) bool {
 			return simulated.Canonical(c.Role, config.KV{Name: p.Name, Value: p.Value}) == config.KV{Name: name, Value: value}
@@ -86,6 +91,9 @@ func (c Client) behaviour() string {
 	var settings []string
 	for _, p := range c.Config {
 		settings = append(settings, fmt.Sprintln(p.Name, p.Value, p.At.Kind))
+		if p.At.InDoubt() && p.At != c.At.Assuming("%s", p.At.Why) { // the user answers for each file, except for a version's defaults
+			settings = append(settings, p.At.File)
+		}
 	}
 	slices.Sort(settings)
 	return fmt.Sprintln(c.Library.Value, c.Topics, settings, c.Transactional.Value, c.Static.Value, c.Racks.Value, c.OneBootstrap.Value,

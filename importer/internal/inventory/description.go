@@ -33,14 +33,14 @@ type Description struct {
 	ForOtherTopics string
 	// Variants are values of --cluster, each of which settles a gap about files that apply only on request.
 	Variants []string
+	// Selecting is as in a userfile.Set.
+	Selecting []fact.Property
 }
 
 // Cluster is the nodes and what they share.
 type Cluster struct {
 	// At is the zero Origin if no file describes a broker.
 	At fact.Origin
-	// SwitchAt is the value that enables the cluster's chart, or zero.
-	SwitchAt fact.Origin
 	// Name and Namespace are those of a declared cluster, or empty.
 	Name, Namespace string
 	// Release and MetadataVersion are as written, such as 3.7.x.kraft and 3.9-IV0.
@@ -55,7 +55,7 @@ type Cluster struct {
 	// IsUnattended is set for a Compose service that restarts by itself, keeps a volume, and either serves no program on localhost
 	// or is started by a workflow that deploys.
 	IsUnattended bool
-	// IsMarkedLocal is set if the image, or the comments above the declaration or the switch, say that the cluster is for development.
+	// IsMarkedLocal is set if the image is made only for development.
 	IsMarkedLocal bool
 	// IsBuiltForDevelopment is set if Compose builds the brokers' image from a directory such as dev.
 	IsBuiltForDevelopment bool

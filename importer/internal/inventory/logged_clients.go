@@ -152,7 +152,8 @@ func (r *Reader) firstOfRole(role clientconfig.Role) LoggedClient {
 // isOfFramework reports whether a declared client is in the .properties file of Streams or of Connect.
 func (r *Reader) isOfFramework(c Client) bool {
 	isOfFile := func(n fact.Note) bool { return n.Text == StreamsNotRead && n.At.File == c.At.File }
-	return c.Library.Value == "" && slices.ContainsFunc(r.List, isOfFile)
+	isPlainJava := c.Library.Value == "" || strings.HasPrefix(c.Library.Value, "java@")
+	return isPlainJava && slices.ContainsFunc(r.List, isOfFile)
 }
 
 // overridden keeps what no log shows, such as the client's topics, its framework and its place in the files.

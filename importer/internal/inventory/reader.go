@@ -61,7 +61,7 @@ func (r *Reader) Describe() (*Description, error) {
 	r.matchBootstrapServers()
 	r.noteStopped()
 	d := &Description{
-		Request: r.Request, Files: r.Files, Notes: r.Notes,
+		Request: r.Request, Files: r.Files, Notes: r.Notes, Selecting: r.Selecting,
 		Cluster: r.Cluster, Topics: r.Topics, Groups: r.Groups, Clients: r.Clients, Sites: r.Sites, Mirrors: r.Mirrors,
 		Environment: r.environment, Variants: r.variants(), LeavesOutDeployed: r.leavesOutDeployed, ForOtherTopics: r.forOtherTopics,
 	}

@@ -35,6 +35,13 @@ func ofPython(name, pattern, model, oldest string) *Library {
 	return &Library{Name: name, Model: model, oldest: oldest, sources: []source{{name, locked, nil}, {name, required, nil}}}
 }
 
+// withFork adds kafka-python-ng, whose every version has the settings and the defaults of kafka-python 2.0.
+func withFork(l *Library) *Library {
+	fork := source{product: "kafka-python-ng", pattern: regexp.MustCompile(`(?i)kafka[-_]python[-_]ng`), brings: []step{{"0", "2.0.2"}}}
+	l.sources = slices.Insert(l.sources, 0, fork)
+	return l
+}
+
 func ofNode(name, model, oldest string, brings ...step) *Library {
 	locked := regexp.MustCompile(`"node_modules/` + name + `": \{\s*"version": "([^"]+)"`)
 	required := regexp.MustCompile(`"` + name + `"\s*:\s*"([^"]+)"`)
@@ -60,7 +67,9 @@ var clientsOfBoot = []step{
 var (
 	Java = &Library{Name: "kafka-clients", Model: "java", oldest: "2.1", sources: []source{
 		ofJVM("kafka-clients", "kafka-clients"),
-		{product: "kafka-clients", pattern: regexp.MustCompile(`<kafka\.version>([^<]+)|\['kafka\.version'\] *= *'([^']+)`)},
+		{product: "kafka-clients", pattern: regexp.MustCompile(
+			// The property reaches Spring Boot's parent POM, and not a BOM that is only imported.
+			`(?s)spring-boot-starter-parent.*<kafka\.version>([^<]+)|\['kafka\.version'\] *= *'([^']+)`)},
 		ofJVM("Spring Boot", bootArtifacts, clientsOfBoot...),
 		{"Spring Boot", regexp.MustCompile(`(?i)spring[.-]?boot[.-]?version(?:>|\s*=\s*["']?)(\d[\w.]*)`), clientsOfBoot},
 		ofJVM("Spring Kafka", "spring-kafka", step{"0", "0.10"}, step{"2.1", "1.0.2"}, step{"2.2", "2.0.1"}, step{"2.3", ">=2.3 <=2.8.2"},
@@ -72,7 +81,7 @@ var (
 	FranzGo     = ofGo("franz-go", `github\.com/twmb/franz-go`, "franz-go")
 	KafkaGo     = ofGo("kafka-go", `github\.com/segmentio/kafka-go`, "kafka-go")
 	ConfluentGo = ofGo("confluent-kafka-go", `\S+/confluentinc/confluent-kafka-go\S*`, "librdkafka")
-	KafkaPython = ofPython("kafka-python", `kafka[-_]python(?:[-_]ng)?`, "kafka-python", "2.0.2")
+	KafkaPython = withFork(ofPython("kafka-python", `kafka[-_]python`, "kafka-python", "2.0.2"))
 	AIOKafka    = ofPython("aiokafka", "aiokafka", "aiokafka", "0.8")
 	ConfluentPy = ofPython("confluent-kafka", `confluent[-_]kafka`, "librdkafka", "2")
 	KafkaJS     = ofNode("kafkajs", "kafkajs", "2")
@@ -111,6 +120,9 @@ func (l *Library) VersionAt(files *userfile.Set, path string) Version {
 					return v
 				}
 			}
+			if s.product == Java.Name && s.pattern.MatchString(all) && !strings.Contains(all, "${kafka.version}") {
+				break // the project sets a version of its own, in a form that is not read
+			}
 		}
 		return Version{}
 	})
@@ -127,7 +139,7 @@ func manifestsOf(files *userfile.Set, dir string, levels int) manifests {
 				if (userfile.IsManifest(path) || versionFile.MatchString(entry.Name())) && userfile.IsRegular(path) {
 					data, _ := fileio.ReadStart(path, userfile.FileBytesMax)
 					if text := userfile.Decode(data); len(text) < largeBytes || userfile.MentionsKafka(text) {
-						texts = append(texts, WithoutComments(text))
+						texts = append(texts, withoutTestScope(WithoutComments(text)))
 					}
 				}
 			}
@@ -162,11 +174,33 @@ func WithoutComments(text string) string {
 	return comment.ReplaceAllStringFunc(text, func(c string) string { return strings.Repeat("\n", strings.Count(c, "\n")) })
 }
 
+// dependency matches a dependency of Maven, or a line of Gradle or sbt with a scope for tests.
+var dependency = regexp.MustCompile(`(?s:<dependency>.*?</dependency>)|` +
+	`(?m)\b\w*[tT]est\w*(Implementation|Api|Compile|Runtime)\w*[ (].*|^.*% *"?[tT]est\b.*`)
+
+// withoutTestScope removes the dependencies that the deployed program does not have.
+func withoutTestScope(text string) string {
+	if len(text) >= largeBytes {
+		return text
+	}
+	return dependency.ReplaceAllStringFunc(text, func(found string) string {
+		if strings.HasPrefix(found, "<dependency>") && !strings.Contains(found, "<scope>test<") {
+			return found
+		}
+		return ""
+	})
+}
+
 // versionIn looks in all dependency files for a variable that one file uses.
 func (s source) versionIn(text, all string) Version {
 	match := s.pattern.FindStringSubmatch(text)
 	if match == nil {
 		return Version{}
+	}
+	if len(match) == 1 { // every version of the product brings the same library
+		v := parseVersion(s.brings[0].versions)
+		v.Text = s.product
+		return v
 	}
 	written := strings.TrimSpace(strings.Join(match[1:], ""))
 	if name := strings.Trim(written, "${}()"); variableName.MatchString(name) {

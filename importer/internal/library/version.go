@@ -1,6 +1,8 @@
 package library
 
 import (
+	"fmt"
+	"github.com/windtunnel/windtunnel/broker/config"
 	"regexp"
 	"slices"
 	"strconv"
@@ -103,4 +105,18 @@ func upperEnd(operator string, parts number, isWildcard bool) number {
 		return parts[:1].filled(anyPart)
 	}
 	return parts.filled(0)
+}
+
+// JavaRelease returns the simulated release of the Java client that is nearest to the version. It returns "" for a range of releases,
+// and for a release that is newer than all.
+func (v Version) JavaRelease() string {
+	const oldest = "3.6"
+	if v.IsBefore(oldest) {
+		return oldest
+	}
+	var release config.Release
+	if !v.IsKnown() || !slices.Equal(v.from[:2], v.to[:2]) || release.Parse(fmt.Sprint(v.from[0], ".", v.from[1])) != nil {
+		return ""
+	}
+	return release.String()
 }

@@ -124,15 +124,17 @@ func producersOf(t *testing.T, outage Outage) (names []string) {
 
 // Goal: a chart that needs Helm puts only its own values in doubt.
 func TestGapsOverrideOnlyTheirOwnFiles(t *testing.T) {
-	gap := fact.Note{Reach: fact.OfTopics | fact.Overrides, Within: userfile.Absolute("charts/a/t.yaml")}
-	o := origins{gaps: []fact.Note{gap}}
+	gap := fact.Note{At: origin{File: "values/a.yaml"}, Reach: fact.OfTopics | fact.Overrides, Within: userfile.Absolute("charts/a/t.yaml")}
+	o := origins{gaps: []fact.Note{gap}, modules: userfile.Modules{}}
 	for file, isInDoubt := range map[string]bool{"charts/a/t.yaml": true, "charts/ab/t.yaml": false, "t.yaml": false} {
 		if o.withGaps("topics.t.replication.factor", origin{File: file}).InDoubt() != isInDoubt {
 			t.Errorf("a value in %s: want in doubt %v", file, isInDoubt)
 		}
 	}
-	if !o.withGaps("topics.t.replication.factor", origin{File: "t.yaml"}.DefaultOf("the brokers")).InDoubt() {
-		t.Error("any gap may set a default")
+	for file, isInDoubt := range map[string]bool{"charts/a/u.yaml": true, "values/b.yaml": true, "t.yaml": false} {
+		if o.withGaps("topics.t.replication.factor", origin{File: file}.DefaultOf("Kafka")).InDoubt() != isInDoubt {
+			t.Errorf("a default in %s: want in doubt %v", file, isInDoubt)
+		}
 	}
 }
 

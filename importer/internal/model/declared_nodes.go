@@ -138,7 +138,8 @@ func (m *model) guessBrokers(seenInUse bool) {
 	for len(m.nodes) < min(max(needed, 1), brokersMax) {
 		m.nodes = append(m.nodes, node{id: noID, declared: like})
 	}
-	m.assume(pathBrokerCount, "The scenario has %d brokers, which covers the ids and replication factors in the files.", len(m.nodes))
+	m.from(pathBrokerCount,
+		origin{}.UnresolvedBy("The scenario has %d brokers, which covers the ids and replication factors in the files.", len(m.nodes)))
 }
 
 // numberBrokers gives an id to each broker that has none, and sorts them.

@@ -40,6 +40,9 @@ func (m *model) declaredTopics(live []*topic) (list []*topic) {
 			t.partitions = int(m.settings.NumPartitions)
 			partitionsAt = cmp.Or(d.Partitions.At, m.ofBrokerProperty("num.partitions"))
 		}
+		if d.Factor.At.Kind == fact.Unresolved {
+			t.factor = cmp.Or(t.factor, min(usualSize, len(m.nodes)))
+		}
 		if t.factor == 0 {
 			t.factor = m.defaultFactor()
 			factorAt = cmp.Or(d.Factor.At, m.ofBrokerProperty("default.replication.factor"))
@@ -127,12 +130,12 @@ func (m *model) mentionedTopics(known []*topic) (list []*topic) {
 func (m *model) assumeTopics(names []string, why string) {
 	why = fmt.Sprintf("%s. The scenario has these, with a replication factor of %d", why, m.defaultFactor())
 	m.assumeFor(names, "partitions", why)
-	if m.createsWithStatedFactor() {
-		for _, name := range names {
-			m.from(topicPath(name, "replication.factor"), m.ofBrokerProperty("default.replication.factor"))
-		}
-	} else {
-		m.assumeFor(names, "replication.factor", why)
+	at := m.ofBrokerProperty("default.replication.factor")
+	if !m.createsWithStatedFactor() { // the place of the default keeps an answer from hiding a change of that default
+		at = at.Assuming("%s: %s.", why, nameList(names))
+	}
+	for _, name := range names {
+		m.from(topicPath(name, "replication.factor"), at)
 	}
 	m.assumeFor(names, "config", why)
 }

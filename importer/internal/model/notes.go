@@ -23,16 +23,7 @@ func (m *model) addNotesOfFiles() {
 	}
 	m.Append(slices.DeleteFunc(slices.Clone(m.files.Notes.List), isLesser)...)
 	m.Append(lists.Filter(m.files.Notes.List, isLesser)...)
-	m.hasStandardBrokers = m.files.IsStandard
-	for _, g := range m.Gaps() {
-		// One gap of each reach is enough to put the values in doubt.
-		isAlike := func(other fact.Note) bool {
-			return other.Reach == g.Reach && other.Within == g.Within && userfile.IsProgram(other.At.File) == userfile.IsProgram(g.At.File)
-		}
-		if !slices.ContainsFunc(m.gaps, isAlike) {
-			m.gaps = append(m.gaps, g)
-		}
-	}
+	m.gaps, m.modules = lists.Filter(m.Gaps(), func(n fact.Note) bool { return n.Reach != 0 }), userfile.Modules{}
 }
 
 // noteAbout adds a note that lists some names, unless there are none.
@@ -67,6 +58,7 @@ func (m *model) assumeAbout(path, what string, names []string) {
 const (
 	namesListedMax = 12
 	notesListedMax = 100
+	gapsListedMax  = 1000
 	noteBytesMax   = 1500
 )
 
@@ -82,7 +74,7 @@ func nameList(names []string) string {
 	return strings.Join(words, ", ")
 }
 
-// notesTree has at most notesListedMax notes of each severity and scope. One more note says how many it lacks.
+// notesTree has a limited number of notes of each severity and scope. One more note says how many it lacks.
 func (m *model) notesTree() *yamltree.Node {
 	type class struct {
 		severity fact.Severity
@@ -94,7 +86,7 @@ func (m *model) notesTree() *yamltree.Node {
 	list, counts := yamltree.List(), map[class]int{}
 	for _, n := range m.List {
 		c := class{n.Severity, scopes[n.Reach]}
-		if counts[c]++; counts[c] > notesListedMax {
+		if counts[c]++; counts[c] > notesListedMax && (!n.IsGap() || counts[c] > gapsListedMax) {
 			continue
 		}
 		entry := flow().Add("severity", yamltree.Text(string(c.severity)))
@@ -105,7 +97,11 @@ func (m *model) notesTree() *yamltree.Node {
 		list.Values = append(list.Values, entry)
 	}
 	if more := len(m.List) - len(list.Values); more > 0 {
-		last := flow().Add("severity", yamltree.Text(string(fact.Warning)))
+		severity := fact.Warning
+		if len(m.Gaps()) > gapsListedMax { // to accept the listed gaps must not accept the others
+			severity = fact.Gap
+		}
+		last := flow().Add("severity", yamltree.Text(string(severity)))
 		list.Values = append(list.Values, last.Add("text", textf("The import had %s more.", plural.Of(more, "note"))))
 	}
 	return list

@@ -23,9 +23,8 @@ type origins struct {
 	paths  []string // in the order of their first origins
 	byPath map[string][]origin
 	// gaps put the values in their reach in doubt.
-	gaps []fact.Note
-	// hasStandardBrokers keeps the gaps away from the brokers, which stand in for those of any file.
-	hasStandardBrokers bool
+	gaps    []fact.Note
+	modules userfile.Modules
 }
 
 // from records an origin of the value at a path. A value whose reader gave it no origin is an assumption.
@@ -86,21 +85,33 @@ var reaches = map[string]fact.Reach{
 
 // withGaps turns a value into an assumption if something that was not read could set it.
 func (o *origins) withGaps(path string, at origin) origin {
-	if at.InDoubt() || at.Kind == fact.Measured {
+	if at.InDoubt() || at.Kind == fact.Measured || at.IsInherited || at.File == "" {
 		return at
 	}
 	for prefix, reach := range reaches {
-		if !strings.HasPrefix(path, prefix) || reach == fact.OfBrokers && o.hasStandardBrokers {
+		if !strings.HasPrefix(path, prefix) {
 			continue
 		}
 		for _, g := range o.gaps {
-			isOutOfReach := userfile.IsProgram(at.File) && !userfile.IsProgram(g.At.File) // a file reaches code only through a computed value
-			if g.Reach&reach != 0 && !isOutOfReach && (at.Kind == fact.Default || overrides(g, at)) {
+			if g.Reach&reach != 0 && (at.Kind == fact.Default || overrides(g, at)) && o.isInScope(g, reach, at.File) {
 				return at.FollowingFromGap(g.At)
 			}
 		}
 	}
 	return at
+}
+
+// isInScope reports whether a file is in the module of a gap, or in a module that the gap refers to.
+func (o *origins) isInScope(gap fact.Note, reach fact.Reach, file string) bool {
+	if userfile.IsProgram(file) && !userfile.IsProgram(gap.At.File) { // a file reaches code only through a computed value
+		return false
+	}
+	moduleOf := o.modules.OfCluster
+	if reach&fact.OfApplications != 0 {
+		moduleOf = o.modules.OfClient
+	}
+	own := moduleOf(file)
+	return slices.ContainsFunc(append(filepath.SplitList(gap.Within), gap.At.File), func(other string) bool { return moduleOf(other) == own })
 }
 
 func overrides(gap fact.Note, at origin) bool {
@@ -124,7 +135,9 @@ func (o *origins) isAssumed(path string) bool { return o.least(path).InDoubt() }
 
 // ofBrokerProperty returns the origin of a value that a topic inherits from the brokers.
 func (o *origins) ofBrokerProperty(name string) origin {
-	return o.least(pathBrokerConfig+"."+name, pathBrokerConfig).DefaultOf("the brokers (" + name + ")")
+	at := o.least(pathBrokerConfig+"."+name, pathBrokerConfig).DefaultOf("the brokers (" + name + ")")
+	at.IsInherited = true
+	return at
 }
 
 // entry is the values that share an origin. Only an assumption has a subject.
@@ -144,6 +157,7 @@ func (o *origins) entries() []*entry {
 	known := map[key]*entry{}
 	for _, path := range o.paths {
 		for _, at := range o.byPath[path] {
+			at.IsInherited = false // a scenario does not record it
 			k, list := key{origin: at}, &others
 			if at.InDoubt() {
 				k.subject, list = subjectOf(path), &assumed
@@ -185,6 +199,9 @@ func originsTree(entries []*entry) (list *yamltree.Node, complete bool) {
 		addText(n, "column", fmt.Sprint(e.Column))
 		addText(n, "subject", e.subject)
 		addText(n, keys[e.Kind], e.Why)
+		if e.IsUnknown && e.subject != "" {
+			addText(n, "unknown", "true")
+		}
 		size := len(yamltree.Inline(n))
 		if size > room {
 			complete = false

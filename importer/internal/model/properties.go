@@ -133,6 +133,8 @@ func (m *model) brokerProperties(n node) (own survey.Config, ok bool) {
 		}
 		return p.Name == zooKeeperSession
 	})
+	factor := min(usualSize, len(m.nodes))
+	declared = withUsualValue(withUsualValue(declared, "default.replication.factor", factor), minISR, factor-1)
 	declared = usable(declared, func(list []config.KV) error { _, err := config.ParseBroker(list); return err })
 	m.fromProperties(pathBrokerConfig, declared, m.ofUnsetProperties(n))
 	for _, kv := range pairsOf(declared) {
@@ -268,10 +270,20 @@ func (m *model) fitInternalTopic(name, property string, configured int64) topic 
 			at = stated.Assuming("Kafka cannot create %s with %s=%d on %s. The scenario has %d.",
 				name, property, configured, plural.Of(len(m.nodes), "broker"), t.factor)
 		}
+		at.IsUnknown = at.InDoubt() && m.least(pathBrokerCount).IsUnknown
 		m.replace(path, at)
 	}
 	if int64(t.factor) != configured {
 		m.brokerConfig = setProperty(m.brokerConfig, property, int64(t.factor))
 	}
 	return t
+}
+
+// withUsualValue gives a property that could not be evaluated its usual value. Kafka's default of 1 would show a risk that no file has.
+func withUsualValue(list []fact.Property, name string, usual int) []fact.Property {
+	p, isSet := fact.Last(list, name, fact.AnyProperty)
+	if !isSet || p.At.Kind != fact.Unresolved || !p.At.IsUnknown {
+		return list
+	}
+	return fact.With(list, fact.Prop(name, strconv.Itoa(max(usual, 1)), p.At.Assuming("%s", p.At.Why)))
 }

@@ -189,7 +189,11 @@ func (m *model) addTopicConfigs() {
 		case ok && t.declared != nil:
 			m.compareWithLive(t.declared.Config, own, t.name)
 		case t.declared != nil:
-			checked := usable(t.declared.Config, func(list []config.KV) error { _, err := parse(list); return err })
+			declared := t.declared.Config
+			if _, isSet := fact.Find(declared, minISR); isSet {
+				declared = withUsualValue(declared, minISR, min(usualSize, t.factor)-1)
+			}
+			checked := usable(declared, func(list []config.KV) error { _, err := parse(list); return err })
 			m.fromProperties(topicPath(t.name, "config"), checked, origin{})
 			properties = slices.DeleteFunc(pairsOf(checked), func(kv config.KV) bool { return !copied(kv.Name) })
 		case !ok && t.live:

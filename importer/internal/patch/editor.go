@@ -45,6 +45,8 @@ type editor struct {
 	// wanted has the values of all cures. One edit may set several, through an anchor or a variable.
 	wanted  map[key][]string
 	leftOut bool
+	// weakAcks has the changes of acks for which there is no edit.
+	weakAcks []change
 	// immediate is as in a Patch.
 	immediate []reports.Change
 	// brokers is the number that run today, and zones the number of their zones after all cures.
@@ -205,18 +207,12 @@ func (e *editor) makeCure(changes []change) (in Instructions) {
 			left, reasons = append(left, group...), append(reasons, e.src.Withheld)
 			continue
 		}
-		texts, before := maps.Clone(e.tree.edited), e.now
-		made, err := e.makeChanges(group)
-		if err == nil {
-			edited = append(edited, group...)
-			e.lacksBrokers = e.lacksBrokers && !slices.ContainsFunc(group, change.isBrokerCount)
-			in.Diff = append(in.Diff, made.Diff...)
-			in.addSteps(made.Steps...)
-			continue
-		}
-		e.tree.edited, e.now = texts, before
-		left = append(left, group...)
-		if !errors.Is(err, errNoFile) {
+		made, done, err := e.makeGroup(group)
+		edited, left = append(edited, group[:done]...), append(left, group[done:]...)
+		e.lacksBrokers = e.lacksBrokers && !slices.ContainsFunc(group[:done], change.isBrokerCount)
+		in.Diff = append(in.Diff, made.Diff...)
+		in.addSteps(made.Steps...)
+		if err != nil && !errors.Is(err, errNoFile) {
 			reasons = append(reasons, fmt.Sprintf("Make this change yourself: %v.", err))
 		}
 	}
@@ -239,6 +235,41 @@ func (e *editor) makeCure(changes []change) (in Instructions) {
 	return in
 }
 
+// makeGroup edits the first done changes of a group: all, none, or only a producer's acks, which every library takes by itself.
+// A producer whose acks stay weak gets no other edit, because the patch would look like a cure and leave the loss in place.
+func (e *editor) makeGroup(group []change) (made Instructions, done int, err error) {
+	try := func(changes []change) (Instructions, error) {
+		texts, before := maps.Clone(e.tree.edited), e.now
+		in, err := e.makeChanges(changes)
+		if err != nil {
+			e.tree.edited, e.now, in = texts, before, Instructions{}
+		}
+		return in, err
+	}
+	if len(group) > 0 && slices.ContainsFunc(e.weakAcks, group[0].hasOwnerOf) {
+		return made, 0, errors.New("it belongs with the change of this producer's acks")
+	}
+	if made, err = try(group); err == nil {
+		return made, len(group), nil
+	}
+	i := slices.IndexFunc(group, func(c change) bool { return c.kind == ofProducer && strings.HasSuffix(strings.ToLower(c.name), "acks") })
+	if i < 0 {
+		return made, 0, err
+	}
+	if ofAcks, acksErr := try(group[i : i+1]); acksErr == nil {
+		group[0], group[i] = group[i], group[0]
+		return ofAcks, 1, err
+	}
+	if !errors.Is(err, errNoFile) {
+		e.weakAcks = append(e.weakAcks, group[i])
+	}
+	return made, 0, err
+}
+
+func (c change) hasOwnerOf(other change) bool {
+	return c.kind == other.kind && c.owner == other.owner && c.site == other.site && c.only == other.only
+}
+
 var latestRevision = regexp.MustCompile(`latest_revision|LatestRevision|source\s*=.*msk-`)
 
 // newRevision is for a cluster of MSK, which keeps the revision of its configuration that its file names.
@@ -255,8 +286,7 @@ func (e *editor) newRevision(c change) string {
 func inseparable(changes []change) (groups [][]change) {
 	for _, c := range changes {
 		i := slices.IndexFunc(groups, func(g []change) bool {
-			return c.isProperty && g[0].isProperty && g[0].kind == c.kind && g[0].owner == c.owner && g[0].site == c.site &&
-				g[0].only == c.only
+			return c.isProperty && g[0].isProperty && c.hasOwnerOf(g[0])
 		})
 		if i < 0 {
 			groups = append(groups, []change{c})

@@ -17,6 +17,9 @@ import (
 // Disk has the files that imports have read. It forgets a file that cannot concern Kafka, so a large tree takes little memory.
 // The zero value has read nothing. It serves one import at a time.
 type Disk struct {
+	// Skips may be nil. It selects the files and directories that the search of a directory leaves out.
+	Skips func(path string) bool
+
 	listings map[string]listing
 	contents map[string]string
 	derived  map[derivation]derivedValue
@@ -84,6 +87,7 @@ func (d *Disk) list(root string) (listing, error) {
 	entries, size := 0, 0
 	err := filepath.WalkDir(root+string(filepath.Separator), func(path string, entry fs.DirEntry, err error) error {
 		entries++
+		isExcluded := entries > 1 && d.Skips != nil && d.Skips(path)
 		switch {
 		case err != nil && entries <= 2: // the root is visited twice if it cannot be listed
 			return err
@@ -95,8 +99,10 @@ func (d *Disk) list(root string) (listing, error) {
 		case len(found.files) > filesMax || size > totalBytesMax:
 			return fmt.Errorf("%s has more than %d files or %d MiB that may concern Kafka; name the directories that describe it",
 				root, filesMax, totalBytesMax>>20)
-		case entry.IsDir() && entries > 1 && isSkipped(path):
+		case entry.IsDir() && entries > 1 && (isExcluded || isSkipped(path)):
 			return fs.SkipDir
+		case isExcluded || strings.HasPrefix(entry.Name(), ".windtunnel."):
+			return nil
 		}
 		relative, _ := filepath.Rel(root, path) // the path is below the root
 		if environment := environmentIn(relative); environment != "" {

@@ -146,6 +146,8 @@ type Set struct {
 	OverlayTerms map[string]string
 	// Variants has, by the place of a gap, the files that apply only on request. Each would settle that gap.
 	Variants map[fact.Origin][]string
+	// Selecting has the variables that select an environment and lack the value of production, each with its likely value.
+	Selecting []fact.Property
 	// sampleDirectories has the results of SampleDirectoryOf.
 	sampleDirectories map[string]string
 	// Failed is an error in a file that another file refers to. It ends the import.

@@ -47,7 +47,7 @@ func (r Reader) ReadWorkloads() (usedEntries map[*tree.Node]bool) {
 				c.name = kubernetes.NameOf(d)
 			}
 			isServer := kubernetes.KindOf(d) != "Job" && slices.Contains(pod.Get("containers").Items(), spec)
-			if isServer && (c.isNode() || spec == pod.Get("containers").Items()[0] && c.family() != nil) {
+			if isServer && (c.isNode() || spec == pod.Get("containers").Items()[0] && (c.mayBeKafka() || c.isNamedAsBroker())) {
 				c.Mounted = w.mountedProperties(d, pod)
 				w.placeMounted(&c, d, pod, spec)
 			}

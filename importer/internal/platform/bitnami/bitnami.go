@@ -73,7 +73,7 @@ func (b *bitnami) numberOr(t *tree.Node, what string, byDefault int) fact.Fact[i
 }
 
 func (b *bitnami) cluster() inventory.Cluster {
-	c := inventory.Cluster{At: b.at, SwitchAt: b.release.SwitchAt, ManagedBy: inventory.ByStatefulSet, Keys: b.brokerKeys, Limits: b.limits}
+	c := inventory.Cluster{At: b.at, ManagedBy: inventory.ByStatefulSet, Keys: b.brokerKeys, Limits: b.limits}
 	if tag := b.chart.Get("image", "tag"); tag != nil {
 		c.Release = b.ReleaseOfImage(&tree.Node{At: tag.At, Text: "kafka:" + tag.Text})
 	}

@@ -222,9 +222,9 @@ func (c *collector) statements(block program.Expr, s scope) {
 	}
 }
 
-// onlyReads matches the functions that are taken to leave their arguments as they are.
-var onlyReads = regexp.MustCompile(`(?i)^(new|create|log|print|sprint|debug|info|warn|error|trace|fatal|len$|str$|dump|stringify|format|` +
-	`putAll$|update$|addAll$|open$|validate|assert|require|check|copy|keys$|entries$|isinstance$|sorted$|serialize|marshal|writeline|wrap)`)
+// onlyReads matches the functions of standard libraries and of loggers that leave their arguments as they are.
+var onlyReads = regexp.MustCompile(`(?i)^((log|[sfp]?print|debug|info|warn(ing)?|error|trace|fatal)(f|ln|w)?|len|str|dumps?|stringify|` +
+	`format|putAll|update|addAll|requireNonNull|copy|keys|entries|isinstance|sorted|serialize|marshal(Indent)?|writeline)$`)
 
 // passedTo collects what a function does to a configuration that it receives.
 func (c *collector) passedTo(path program.Expr, s scope) {

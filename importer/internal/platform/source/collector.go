@@ -45,6 +45,8 @@ type entry struct {
 	doubt string
 	// isFallback is set if an earlier entry wins.
 	isFallback bool
+	// isInBlock is set within the block kafkaJS of Confluent's client for JavaScript.
+	isInBlock bool
 }
 
 // shape says how an entry stands among its neighbours.
@@ -61,6 +63,7 @@ type scope struct {
 	// prefix stands before the names of a nested object.
 	prefix        string
 	isConditional bool
+	isInBlock     bool
 	depth         int
 	// hasReceiver is set in an extension function of Kotlin, whose this has been collected.
 	hasReceiver bool
@@ -71,7 +74,7 @@ type scope struct {
 // depthMax bounds the variables and functions between a client and its settings.
 const depthMax = 16
 
-// aboutOtherThings matches the names of functions and variables that have a client's credentials, serializers or monitoring.
+// aboutOtherThings matches the settings for a client's credentials, serializers or monitoring.
 var aboutOtherThings = regexp.MustCompile(
 	credential.String() + `|scram|iam|logg|metric|hook|trac(e|ing)|otel|serializ|schema|registry|bootstrap`)
 
@@ -79,13 +82,6 @@ const mayBeReplaced = "may be replaced"
 
 // open notes that an expression may set anything, also over the entries before it.
 func (c *collector) open(e program.Expr) {
-	name := e.Bare().Text()
-	if head, _ := e.Bare().Chain().Head(); len(head) > 0 {
-		name = head.Last().Name
-	}
-	if aboutOtherThings.MatchString(name) && !strings.ContainsAny(name, " (") {
-		return
-	}
 	if !c.unread.Exists() {
 		c.unread = e
 	}
@@ -306,7 +302,7 @@ func (c *collector) option(e program.Expr, call program.Link, s scope) {
 }
 
 // nested has the keys whose values are further settings, with the prefix of those settings.
-var nested = map[string]string{"retry": "retry.", "default.topic.config": "", "kafkaJS": "", "conf": "", "config": "", "producer_conf": ""}
+var nested = map[string]string{"retry": "retry.", "default.topic.config": "", "conf": "", "config": "", "producer_conf": ""}
 
 // add works out the name of an entry that has only a key.
 func (c *collector) add(e entry, s scope) {
@@ -316,6 +312,12 @@ func (c *collector) add(e entry, s scope) {
 			return
 		}
 	}
+	if e.name == "kafkaJS" {
+		s.isInBlock = true
+		c.merge(e.value, s)
+		return
+	}
+	e.isInBlock = s.isInBlock
 	if prefix, isNested := nested[e.name]; isNested {
 		s.prefix += prefix
 		if prefix == "" {

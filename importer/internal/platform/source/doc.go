@@ -9,7 +9,7 @@
 //
 // # Applications without source
 //
-// One gap names all deployed applications that connect to Kafka and whose clients are in no file. An application connects if its
+// A gap names each deployed application that connects to Kafka and whose clients are in no file. An application connects if its
 // container:
 //
 //   - has a broker's address in a variable or in its command;

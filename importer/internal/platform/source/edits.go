@@ -22,6 +22,8 @@ type editor struct {
 	written map[string]written
 	slot    *slot
 	isOpen  bool
+	// protocol is sarama's Config.Version, or empty if the program sets none.
+	protocol string
 }
 
 type written struct {
@@ -59,6 +61,8 @@ func (ed *editor) edits(name, value string) []inventory.CodeEdit {
 		return removal(old)
 	case isRemoval:
 		return nil
+	case old.isInBlock, !isWritten && ed.slot != nil && ed.slot.like.isInBlock:
+		return ed.editsInBlock(l, kv)
 	case isWritten:
 		return ed.replacement(l, kv, old)
 	}
@@ -83,8 +87,10 @@ func (ed *editor) wouldFail(l clientconfig.Library, kv clientconfig.KV) bool {
 	case asksForIdempotence && l.Foreign == clientconfig.KafkaPython:
 		return !version.IsSince("2.2")
 	case asksForIdempotence && l.Family == clientconfig.Sarama:
-		i := slices.IndexFunc(ed.entries, func(e entry) bool { return e.name == "Version" })
-		return i < 0 && !version.IsSince("1.28") || i >= 0 && !takesIdempotence.MatchString(ed.entries[i].value.Text())
+		if ed.protocol == "" {
+			return !version.IsSince("1.28")
+		}
+		return !takesIdempotence.MatchString(ed.protocol)
 	case row.Name == "max.in.flight.requests.per.connection": // only 1 keeps the order, and 5 is the limit of idempotence
 		return !slices.Contains([]string{"1", "5", removed}, row.Value)
 	case row.Name == "retries" && l.Foreign == clientconfig.OldKafkaPython: // no delivery timeout would end them
@@ -160,7 +166,7 @@ var ofCalls = words("acks timeout compression fromBeginning autoCommit autoCommi
 
 func (ed *editor) addition(l clientconfig.Library, kv clientconfig.KV) []inventory.CodeEdit {
 	s := ed.slot
-	if s == nil || l.Family == clientconfig.KafkaJS && ofCalls(kv.Name) {
+	if s == nil || l.Family == clientconfig.KafkaJS && ofCalls(kv.Name) && !s.like.isInBlock {
 		return nil
 	}
 	key, value := ed.spellKey(kv.Name, s.like), ed.spell(l, kv, s.like, program.Expr{})
@@ -274,7 +280,7 @@ func (ed *editor) spellKey(name string, like entry) string {
 	switch {
 	case isIdentifier && f != nil && f.Language == program.CSharp:
 		return cmp.Or(dotNetNames[name], pascalCase(name))
-	case isIdentifier && (ed.site.maker.library.Model != "librdkafka" || !strings.Contains(name, ".")):
+	case f == nil, isIdentifier && (ed.site.maker.library.Model != "librdkafka" || !strings.Contains(name, ".")):
 		return name
 	case isIdentifier && f.Language == program.Python:
 		return ""

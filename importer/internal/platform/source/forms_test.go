@@ -52,7 +52,7 @@ func checkForms(t *testing.T, frame string, forms ...string) {
 // Goal: in this test and the next ones, each form has the acks that the language gives it, or is known to be uncertain.
 func TestFormsOfJava(t *testing.T) {
 	const frame = `-- pom.xml --
-<kafka.version>3.9.0</kafka.version>
+spring-boot-starter-parent <kafka.version>3.9.0<
 -- A.java --
 import org.apache.kafka.clients.producer.*;
 import org.springframework.kafka.core.*;
@@ -73,7 +73,11 @@ class A { CODE }`
 		method(weak+`p.putAll(Map.ofEntries(Map.entry("acks", "0")));`), "0",
 		method(weak+`p.putAll(Collections.singletonMap("acks", "0"));`), "0",
 		method(weak+`p.putAll(other());`), "1?*",
-		method(weak+`p.putAll(saslSettings());`), "1",
+		method(weak+`p.putAll(saslSettings());`), "1?*",
+		method(weak+`createDefaults(p);`), "1?*",
+		method(`p.put(Keys.DURABILITY, "0");`), "default*",
+		method(weak+`p.put(JsonSerializer.ADD_TYPE_INFO_HEADERS, false);`), "1",
+		method(`p.put("acks", all.getOrDefault("a", "1").toString());`), "1?",
 		method(weak+`other().forEach(p::put);`), "1?*",
 		method(weak+`names().forEach(p::get); p.size(); log.info("{}", p); new Other(p);`), "1",
 		method(weak+`p.remove("acks");`), "1?*",
@@ -120,7 +124,7 @@ class A { CODE }`
 
 func TestFormsOfKotlin(t *testing.T) {
 	const frame = `-- pom.xml --
-<kafka.version>3.9.0</kafka.version>
+spring-boot-starter-parent <kafka.version>3.9.0<
 -- A.kt --
 import org.apache.kafka.clients.producer.KafkaProducer
 val base = mapOf("acks" to "1")
@@ -265,7 +269,7 @@ func TestBoundSections(t *testing.T) {
 // Goal: a profile that the user has not chosen switches off the class or the method that it annotates, and nothing else.
 func TestCodeUnderAProfile(t *testing.T) {
 	const send = `{ new KafkaProducer<>(Map.of("acks", "1")); }`
-	const frame = ". --spring-profile on\n-- pom.xml --\n<kafka.version>3.9.0</kafka.version>\n" +
+	const frame = ". --spring-profile on\n-- pom.xml --\nspring-boot-starter-parent <kafka.version>3.9.0<\n" +
 		"-- src/main/resources/application.properties --\nspring.application.name=a\n" +
 		"-- src/main/java/A.java --\nimport org.apache.kafka.clients.producer.*;\nCODE"
 	checkForms(t, frame,

@@ -36,7 +36,8 @@ func (c *collector) joinsGroup() bool {
 }
 
 // randomWord matches the functions whose result differs at each start.
-var randomWord = regexp.MustCompile(`(?i)uuid|guid|random|nanoid|getpid|\btime\(\)|\.(utc)?now\b|currentTimeMillis|nanoTime`)
+var randomWord = regexp.MustCompile(`(?i)uuid|guid|ulid|random|\brand(int|range|\.)|token_(hex|urlsafe)|nanoid|` +
+	`getpid|\btime\(\)|\.(utc)?now\b|currentTimeMillis|nanoTime`)
 
 // hasRandomGroup reports whether the name of a consumer's group has a part that differs at each start.
 func (c *collector) hasRandomGroup() bool {

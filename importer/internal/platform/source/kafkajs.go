@@ -55,16 +55,6 @@ func (c *collector) clientOptions() program.Expr {
 	return program.Expr{}
 }
 
-// compatible reads librdkafka's binding that imitates kafkajs. It takes every setting in the first two places.
-func (c *collector) compatible(call program.Link) {
-	if options := c.clientOptions(); options.Exists() {
-		c.merge(options, scope{})
-	} else {
-		c.open(c.receiver())
-	}
-	c.merge(call.Args.Item(0), scope{})
-}
-
 func (c *collector) kafkaJS(call program.Link) {
 	options := c.clientOptions()
 	c.mergeRetries(options, scope{})

@@ -112,7 +112,7 @@ func (r *Reader) applyMark(m mark, a *application.Application) {
 func (r *Reader) nameOtherMarks() {
 	for _, m := range r.found.marks {
 		isAlike := func(c inventory.Client) bool {
-			isOfSpring := c.Library.Value == inventory.SpringKafka
+			isOfSpring := strings.HasPrefix(c.Library.Value, inventory.SpringKafka)
 			if m.kind == ofChannel { // only an application's own file configures channels
 				return c.Role == m.role && !isOfSpring && userfile.IsSpringName(c.At.File)
 			}

@@ -78,6 +78,7 @@ func (x *index) collect(m *maker, f *program.File, call program.Link) *collector
 	}
 	at := f.Start(call.At).WholeLine()
 	if m.role == consumer && !c.joinsGroup() {
+		x.withoutGroup = append(x.withoutGroup, f.Name)
 		x.notes.Gap(at, fact.InRestarts, "this consumer joins no group, so its code decides where it begins after a restart. "+
 			"Test the service itself with simrun exec.")
 		return c
@@ -125,17 +126,14 @@ func (c *collector) isInBean() bool {
 	})
 }
 
-// otherNames are the names that librdkafka's binding for JavaScript has from kafkajs.
-var otherNames = map[string]string{"idempotent": "enable.idempotence", "retry.retries": "retries", "autoCommit": "enable.auto.commit"}
-
 // settle turns the entries into a site's settings.
 func (c *collector) settle(s *site) {
 	l := s.maker.library.Simulated(s.version)
 	for _, e := range c.entries {
-		if l.Family == clientconfig.Librdkafka {
-			e.name = cmp.Or(otherNames[e.name], e.name)
-		}
 		v := c.evaluate(e.value, 0)
+		if e.isInBlock {
+			e.name, v.text = fromBlock(e.name, v.text)
+		}
 		if c.maker.library == library.FranzGo && e.value.Len() == 0 {
 			v = value{text: "true", isKnown: true}
 		}
@@ -151,6 +149,10 @@ func (c *collector) settle(s *site) {
 		}
 	}
 	s.editor.entries = c.entries
+	c.addBlockDefaults(l, s)
+	if i := slices.IndexFunc(c.entries, func(e entry) bool { return e.name == "Version" }); i >= 0 {
+		s.editor.protocol = cmp.Or(c.evaluate(c.entries[i].value, 0).text, "computed")
+	}
 	s.topics = c.namedTopics()
 	if c.unread.Exists() {
 		unknown := s.at.UnresolvedBy("the settings of this %s come from %s, which cannot be read without running it. %s",
@@ -221,7 +223,7 @@ func (c *collector) property(l clientconfig.Library, e entry, v value) (p fact.P
 	case v.isFallback:
 		p.At = p.At.Assuming("%s has this value only if the deployment sets no other. %s", p.Name, cure)
 	case e.doubt == mayBeReplaced && c.unread.Exists():
-		p.At = p.At.FollowingFromGap(placeOf(c.unread))
+		p.At = p.At.FollowingFromGap(c.file.Start(c.call.At))
 	case e.doubt != "":
 		p.At = p.At.Assuming("%s %s. %s", p.Name, e.doubt, cure)
 	}

@@ -36,6 +36,8 @@ type findings struct {
 	marks     []mark
 	creations []creation
 	notes     fact.Notes
+	// withoutGroup has the files of the consumers that join no group, which the scenario leaves out.
+	withoutGroup []string
 }
 
 // site is one place that makes a client.
@@ -102,6 +104,7 @@ func (r *Reader) Find(files []userfile.File) {
 		r.Warn(ofSamples[0].at.WholeLine(), "the clients of samples and benchmarks are left out. Name their directory to check them.")
 	}
 	r.Append(r.found.notes.List...)
+	r.Files = lists.AppendNew(r.Files, r.found.withoutGroup...)
 }
 
 // findIn computes the findings again only if a program has changed.

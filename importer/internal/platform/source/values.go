@@ -69,7 +69,7 @@ func (c *collector) evaluate(e program.Expr, depth int) value {
 	case javaWord.MatchString(e.Text()):
 		return known(wordOfJava(e.Text()))
 	case first.Kind == program.Number && e.Len() == 5 && e.File.Is(e.From+1, ".") && isConversion(e.File.At(e.From+2).Text):
-		return value{text: c.evaluate(program.Expr{File: e.File, From: e.From, To: e.From + 1}, depth+1).text}.ifAny()
+		return c.evaluate(program.Expr{File: e.File, From: e.From, To: e.From + 1}, depth+1).converted()
 	case chain == nil:
 		return value{}
 	case chain.IsPath() && !c.isWord(e.File, chain):
@@ -124,7 +124,7 @@ func (c *collector) valueOfCall(e program.Expr, chain program.Chain, depth int) 
 	args := last.Args.Items()
 	switch {
 	case isConversion(last.Name) && len(args) == 0 && len(chain) > 1:
-		return value{text: c.evaluate(program.Expr{File: e.File, From: e.From, To: last.At - 1}, depth+1).text}.ifAny()
+		return c.evaluate(program.Expr{File: e.File, From: e.From, To: last.At - 1}, depth+1).converted()
 	case isConversion(last.Name) && len(args) > 0 && len(chain) <= 2:
 		inner := c.evaluate(args[0], depth+1)
 		if inner.literal == args[0].Bare() {
@@ -140,9 +140,9 @@ func (c *collector) valueOfCall(e program.Expr, chain program.Chain, depth int) 
 	return value{}
 }
 
-// ifAny makes a value without a literal known if it has a text.
-func (v value) ifAny() value {
-	v.isKnown = v.text != ""
+// converted is a value after a method such as toString. It is as certain as before, but no edit may replace it.
+func (v value) converted() value {
+	v.literal = program.Expr{}
 	return v
 }
 
@@ -238,8 +238,14 @@ func (c *collector) nameOfKey(key program.Expr) string {
 	if isSetting(name) || name == "bootstrap.servers" {
 		return name
 	}
-	return last
+	if keyOfLibrary.MatchString(path.Path()) {
+		return last
+	}
+	return ""
 }
+
+// keyOfLibrary matches the constants of Kafka's and of serializers' classes. Any other constant that is in no file may stand for acks.
+var keyOfLibrary = regexp.MustCompile(`_CONFIG$|^(SASL|SSL)_|(Configs?|erializer\d?)\.\w+$`)
 
 // isSetting reports whether a simulated client of Java or librdkafka has a property.
 func isSetting(name string) bool {

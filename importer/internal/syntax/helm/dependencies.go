@@ -284,8 +284,5 @@ func (r *Reader) readIfEnabled(published *Chart, release Release, enabled *tree.
 		r.Warn(enabled.At, "this Kafka is not enabled, so it is left out.")
 		return
 	}
-	if enabled != nil {
-		release.SwitchAt = enabled.At
-	}
 	published.Read(release)
 }

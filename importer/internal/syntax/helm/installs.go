@@ -31,8 +31,6 @@ const chartName = "kafka"
 type Release struct {
 	At     fact.Origin
 	Values *tree.Node
-	// SwitchAt is the value that enables the chart, or zero.
-	SwitchAt fact.Origin
 	// Alias is the name that a parent chart has for the chart, or empty.
 	Alias string
 	// Name is that of the release. Stopped has the counts with which Kustomize scales workloads to zero, by the workload's name.

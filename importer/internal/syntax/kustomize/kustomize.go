@@ -271,6 +271,7 @@ func askForOverlay(r *userfile.Set, shared fact.Origin, rivals []*kustomizeBuild
 
 // keep hands the resources to the readers, and names what was not applied.
 func (b *kustomizeBuild) keep() {
+	var files []string
 	for _, o := range b.objects {
 		b.Resources = append(b.Resources, o.Node)
 		if environment := b.EnvironmentOf(b.top.Name); environment != "" && !b.standsForAll {
@@ -278,6 +279,7 @@ func (b *kustomizeBuild) keep() {
 		}
 		o.Walk(func(t *tree.Node) {
 			b.Files = lists.AppendNew(b.Files, t.At.File)
+			files = lists.AppendNew(files, userfile.Absolute(t.At.File))
 		})
 	}
 	tool := "kubectl kustomize "
@@ -286,7 +288,7 @@ func (b *kustomizeBuild) keep() {
 	}
 	command := b.RenderCommand(tool+fact.Quoted(b.dir), b.top.Name)
 	for _, g := range b.unapplied.List {
-		b.Gap(g.At, g.Reach, "%s. Run: %s", g.Text, command)
+		b.GapWithin(files, g.At, g.Reach, "%s. Run: %s", g.Text, command)
 	}
 	for _, c := range b.charts {
 		b.helm.AddKustomizeChart(c.entry, command, b.changesResources, c.stopped)

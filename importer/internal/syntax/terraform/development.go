@@ -1,37 +1,44 @@
 package terraform
 
 import (
+	"cmp"
 	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/lists"
 )
 
 // A root's defaults often describe a cluster for development, and a pipeline supplies the values of production. Such a default,
-// and whatever it selects, is an assumption.
+// and whatever it selects, is unknown until the user names the environment.
 
 var (
-	environmentVariable = regexp.MustCompile(`^var\.(\w+_)?(env|environment|stage)(_name)?$`)
-	developmentWord     = regexp.MustCompile(`(?i)\b(dev|development|test|testing|local|sandbox|demo)\b`)
-	productionWord      = regexp.MustCompile(`(?i)\bprod(uction)?\b`)
-	clauseEnd           = regexp.MustCompile(`[,;()\n]|\.\s`)
-	anyValue            = regexp.MustCompile(`\b(\d+|true|false)\b`)
+	otherEnvironment = regexp.MustCompile(`(?i)^(dev|development|test|testing|local|sandbox|demo|qa|uat|stage|staging|stg|preprod)$`)
+	productionValue  = regexp.MustCompile(`(?i)"(prod|production|prd)"|\b(prod|production|prd) *=`)
 )
 
 // developmentEnvironment returns the root's variable that names the environment, if that has a default such as dev.
 func (m *module) developmentEnvironment() (name string) {
 	for _, b := range m.blocks {
-		if b.Type != "variable" || len(b.Labels) != 1 || !environmentVariable.MatchString("var."+b.Labels[0]) {
+		if b.Type != "variable" || len(b.Labels) != 1 || !otherEnvironment.MatchString(m.literalOf(b.Labels[0], "default")) {
 			continue
 		}
-		if developmentWord.MatchString(m.literalOf(b.Labels[0], "default")) && m.hasDefault(b.Labels[0]) {
-			return b.Labels[0]
+		if !m.hasDefault(b.Labels[0]) {
+			return ""
+		}
+		name = cmp.Or(name, b.Labels[0])
+	}
+	return name
+}
+
+// likelyProduction returns the name of production as the root's files spell it.
+func (m *module) likelyProduction() string {
+	for _, b := range m.blocks {
+		if parts := productionValue.FindSubmatch(b.Range().SliceBytes([]byte(m.sources[b.TypeRange.Filename]))); parts != nil {
+			return string(parts[1]) + string(parts[2])
 		}
 	}
-	return ""
+	return "prod"
 }
 
 func (m *module) hasDefault(variable string) bool {
@@ -53,14 +60,16 @@ func (m *module) whyForDevelopment(variable string) string {
 	if m.call != nil || hasEnvironment || !m.hasDefault(variable) {
 		return ""
 	}
-	if name := m.developmentEnvironment(); name != "" {
-		return "the defaults of this root are those of " + name + " = " + fact.Quoted(m.literalOf(name, "default")) +
-			". Give the values of production, with --var " + name + "=prod or a .tfvars file."
+	name := m.developmentEnvironment()
+	if name == "" {
+		return ""
 	}
-	if len(d.inputs) == 0 && saysDevelopment(m.remarksOn(variable), m.literalOf(variable, "default")) {
-		return "the default of " + variable + " is for development. Give the value of production, with --var " + variable + "=VALUE."
-	}
-	return ""
+	likely := m.likelyProduction()
+	at := placeOf(m.declared(name, "default").Range()).Assuming(
+		"the defaults of this root are those of %s = %s. Give the values of production, with --var %[1]s=%[3]s or a .tfvars file.",
+		name, fact.Quoted(m.literalOf(name, "default")), likely)
+	m.Selecting = lists.AppendNew(m.Selecting, fact.Prop(name, likely, at))
+	return at.Why
 }
 
 func (m *module) declaringFile(variable string) string {
@@ -70,36 +79,6 @@ func (m *module) declaringFile(variable string) string {
 	return ""
 }
 
-// remarksOn returns a variable's description, and the comment behind its default.
-func (m *module) remarksOn(variable string) string {
-	r := m.declared(variable, "default").Range()
-	source := m.sources[r.Filename]
-	rest, _, _ := strings.Cut(source[min(r.End.Byte, len(source)):], "\n")
-	if !userfile.CommentLine.MatchString(rest) {
-		rest = ""
-	}
-	return m.literalOf(variable, "description") + "\n" + rest
-}
-
-// saysDevelopment reads remarks such as "1 for dev, 3 for production", and reports whether the value is not the one of production.
-func saysDevelopment(remarks, value string) (isForDevelopment bool) {
-	if !anyValue.MatchString(value) {
-		return false
-	}
-	for _, clause := range clauseEnd.Split(remarks, -1) {
-		values := anyValue.FindAllString(clause, -1)
-		switch hasValue := slices.Contains(values, value); {
-		case developmentWord.MatchString(clause) && (len(values) == 0 || values[0] == value):
-			isForDevelopment = true
-		case productionWord.MatchString(clause) && hasValue:
-			return false
-		case productionWord.MatchString(clause) && len(values) > 0:
-			isForDevelopment = true
-		}
-	}
-	return isForDevelopment
-}
-
 // assuming returns a copy of a trail in which every value is an assumption. An empty reason changes nothing.
 func (t *trail) assuming(why string) *trail {
 	if t == nil || why == "" || t.at.InDoubt() {
@@ -107,6 +86,7 @@ func (t *trail) assuming(why string) *trail {
 	}
 	assumed := *t
 	assumed.at, assumed.unlisted = t.at.Assuming("%s", why), t.unlisted.assuming(why)
+	assumed.at.IsUnknown = true
 	if t.parts != nil {
 		assumed.parts = map[string]*trail{}
 	}

@@ -26,11 +26,8 @@ func TestDefaultsForDevelopment(t *testing.T) {
 		{dev + described("1", ""), "var.n", "-- terraform.tfvars --\nenvironment = \"prod\"\n", false},
 		{dev + described("1", ""), "var.n", "-- terraform.tfvars --\nn = 2\n", false},
 		{strings.Replace(dev, "dev", "prod", 1) + described("1", ""), "var.n", "", false},
-		{described("1", "Replicas (use 3 for production)"), "var.n", "", true},
-		{described("1", "1 for dev, 3 for prod"), "var.n", "", true},
-		{described("3", "1 for dev, 3 for prod"), "var.n", "", false},
-		{described("1", "Replicas of each topic"), "var.n", "", false},
-		{"variable \"n\" {\n  default = 1 # enough for testing\n}\n", "var.n", "", true},
+		{strings.Replace(dev, "environment", "tier", 1), `var.tier == "prod" ? 3 : 1`, "", true},
+		{described("1", "1 for dev, 3 for prod"), "var.n", "", false},
 	} {
 		d, err := filetest.Read(t, "-- main.tf --\n"+c.variables+
 			"resource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  replication_factor = "+c.factor+"\n}\n"+c.more)

@@ -25,6 +25,8 @@ type deployment struct {
 	inputs hclsyntax.Attributes
 	// requested and unloaded are the .tfvars files that need -var-file: those that the user has named, and the others.
 	requested, unloaded []variablesFile
+	// files has the absolute paths of the root's files, of its variables, and of the modules that it calls.
+	files []string
 }
 
 type variablesFile struct {
@@ -113,6 +115,7 @@ func (t *terraform) newDeployment(dir string, files []variablesFile) *deployment
 			d.requested = append(d.requested, f)
 		}
 		maps.Copy(d.inputs, f.values)
+		d.files = append(d.files, userfile.Absolute(f.Name))
 		t.Files = lists.AppendNew(t.Files, f.Name)
 	}
 	return d
@@ -136,7 +139,7 @@ func (d *deployment) noteUnloadedVariables() {
 		what = "these variables and those of " + strings.Join(names[1:], ", ") + " apply only on request. Name one file"
 	}
 	d.Variants[fact.Origin{File: names[0]}] = names
-	d.Pending.Gap(fact.Origin{File: names[0]}, fact.OfCluster|fact.Overrides, "%s: %s", what, d.CommandWith(names[0]))
+	d.Pending.GapWithin(d.files, fact.Origin{File: names[0]}, fact.OfCluster|fact.Overrides, "%s: %s", what, d.CommandWith(names[0]))
 }
 
 // distanceOf is 0 for a file of the root's or the chosen environment, 1 for a file of none, and 2 for a file of another.

@@ -253,6 +253,7 @@ func (m *module) readBlocks() {
 		d.Pending.Gap(f.At(0), fact.OfCluster|fact.Overrides, "override files are not applied. Run: %s", d.planCommand())
 	}
 	for _, b := range m.blocks {
+		d.files = lists.AppendNew(d.files, userfile.Absolute(b.TypeRange.Filename))
 		switch {
 		case b.Type == "module" && len(b.Labels) == 1:
 			m.readCall(b)

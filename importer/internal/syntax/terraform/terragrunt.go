@@ -14,7 +14,11 @@ import (
 func (t *terraform) noteTerragrunt(f userfile.File, deployments []*deployment) {
 	if !t.IsRendered(f.Name) && (!f.Found || t.deploysKafka(f, deployments)) {
 		tool := "(cd " + fact.Quoted(filepath.Dir(f.Name)) + " && terragrunt plan -out=tfplan >&2 && terragrunt show -json tfplan)"
-		t.Gap(f.At(0), fact.OfCluster|fact.Overrides, "Terragrunt's inputs are not read. Run: %s", t.RenderCommand(tool, f.Name))
+		var files []string
+		for _, d := range deployments { // a shared file may choose any of them
+			files = append(files, d.files...)
+		}
+		t.GapWithin(files, f.At(0), fact.OfCluster|fact.Overrides, "Terragrunt's inputs are not read. Run: %s", t.RenderCommand(tool, f.Name))
 	}
 }
 

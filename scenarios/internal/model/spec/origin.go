@@ -14,6 +14,7 @@ type Origin struct {
 	Measured string   `key:"measured" doc:"What reported the values, such as the running cluster."`
 	Default  string   `key:"default" doc:"The product whose defaults the values are."`
 	Assumed  string   `key:"assumed" doc:"Why the values are assumptions, and how to state them."`
+	Unknown  bool     `key:"unknown" default:"false" doc:"The files set the values in a way that could not be evaluated. simrun check asks for such a value, and reports no risk in it."`
 	Subject  string   `key:"subject" doc:"The entry of guessed that stands for this assumption. An assumption without a subject is unlikely to change a verdict."`
 }
 
