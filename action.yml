@@ -7,7 +7,7 @@ inputs:
     description: Files and directories for simrun check, one on each line. Give either this or scenarios.
     default: ""
   flags:
-    description: More flags for simrun check, one on each line, such as --given zones=3.
+    description: More flags for simrun check, one on each line, such as --risks-only. simrun finds .windtunnel.yaml by itself.
     default: ""
   baseline:
     description: The directory of an earlier check. The step then fails only for what is new or worse.
@@ -25,7 +25,7 @@ inputs:
     description: The directory for the reports.
     default: windtunnel-report
   artifact:
-    description: The name of the artifact with the reports and junit.xml. Jobs of one workflow need different names. Empty uploads nothing.
+    description: The name of the artifact with the reports and junit.xml. Each use in one workflow needs its own name. Empty uploads nothing.
     default: windtunnel-report
 
 outputs:

@@ -42,6 +42,7 @@ require (
 
 require (
 	github.com/alecthomas/participle/v2 v2.1.4
+	github.com/bmatcuk/doublestar/v4 v4.10.7
 	github.com/minio/minio-go/v7 v7.4.1
 )
 

@@ -18,6 +18,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/fileio"
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/internal/runcache"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
@@ -35,6 +36,8 @@ type CheckOptions struct {
 	Seeds int
 	// Given states values that an import had to assume, each as KEY=VALUE, such as zones=3.
 	Given []string
+	// Repository may be nil. [Check.RunEach] takes the accepted risks from it. [ApplyRepository] applies its other entries.
+	Repository *Repository
 	// MaxStall makes a longer stall of writes or reads a risk. 0 is no limit.
 	MaxStall time.Duration
 	// Exact keeps the check from choosing fast runs and a scale model for a large cluster.
@@ -75,13 +78,10 @@ func NewCheck(o CheckOptions) (c *Check, err error) {
 	if o.Seeds < 0 || o.MaxStall < 0 {
 		return nil, errors.New("neither the number of seeds nor the longest stall can be negative")
 	}
-	c = &Check{options: o, given: map[string]string{}, all: drill.Standard()}
-	for _, text := range o.Given {
-		key, value, err := check.ParseGiven(text)
-		if err != nil {
-			return nil, fmt.Errorf("--given %q: %w", text, err)
-		}
-		c.given[key] = value
+	o.Repository = cmp.Or(o.Repository, &Repository{Path: repofile.Name})
+	c = &Check{options: o, all: drill.Standard()}
+	if c.given, err = parseGiven(o.Given); err != nil {
+		return nil, err
 	}
 	if err := c.selectDrills(); err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (c *Check) run(ctx context.Context, t *target) (*CheckReport, error) {
 	w.lab.Progress = func(runs int) { w.report(stage, runs) }
 	src := w.patchSource(c.options.Variables)
 	src.Disk, src.Environments = t.disk, t.environments
-	steps, err := c.runDrills(w, c.selected, importer.NewLimits(src), t.eventsMax)
+	steps, err := c.runDrills(w, c.selected, importer.NewLimits(src), t)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +191,9 @@ func (c *Check) run(ctx context.Context, t *target) (*CheckReport, error) {
 		steps.ListRisks("For the cause and the cure, add --all or --cluster " + reports.ShellWord(t.Selector))
 	} else {
 		steps.FindRisks()
+		steps.AcceptRisks()
 	}
+	questions := t.questionsOf(steps)
 	notify(c.options.Cured, nil)
 	makePatch := func() *importer.Patch {
 		runs, _ := steps.Spent()
@@ -211,7 +213,7 @@ func (c *Check) run(ctx context.Context, t *target) (*CheckReport, error) {
 		cures = makePatch()
 	}
 	r := notify(nil, c.baseline.Of(t.Selector, t.isFirst))
-	r.Patch = cures
+	r.Patch, r.questions = cures, questions
 	r.events = steps.Work()
 	return r, nil
 }
@@ -229,7 +231,7 @@ func (c *Check) WorstRun(ctx context.Context, text []byte, file, drillName strin
 		return nil, err
 	}
 	w.lab = w.during(drillStage)
-	steps, err := c.runDrills(w, named, nil, 0)
+	steps, err := c.runDrills(w, named, nil, &target{})
 	if err != nil {
 		return nil, err
 	}
@@ -244,17 +246,17 @@ func (c *Check) WorstRun(ctx context.Context, text []byte, file, drillName strin
 	return []byte(row.Scenario), nil
 }
 
-func (c *Check) runDrills(w *work, selected selection, limits *importer.Limits, eventsMax uint64) (*check.Check, error) {
+func (c *Check) runDrills(w *work, selected selection, limits *importer.Limits, t *target) (*check.Check, error) {
 	w.lab.Cache = c.cache()
 	o := check.Options{
 		Lab: w.lab, Drills: selected.faults, Seed: w.seed, Seeds: c.options.Seeds, MaxStall: c.options.MaxStall,
-		Given: c.given, Exact: c.options.Exact,
+		Given: c.given, Exact: c.options.Exact, Entries: t.entries,
 	}
 	o.Limits, o.Capacity, o.Today = limits, selected.capacity, c.options.Today
 	if slices.Contains(w.scenario.Guessed, importer.SubjectLoad) {
-		o.EventsMax = eventsMax
+		o.EventsMax = t.eventsMax
 	} else { // the table of a load that the user has stated or measured takes its time
-		o.CureEventsMax = eventsMax
+		o.CureEventsMax = t.eventsMax
 	}
 	o.GuardDrills = lists.Filter(drill.Standard(), func(d *drill.Drill) bool {
 		return !slices.ContainsFunc(selected.faults, func(other *drill.Drill) bool { return other.Name == d.Name })

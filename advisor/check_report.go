@@ -37,7 +37,8 @@ type CheckReport struct {
 	document *publish.Document
 	lab      lab.Options
 	// events is the work that the check has taken, with or without the cache.
-	events uint64
+	events    uint64
+	questions []Question
 }
 
 type (

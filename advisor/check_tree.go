@@ -18,6 +18,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/internal/runcache"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -44,6 +45,8 @@ type target struct {
 	eventsMax    uint64
 	disk         *importer.Disk
 	environments *importer.Environments
+	// entries are those of .windtunnel.yaml for this cluster, or nil.
+	entries *repofile.Entries
 	// after is the patch of the targets before this one, or nil.
 	after *importer.Patch
 }
@@ -99,19 +102,21 @@ func (t *target) makePatch(steps *check.Check, src importer.PatchSource, patches
 }
 
 // targetsOf joins the deployments that differ only in their names and in the places of their values.
-func targetsOf(tree *importer.Tree, file string) (targets []*target, err error) {
+// A deployment with an accepted risk stays by itself, so that the risk is accepted for no other.
+func targetsOf(tree *importer.Tree, file string, repository *Repository) (targets []*target, err error) {
 	byContent := map[string]*target{}
 	for _, d := range tree.Deployments {
 		s, err := scenarios.Load(d.Scenario, file)
 		if err != nil {
 			return nil, err
 		}
-		if known := byContent[contentOf(s)]; known != nil {
+		entries := entriesOf(repository, d, tree)
+		if known := byContent[contentOf(s)]; known != nil && !known.entries.AcceptsRisks() && !entries.AcceptsRisks() {
 			known.equal = append(known.equal, d)
 			continue
 		}
 		t := &target{Deployment: d, file: file, isFirst: targets == nil, hasRivals: len(tree.Deployments) > 1, disk: tree.Disk}
-		t.environments, byContent[contentOf(s)] = tree.Environments, t
+		t.environments, t.entries, byContent[contentOf(s)] = tree.Environments, entries, t
 		targets = append(targets, t)
 	}
 	return targets, nil
@@ -122,7 +127,9 @@ func contentOf(s *scenarios.Scenario) string {
 	var doubts []string
 	for _, o := range s.Origins {
 		if o.Assumed != "" {
-			doubts = append(doubts, o.Of...)
+			for _, path := range o.Of {
+				doubts = append(doubts, fmt.Sprintln(path, o.Subject, o.Unknown))
+			}
 		}
 	}
 	for _, n := range s.ImportNotes() {
@@ -145,28 +152,35 @@ type TreeReport struct {
 
 	overview *publish.Overview
 	// left is what was not checked, with one sentence for all places that have the same reason.
-	left []string
+	left       []string
+	tree       *importer.Tree
+	repository *Repository
+	// hasSkipped is set if the limit of work has left out a cluster, and hasBaseline if the check has a baseline.
+	hasSkipped, hasBaseline bool
 }
 
 // RunEach checks each cluster of a tree in order, and equal clusters once. If its time is used up, it names the rest and cannot pass.
 // The file is the name of every scenario.
 func (c *Check) RunEach(ctx context.Context, tree *importer.Tree, file string) (*TreeReport, error) {
 	defer c.cache().Trim(runcache.BytesMax)
-	targets, err := targetsOf(tree, file)
+	targets, err := targetsOf(tree, file, c.options.Repository)
 	if err != nil {
 		return nil, err
 	}
 	r := &TreeReport{Patch: importer.MakePatch(importer.PatchSource{Root: repositoryRoot()})}
+	r.tree, r.repository, r.hasBaseline = tree, c.options.Repository, c.baseline != nil
+	// An accepted risk can be told from a new risk only by a whole search.
+	hasLimit := !c.options.All && !slices.ContainsFunc(targets, func(t *target) bool { return t.entries.AcceptsRisks() })
 	var entries []publish.Entry
 	var skipped []string
 	events := uint64(0)
 	for i, t := range targets {
-		if events > drillEventsMax && !c.options.All || i > 0 && ctx.Err() != nil {
+		if events > drillEventsMax && hasLimit || i > 0 && ctx.Err() != nil {
 			skipped = append(skipped, t.Selector)
 			continue
 		}
-		t.after, t.isPastBudget = r.Patch, events > cureEventsMax && !c.options.All
-		if !c.options.All {
+		t.after, t.isPastBudget = r.Patch, events > cureEventsMax && hasLimit
+		if hasLimit {
 			t.eventsMax = eventsMax*uint64(max(1, c.options.Seeds)) - events
 		}
 		one, err := c.run(ctx, t)
@@ -189,7 +203,13 @@ func (c *Check) RunEach(ctx context.Context, tree *importer.Tree, file string) (
 	isComplete := len(skipped) == 0 && (len(tree.Unread) == 0 || len(targets) == 1)
 	r.overview = publish.NewOverview(entries, append(leftOut(tree, skipped), textsOf(tree.Unread)...), isComplete)
 	r.left = append(leftOut(tree, skipped), textsOf(check.JoinNotes(tree.Unread))...)
-	r.Verdict = r.overview.Verdict
+	r.Verdict, r.hasSkipped = r.overview.Verdict, len(skipped) > 0
+	if ctx.Err() == nil {
+		r.overview.Unused = r.repository.Unused()
+	}
+	if r.IsOfOneCluster() {
+		r.Clusters[0].document.Unused = r.overview.Unused
+	}
 	return r, nil
 }
 
@@ -281,8 +301,14 @@ func (r *TreeReport) Text(t Terminal) string {
 	if more := len(left) - unreadListedMax; more > 0 {
 		line("Left out", fmt.Sprintf("%d more, which --format json lists.", more))
 	}
+	for _, text := range r.overview.Unused {
+		line("Unused", text)
+	}
 	if r.overview.Apply != "" {
 		line("Apply", r.overview.Apply)
+	}
+	for _, hint := range r.hints(t.Command) {
+		line("Gate", hint)
 	}
 	verdict := check.Terminal(t).Verdict(r.Verdict, r.overview.Headline())
 	if len(r.Clusters) > 0 {

@@ -36,7 +36,8 @@ func TestWhichClustersAreEqual(t *testing.T) {
 		"an assumption":     {"origins: [{ of: [cluster.zones], file: a }]", "origins: [{ of: [cluster.zones], assumed: Unknown. }]", 2},
 		"another value":     {"seed: 1", "seed: 2", 2},
 	} {
-		targets, err := targetsOf(&importer.Tree{Deployments: []importer.Deployment{deploymentWith("a", c.a), deploymentWith("b", c.b)}}, "s")
+		tree := &importer.Tree{Deployments: []importer.Deployment{deploymentWith("a", c.a), deploymentWith("b", c.b)}}
+		targets, err := targetsOf(tree, "s", &Repository{})
 		if err != nil || len(targets) != c.targets {
 			t.Fatalf("%s: %d targets: %v", name, len(targets), err)
 		}

@@ -40,15 +40,25 @@ func TestTrees(t *testing.T) {
 		clusters, risks int
 		says            string
 	}{
-		"built-broker-image":   {"noise-disk", reports.Inconclusive, 0, 0, "Taken for development: the Kafka in compose.yaml"},
-		"chart-profiles":       {"noise-disk", reports.Pass, 1, 0, "kafka: 1 broker"},
-		"unknown-topics":       {"broker-crash", reports.Inconclusive, 0, 0, "app.yaml"},
-		"compose-beside-prod":  {"noise-disk", reports.Pass, 1, 0, "Taken for development: the Kafka in docker-compose.yml"},
-		"offset-reset-none":    {"noise-disk", reports.Pass, 1, 0, "a new group cannot start"},
-		"one-cause-many-risks": {"broker-crash", reports.Fail, 1, 1, "for 16 topics"},
-		"unread-file-demotes":  {"lone-leader", reports.Fail, 1, 1, "min.insync.replicas is 1"},
-		"unrelated-overlays":   {"noise-disk", reports.Pass, 1, 0, "3 brokers"},
-		"weak-defaults":        {"broker-crash", reports.Fail, 1, 2, "Set default.replication.factor=3."},
+		"built-broker-image":        {"noise-disk", reports.Inconclusive, 0, 0, "Taken for development: the Kafka in compose.yaml"},
+		"chart-profiles":            {"noise-disk", reports.Pass, 1, 0, "kafka: 1 broker"},
+		"unknown-topics":            {"broker-crash", reports.Inconclusive, 0, 0, "app.yaml"},
+		"compose-beside-prod":       {"noise-disk", reports.Pass, 1, 0, "Taken for development: the Kafka in docker-compose.yml"},
+		"offset-reset-none":         {"noise-disk", reports.Pass, 1, 0, "a new group cannot start"},
+		"one-cause-many-risks":      {"broker-crash", reports.Fail, 1, 1, "for 16 topics"},
+		"unread-file-demotes":       {"lone-leader", reports.Fail, 1, 1, "min.insync.replicas is 1"},
+		"unrelated-overlays":        {"noise-disk", reports.Pass, 1, 0, "3 brokers"},
+		"development-default":       {"lone-leader", reports.Inconclusive, 1, 0, "--var environment=production"},
+		"fallback-becomes-stated":   {"broker-replaced", reports.Inconclusive, 1, 0, "Producers have acks=all"},
+		"name-decides-verdict":      {"noise-disk", reports.Inconclusive, 1, 0, "come from creditProps"},
+		"gap-asks-for-present-file": {"noise-disk", reports.Pass, 1, 0, "joins no group"},
+		"given-overrides-stated":    {"lone-leader stale-broker", reports.Fail, 1, 2, "kafka.yaml:12: Set min.insync.replicas=2"},
+		"helm-unknown-becomes-one":  {"lone-leader", reports.Inconclusive, 1, 0, "min.insync.replicas is 2"},
+		"python-fork-defaults":      {"connections-break", reports.Fail, 1, 1, "retries is 0"},
+		"random-group-earliest":     {"deploy partitions-added", reports.Inconclusive, 1, 0, "a new group at each start"},
+		"statefulset-not-seen":      {"noise-disk", reports.Pass, 1, 0, "1 broker"},
+		"test-scope-version":        {"connections-break", reports.Fail, 1, 1, "enable.idempotence is false"},
+		"weak-defaults":             {"broker-crash", reports.Fail, 1, 2, "Set default.replication.factor=3."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			testtier.LongUnless(t, c.drill == "noise-disk" || c.clusters == 0)
@@ -104,5 +114,32 @@ func TestInconclusiveSARIF(t *testing.T) {
 	sarif, _ := os.ReadFile(filepath.Join(out, "check.sarif"))
 	if r.Verdict != reports.Inconclusive || !strings.Contains(string(sarif), `"level": "warning"`) {
 		t.Errorf("%s\n%s", r.Text(advisor.Terminal{}), sarif)
+	}
+}
+
+// Goal: the patch has the cure of the loss, in the syntax that the library takes, and nothing for a setting that is sound.
+func TestPatchHasTheMainCure(t *testing.T) {
+	testtier.Long(t)
+	for name, want := range map[string]string{
+		"patch-omits-main-cure":   "RequiredAcks = sarama.WaitForAll",
+		"javascript-patch-throws": "{ kafkaJS: { acks: -1, idempotent: true } }",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(filepath.Join("testdata", "trees", name))
+			r, text := firstScreen(t, "broker-replaced connections-break partitions-added")
+			if patch := string(r.Patch.Text()); !strings.Contains(patch, want) || strings.Contains(text, "auto.offset.reset") {
+				t.Errorf("want %q:\n%s\n%s", want, patch, text)
+			}
+		})
+	}
+}
+
+// Goal: a check that reaches its limit of work still begins with the gravest cause that the settings show.
+func TestLimitHidesNoCause(t *testing.T) {
+	testtier.Long(t)
+	t.Chdir("testdata/trees/limit-hides-cause")
+	r, text := firstScreen(t, "")
+	if first := r.Clusters[0].Findings[0]; len(first.Paths) != 28 || !strings.Contains(first.Weakness, "a write needs every replica") {
+		t.Error(text)
 	}
 }

@@ -4,7 +4,7 @@
 set -uo pipefail
 
 if [ -n "${CHECK:-}" ] && [ -n "${SCENARIOS:-}" ]; then
-	echo "Give the input 'check' or the input 'scenarios', not both. Use two steps for both." >&2
+	echo "Give the input 'check' or the input 'scenarios', not both. Use two steps, each with its own 'out' and 'artifact'." >&2
 	exit 2
 fi
 

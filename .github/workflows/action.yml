@@ -28,6 +28,7 @@ jobs:
         with:
           check: examples/shop
           flags: --risks-only
+          artifact: windtunnel-check
       - run: test "$STATUS" = 1 && grep -q no-spare-replica "$SARIF"
         env:
           STATUS: ${{ steps.windtunnel.outputs.status }}

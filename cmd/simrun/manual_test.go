@@ -62,6 +62,7 @@ var manualPages = []manualPage{
 			"simrun my-cluster.yaml", "simrun my-cluster.yaml --experiments 0",
 		},
 	},
+	{path: "docs/gate.md"},
 	{path: "docs/patches.md", slow: true},
 	{path: "docs/ci.md", slow: true},
 	{path: "docs/sweep.md", slow: true},

@@ -18,7 +18,7 @@ func TestCuresWithoutCompanions(t *testing.T) {
 		"acks beside a long request timeout":      {shop + "config.request.timeout.ms=200000", shop + "config.acks=all"},
 	} {
 		cure := changesOf(c.cure)
-		if got := complete(variantOf(t, c.base), cure); !slices.Equal(got, cure) {
+		if got := Complete(variantOf(t, c.base), cure); !slices.Equal(got, cure) {
 			t.Errorf("%s: got %v, want %v", name, got, cure)
 		}
 	}
@@ -28,7 +28,7 @@ func TestCuresWithoutCompanions(t *testing.T) {
 func TestShortCompanionKeepsItsValue(t *testing.T) {
 	s := variantOf(t, shop+"client=librdkafka "+shop+"config.reconnect.backoff.ms=2000")
 	want := changesOf(shop + "config.reconnect.backoff.max.ms=500 " + shop + "config.reconnect.backoff.ms=500")
-	if got := complete(s, want[:1]); !slices.Equal(got, want) {
+	if got := Complete(s, want[:1]); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
-// complete adds the changes without which a client library would not start, or the loader would refuse the scenario.
-func complete(s *scenarios.Scenario, changes []reports.Change) (all []reports.Change) {
+// Complete adds the changes without which a client library would not start, or the loader would refuse the scenario.
+func Complete(s *scenarios.Scenario, changes []reports.Change) (all []reports.Change) {
 	var required []reports.Change
 	written := map[string]reports.Change{}
 	for _, c := range slices.Backward(changes) { // the first change of a path counts

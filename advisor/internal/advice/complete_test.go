@@ -33,7 +33,7 @@ func (c clientCure) completed(t *testing.T) (*scenarios.Scenario, []reports.Chan
 	if c.role == "consumer" {
 		client = setting.Consumer(&s.Workload.Consumers[0])
 	}
-	changes := complete(s, setting.ClientProperty(client, c.name, "").To(c.value))
+	changes := Complete(s, setting.ClientProperty(client, c.name, "").To(c.value))
 	var settings []scenarios.Setting
 	for _, change := range changes {
 		settings = append(settings, scenarios.Setting(change))
@@ -89,7 +89,7 @@ func TestMinISRRaisesTheDefaultFactor(t *testing.T) {
 	for factor, want := range map[string]string{"1": "factor=3", "2": "factor=3", "3": "replicas=2"} {
 		s, _, _ := clientCure{"java", "producer", "", "acks", "all"}.completed(t)
 		s.Cluster.Brokers.Config = []scenarios.KV{{Name: "default.replication.factor", Value: factor}}
-		changes := complete(s, setting.Set(setting.Brokers.Config(setting.MinISR), "2"))
+		changes := Complete(s, setting.Set(setting.Brokers.Config(setting.MinISR), "2"))
 		if !strings.HasSuffix(changes[len(changes)-1].String(), want) || !(&Guard{Ranges: tuning.Documented()}).permits(s, s, changes) {
 			t.Errorf("with a default of %s: %v", factor, changes)
 		}
@@ -112,7 +112,7 @@ func TestRemoteMetadataFollowsTheOffsets(t *testing.T) {
 	const isOn = brokers + "remote.log.storage.system.enable=true "
 	const factor = brokers + "rlmm.config.remote.log.metadata.topic.replication.factor="
 	for settings, want := range map[string]int{isOn + factor + "1": 2, isOn + factor + "3": 1, factor + "1": 1} {
-		changes := complete(newFixture(t, settings).base.Scenario, setting.Set(setting.Brokers.Config("offsets.topic.replication.factor"), "3"))
+		changes := Complete(newFixture(t, settings).base.Scenario, setting.Set(setting.Brokers.Config("offsets.topic.replication.factor"), "3"))
 		if len(changes) != want {
 			t.Errorf("%s: %v", settings, changes)
 		}

@@ -20,8 +20,13 @@ import (
 // Stage returns the patch of the changes that are safe before any manual step. It puts the other changes into the source's Later.
 // If the drills cannot show that, the patch has no edit.
 func (g *Guard) Stage(today *lab.Variant, src *importer.PatchSource, cures ...[]reports.Change) *importer.Patch {
+	return g.StagePart(today, slices.Concat(cures...), src, cures)
+}
+
+// StagePart is Stage for cures that are only a part of the changes which were tested together.
+func (g *Guard) StagePart(today *lab.Variant, tested []reports.Change, src *importer.PatchSource, cures [][]reports.Change) *importer.Patch {
 	src.Later = map[string]string{}
-	cured, err := g.Bench.Lab.Extend(today, slices.Concat(cures...))
+	cured, err := g.Bench.Lab.Extend(today, tested)
 	if err != nil { // the cures were tested in another order, so nothing that the patch causes is excused
 		cured = today
 	}

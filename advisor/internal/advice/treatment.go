@@ -76,7 +76,7 @@ func (t Treatment) Changes() []reports.Change { return t.changes }
 
 func (t Treatment) changesIn(files *setting.Files, s *scenarios.Scenario) (changes []reports.Change) {
 	if len(t.steps) > 0 {
-		return complete(s, t.steps[t.level].Changes)
+		return Complete(s, t.steps[t.level].Changes)
 	}
 	value := append(slices.Clip(t.remedy.milder), t.remedy.Value)[t.level]
 	for _, current := range t.remedy.find(files, s) {
@@ -85,7 +85,7 @@ func (t Treatment) changesIn(files *setting.Files, s *scenarios.Scenario) (chang
 			changes = lists.AppendNew(changes, current.To(value)...)
 		}
 	}
-	return complete(s, changes)
+	return Complete(s, changes)
 }
 
 // Plan is some treatments, and the variant that they make of a base.

@@ -31,7 +31,7 @@ func TestWhichValuesAreVaried(t *testing.T) {
 		check := &Check{Files: &setting.Files{Source: c.s}}
 		var got []string
 		for _, u := range unknowns {
-			if len(u.assumed(check, c.s)) > 0 {
+			if len(u.assumed(check.Files, c.s)) > 0 {
 				got = append(got, u.key)
 			}
 		}

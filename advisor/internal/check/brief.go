@@ -141,14 +141,14 @@ func (s *Screen) Rest(r *Report) string {
 		line("Note", "The import has "+plural.Of(more, "more note")+". --format json and --out list all.")
 	}
 	var assumed []string
-	flags := ""
-	for _, a := range lists.Filter(r.Assumptions, func(a Assumption) bool { return len(a.Drills) > 0 }) {
-		if flags += " " + a.Flag(); isNew(a.Flag()) {
+	for _, a := range r.Assumptions {
+		if len(a.Drills) > 0 && a.Value != harmless && isNew(a.brief) {
 			assumed = append(assumed, a.brief)
 		}
 	}
-	if WriteLabelled(&b, "Assumed", strings.Join(assumed, " ")); len(assumed) > 0 {
-		line("If true", s.Command+flags+s.Outputs)
+	WriteLabelled(&b, "Assumed", strings.Join(assumed, " "))
+	for _, text := range lists.Filter(r.Accepted, isNew) {
+		WriteLabelled(&b, "Accepted", text)
 	}
 	if i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.Status == Undecided }); i >= 0 && isNew(r.Rows[i].Why) {
 		WriteLabelled(&b, "Undecided", r.Rows[i].Title+": "+r.Rows[i].Why)
@@ -171,9 +171,10 @@ type JoinedNote struct {
 	others int
 }
 
-// KindOfNote is a note's text without the command, which names the note's place and the cluster.
+// KindOfNote is a note's text without the command, which names the note's place and the cluster, and without an application's name.
 func KindOfNote(n reports.Note) string {
 	kind, _, _ := strings.Cut(n.Text, " Run: ")
+	kind, _, _ = strings.Cut(kind, " Application: ")
 	return kind
 }
 

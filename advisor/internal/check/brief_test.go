@@ -140,7 +140,7 @@ func TestFindingsWithoutEvidence(t *testing.T) {
 	c := must(New(small(acksOne), optionsFor(1, "broker-replaced")))
 	c.RunDrills()
 	plan := c.advisor.Safeguards(c.base, true)
-	c.reportUncured(c.outcomes, "No time.", plan.ByCause()...)
+	c.reportUntested(plan, c.outcomes, "No time.")
 	if text := c.Report.Findings[0].Weakness; !strings.Contains(text, "not tested: Set acks=all. No time.") {
 		t.Error(text)
 	}
@@ -150,13 +150,13 @@ func TestFindingsWithoutEvidence(t *testing.T) {
 	}
 }
 
-// Goal: a cure whose changes were not each shown to be needed gets no edit.
-func TestCureOfAllSafeguardsIsWithheld(t *testing.T) {
+// Goal: changes that were tested only together still name their cause, and go into the patch.
+func TestCureOfAllSafeguards(t *testing.T) {
 	c := must(New(small(acksOne), optionsFor(1, "broker-replaced")))
 	c.RunDrills()
 	c.reportTogether(c.advisor.Safeguards(c.base, true))
 	src := &importer.PatchSource{}
-	if c.MakePatch(src); len(c.Report.cures()) != 1 || !strings.Contains(src.Withheld, "Add --all") {
+	if c.MakePatch(src); c.Report.Findings[0].Rule != "acks" || c.Report.Findings[0].Cure == nil || src.Withheld != "" {
 		t.Errorf("%d cures, withheld: %q", len(c.Report.cures()), src.Withheld)
 	}
 }
@@ -168,7 +168,7 @@ func TestCertainRisksComeFirst(t *testing.T) {
 		{ID: "a", DependsOn: assumed}, {ID: "b", DependsOn: assumed, repeats: true}, {ID: "c"}, {ID: "d", DependsOn: assumed, repeats: true},
 		{ID: "e", DependsOn: assumed}, {ID: "f"},
 	}}
-	r.putCertainFirst()
+	r.putGravestFirst()
 	got := ""
 	for _, f := range r.Findings {
 		got += f.ID

@@ -17,6 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/internal/tuning"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
@@ -46,6 +47,8 @@ type Options struct {
 	Text []byte
 	// Given states assumed values, by their keys.
 	Given map[string]string
+	// Entries has the risks that the team accepts. It may be nil. [WithEntries] applies its other entries.
+	Entries *repofile.Entries
 	// Exact keeps the check from choosing fast runs and a scale model for a large scenario.
 	Exact bool
 	// Limits has what the user's platform lets a cure change. It may be nil.
@@ -67,14 +70,19 @@ type Check struct {
 	*setting.Files
 	bench   *probe.Bench
 	advisor advice.Advisor
-	// base is the scenario with the given values, and cured is base with the cures of all findings so far.
-	base, cured *lab.Variant
+	// imported is the scenario with the user's answers, and base has safe values in place of the unknown ones. cured is base with the
+	// cures of all findings so far.
+	imported, base, cured *lab.Variant
+	// replaced has the keys of the unknowns in which base differs from imported.
+	replaced []string
+	// tolerated is what the team accepts, and no cure removes.
+	tolerated tolerance
+	// named has, for each name of a risk, the places that have that risk.
+	named map[string][]string
 	// withoutSafeCure has the symptoms of the findings whose cure the guard has rejected.
 	withoutSafeCure []*probe.Outcome
 	// namesFewDrills is set if a risk names only the first drills that show it.
 	namesFewDrills bool
-	// mayCureTooMuch is set if a cure has changes that were not shown to be needed.
-	mayCureTooMuch bool
 	// hasUntriedChanges is set if the budget has ended the search for the cure of some symptom.
 	hasUntriedChanges bool
 	// cautioned is the last cure whose cautions a finding has.
@@ -96,10 +104,12 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	if err := s.NeedsProgram(); err != nil {
 		return nil, err
 	}
-	steady := drill.Steady(s)
-	if o.Given["zones"] != "" { // the zones of a Compose file get their drills only once they are stated
-		steady.Guessed = lists.Filter(steady.Guessed, func(subject string) bool { return subject != importer.SubjectZones })
+	s, unused, err := withGiven(s, o.Given)
+	if err != nil {
+		return nil, err
 	}
+	o.Entries = cmp.Or(o.Entries, &repofile.Entries{File: &repofile.File{}})
+	steady := drill.Steady(s)
 	if !o.Exact && len(s.Clusters) == 0 {
 		approximate(steady)
 	}
@@ -113,6 +123,7 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	o.Lab.File = s.File
 	o.Lab.Source = scenarios.Marshal(steady)
 	c := &Check{options: o, firstSeeds: firstSeeds, ids: map[string]int{}, Files: &setting.Files{Source: s}}
+	c.named = map[string][]string{}
 	c.bench = probe.NewBench(lab.New(o.Lab))
 	c.bench.Expect = s.Expect
 	c.bench.SavesMemory = seedsFor(steady) == 1
@@ -125,7 +136,6 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	if o.Text != nil {
 		c.Written, _ = new(yamltree.Source).Parse(o.Text) // the loader has reported any error
 	}
-	var err error
 	if c.base, err = c.bench.Lab.Vary(); err != nil {
 		return nil, fmt.Errorf("the drills replace the timeline of %s, but the scenario is not valid without its own timeline: %s",
 			s.File, reasonOf(err))
@@ -134,9 +144,11 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	if steady.Scale > 1 {
 		c.Report.Scale = int64(steady.Scale)
 	}
-	if err := c.applyGiven(); err != nil {
-		return nil, err
+	for _, key := range unused {
+		c.note("--given %s has no effect, because your files already state that value. To override the files, use --set.", key)
 	}
+	c.imported = c.base
+	c.replaceUnknowns()
 	c.cured = c.base
 	for _, d := range o.Drills {
 		if _, err := d.Apply(c.base.Scenario); err != nil && !errors.As(err, new(drill.NotApplicable)) {
@@ -340,7 +352,7 @@ func (c *Check) allCases() []probe.Case { return c.casesOf(c.options.Drills...) 
 func (c *Check) run(v *lab.Variant, cases []probe.Case) []*probe.Outcome {
 	outcomes := c.bench.Run(v, cases...)
 	c.Report.Interrupted = c.bench.Lab.Stopped()
-	return outcomes
+	return c.tolerated.without(outcomes)
 }
 
 // rowOf joins the outcomes of one drill.

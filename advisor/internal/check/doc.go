@@ -19,8 +19,8 @@
 //     check cannot pass.
 //   - If the limit cuts off the search for the assumptions that decide a drill, the check names each assumption that it has not ruled
 //     out.
-//   - If the limit cuts off the search for the causes, the check gives one cure with all standard changes that your files lack, if
-//     the drills have tested that cure. The patch has no edit.
+//   - If the limit cuts off the search for the causes, the check gives a finding for each standard change that your files lack, if
+//     the drills have tested those changes together. The patch has them all.
 //   - If the limit cuts off the test of the cure, the check reports the risk with its likely cure, which is not in the patch.
 //   - If the limit cuts off the test of the cluster with the patch alone, the check prints the cures, and puts no edit into the
 //     patch.

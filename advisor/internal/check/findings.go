@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -60,7 +61,7 @@ func (c *Check) reportRisk(cure *advice.Cure, t advice.Treatment, best *lab.Vari
 	f := Finding{Severity: Risk, Effect: symptom.Text + " This problem appears only after the other risks are cured.", followsCures: true}
 	if today := c.presentSymptoms(t, without); len(today) > 0 {
 		symptom, drills = gravest(today)
-		f.Effect, f.followsCures = c.row(drills[0]).textOf(symptom), false
+		f = c.riskOf(symptom, drills)
 	} else if len(drills) == 0 { // without the treatment a run is undecided, or has only a symptom that nothing cures
 		f.Effect, drills = "The other cures could not be shown to work without this change.", c.drillsWith(AtRisk, Depends)[:1]
 	}
@@ -168,7 +169,7 @@ func (c *Check) sitesOf(rule string, settings []setting.Setting) (sites []Site) 
 			if path, line := importer.InValues(c.Source, place.File, scenarios.KV{Name: first.Name, Value: first.Value}); path != "" {
 				place = setting.Place{File: path, Line: int64(line)}
 			}
-			sites = append(sites, Site{c.newID(rule, owner), place, pathsOf(atPlace)})
+			sites = append(sites, Site{c.newID(rule, owner), place, pathsOf(atPlace), c.namesAt(place, rule, atPlace)})
 		}
 	}
 	return sites
@@ -246,8 +247,16 @@ func (r *Report) joinFollowers() {
 	}
 }
 
-// putCertainFirst moves the risks that depend on an assumption behind the others. A finding that repeats another stays behind it.
-func (r *Report) putCertainFirst() {
+// putGravestFirst orders the risks by their rank, and moves those that depend on an assumption behind the others. A finding that
+// repeats another stays behind it. The cure that adds brokers stays first, because other cures need those brokers.
+func (r *Report) putGravestFirst() {
+	weight := func(f Finding) int {
+		if f.Rule == "brokers" {
+			return math.MaxInt16
+		}
+		return int(f.rank)
+	}
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return weight(b) - weight(a) })
 	var certain, possible []Finding
 	isCertain := false
 	for _, f := range r.Findings {
@@ -275,9 +284,8 @@ func pathsOf(settings []setting.Setting) (paths []string) {
 	return paths
 }
 
-// reportUncured adds a finding without a cure for each kind of symptom that is the worst of some outcome. It names those of the
-// untested treatments that usually cure such a symptom.
-func (c *Check) reportUncured(outcomes []*probe.Outcome, why string, untested ...advice.Treatment) {
+// reportUncured adds a finding without a cure for each kind of symptom that is the worst of some outcome.
+func (c *Check) reportUncured(outcomes []*probe.Outcome, why string) {
 	for _, kind := range probe.Gravity {
 		found := lists.Filter(outcomes, func(o *probe.Outcome) bool {
 			worst, _ := gravest([]*probe.Outcome{o})
@@ -285,19 +293,38 @@ func (c *Check) reportUncured(outcomes []*probe.Outcome, why string, untested ..
 		})
 		if len(found) > 0 {
 			symptom, drills := gravest(found)
-			f := Finding{Rule: string(kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom), Weakness: why}
-			var texts []string
-			for _, t := range lists.Filter(untested, func(t advice.Treatment) bool { return usuallyCures(t.Rule, kind, drills) }) {
-				texts, f.Places = lists.AppendNew(texts, t.Text()), append(f.Places, c.sitesOf(t.Rule, t.Settings)...)
-			}
-			if len(texts) > 0 {
-				f.Weakness = "This cure is likely, and was not tested: " + strings.Join(texts, " ") + " " + why
-			} else {
-				f.Places = []Site{{ID: c.newID(f.Rule, "cluster"), Place: c.PlaceOf(setting.Cluster.String())}}
-			}
+			f := c.riskOf(symptom, drills)
+			f.Weakness, f.Places = why, []Site{{ID: c.newID(f.Rule, "cluster"), Place: c.PlaceOf(setting.Cluster.String())}}
 			c.addFinding(f, drills)
 		}
 	}
+}
+
+// riskOf begins the finding of a symptom that the first of some drills shows.
+func (c *Check) riskOf(symptom probe.Symptom, drills []*drill.Drill) Finding {
+	return Finding{Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom), rank: rankOf(symptom, drills[0])}
+}
+
+// rank orders the risks. The zero rank is that of a risk without a loss or an outage.
+type rank int
+
+const (
+	// rareLoss needs an extreme failure, or is of records that a group skips and that the cluster still has.
+	rareLoss rank = iota + 1
+	outage
+	loss
+)
+
+func rankOf(symptom probe.Symptom, d *drill.Drill) rank {
+	switch {
+	case symptom.Kind == probe.Outage:
+		return outage
+	case symptom.Kind != probe.Loss:
+		return 0
+	case symptom.Group != "" || d.Kind == drill.Extreme:
+		return rareLoss
+	}
+	return loss
 }
 
 // addFinding gives a finding its identity, its trigger and its assumptions, and links it to its rows.
@@ -329,7 +356,7 @@ func (c *Check) addFinding(f Finding, drills []*drill.Drill) {
 func (c *Check) assumptionsBehind(f *Finding, drills []*drill.Drill) (keys []string) {
 	for _, u := range unknowns {
 		isWeak := func(s setting.Setting) bool { return slices.Contains(f.Paths, s.Path) }
-		if c.options.Given[u.key] == "" && slices.ContainsFunc(u.assumed(c, c.base.Scenario), isWeak) {
+		if slices.ContainsFunc(u.assumed(c.Files, c.base.Scenario), isWeak) {
 			return []string{u.key}
 		}
 	}

@@ -2,24 +2,27 @@ package check
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
+const harmless = "harmless"
+
 // No run can test that the gaps of an import change nothing. The user can state that for those in the files, for those in
 // the values of settings, and for those in the metrics.
 var (
-	unreadFiles = unknown{key: "unread-files", words: []string{"harmless"},
-		text:  "The check assumes that what it could not read or simulate does not affect the results.",
-		brief: "The gaps are harmless."}
-	unresolvedSettings = unknown{key: "unresolved-settings", words: []string{"harmless"},
-		text:  "The check could not resolve some settings, and assumes that their real values do not affect the results.",
-		brief: "The unresolved settings are harmless."}
-	partialMetrics = unknown{key: "partial-metrics", words: []string{"harmless"},
-		text:  "The metrics are incomplete, and the check assumes that the missing part hides no higher load.",
-		brief: "The missing metrics hide no higher load."}
+	unreadFiles = unknown{key: "unread-files",
+		text: "The check assumes that what it could not read or simulate does not affect the results."}
+	unresolvedSettings = unknown{key: "unresolved-settings",
+		text: "The check could not resolve some settings, and assumes that their real values do not affect the results."}
+	partialMetrics = unknown{key: "partial-metrics",
+		text: "The metrics are incomplete, and the check assumes that the missing part hides no higher load."}
 )
 
 func assumptionOf(gap reports.Note) *unknown {
@@ -52,7 +55,7 @@ func (c *Check) markGaps() {
 			continue
 		}
 		if !slices.ContainsFunc(r.Assumptions, func(a Assumption) bool { return a.Key == u.key }) {
-			r.Assumptions = append(r.Assumptions, Assumption{Key: u.key, Value: u.words[0], Text: u.text, brief: u.brief})
+			r.Assumptions = append(r.Assumptions, Assumption{Key: u.key, Value: harmless, Text: u.text})
 		}
 		for _, d := range c.drillsWith(OK) {
 			if isAffected(d, n.Affects) {
@@ -72,4 +75,37 @@ func isAffected(d *drill.Drill, scope reports.NoteScope) bool {
 		return d.Kind != drill.Noise && d.HitsConsumers()
 	}
 	return true
+}
+
+// withAcceptedGaps turns each accepted gap into a plain note. The values that the gap has put in doubt then count as they are.
+func withAcceptedGaps(from *scenarios.Scenario, entries *repofile.Entries) *scenarios.Scenario {
+	s := *from
+	s.Notes, s.Origins = slices.Clone(s.Notes), slices.Clone(s.Origins)
+	for _, gap := range gapsOf(from.ImportNotes()) {
+		why := entries.Accepts(entries.Accepted, entries.GapName(gap.File, gap.Line, gap.Text))
+		if why == "" {
+			continue
+		}
+		place := setting.Place{File: gap.File, Line: int64(gap.Line)}
+		for i, n := range s.Notes {
+			if n.File == place.File && n.Line == place.Line && n.Text == gap.Text {
+				s.Notes[i].Severity, s.Notes[i].Text = string(reports.NoteInfo), n.Text+" Accepted by "+why
+			}
+		}
+		for i, o := range s.Origins {
+			isGap := o.File == place.File && o.Line == place.Line && o.Assumed == gap.Text && len(gap.Of) > 0
+			isOwner := func(path string) bool { return strings.HasSuffix(path, ".config") }
+			switch {
+			case isGap && slices.ContainsFunc(o.Of, isOwner): // the values of a client that was not read at all stay questions
+				s.Origins[i].Of = lists.Filter(o.Of, isOwner)
+			case isGap, o.FollowsFromGap() && strings.HasPrefix(o.Assumed, place.Location()+" "):
+				s.Origins[i].Subject = ""
+			}
+		}
+	}
+	return &s
+}
+
+func gapsOf(notes []reports.Note) []reports.Note {
+	return lists.Filter(notes, func(n reports.Note) bool { return n.Severity == reports.NoteGap })
 }

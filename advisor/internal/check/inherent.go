@@ -32,7 +32,8 @@ func (c *Check) reportInherent() {
 	if len(drills) == 0 {
 		return
 	}
-	f := Finding{Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom)}
+	f := c.riskOf(symptom, drills)
+	f.isInherent = true
 	var sentences []string
 	var settings []setting.Setting
 	for _, p := range slices.Concat(probe.InherentIn(c.base.Scenario, symptom.Kind), probe.InherentIn(cured, symptom.Kind)) {
@@ -85,7 +86,7 @@ func (c *Check) reportOfLibraries(uncured []*probe.Outcome) (left []*probe.Outco
 		left = append(left, &rest)
 	}
 	if symptom, drills := gravest(found); len(drills) > 0 {
-		f := Finding{Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom)}
+		f := c.riskOf(symptom, drills)
 		f.Weakness = fmt.Sprintf("The cause lies in how %s handles this fault: with the Java producer, writes go on. "+
 			"The check found no setting that does the same.", strings.Join(names, " or "))
 		f.Places = c.sitesOf(f.Rule, settings)

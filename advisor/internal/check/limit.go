@@ -1,6 +1,7 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -68,30 +69,69 @@ func (c *Check) reportLimit() {
 	c.note("The check reached its limit of work, and left out some runs. To go on, add --all.")
 }
 
-// reportTogether adds one finding for a whole plan, if the limit has left no runs to tell which of its treatments are needed.
-// It adds none unless the plan has run in every drill, removes a symptom and does no harm.
+// reportTogether adds the findings of a whole plan, if the limit has left no runs to tell which of its treatments are needed.
+// It adds none unless the plan has run in every drill and does no harm.
 func (c *Check) reportTogether(plan advice.Plan) {
 	if slices.ContainsFunc(c.run(plan.Variant, c.allCases()), (*probe.Outcome).WasCutOff) {
 		return
 	}
 	cure := &advice.Cure{Plan: plan, Review: c.advisor.Guard.Review(plan, nil, nil), HasMargin: true}
+	if cure.Harm != "" || cure.Unfinished {
+		return
+	}
 	var removed []*probe.Outcome
 	for _, o := range lists.Filter(c.outcomes, (*probe.Outcome).AtRisk) {
 		removed = append(removed, c.curable(o, plan.Variant))
 	}
-	symptom, drills := gravest(removed)
-	if cure.Harm != "" || cure.Unfinished || len(drills) == 0 {
+	causes := c.likelyCauses(plan.ByCause(), removed)
+	if len(causes) == 0 {
 		return
 	}
-	f := Finding{Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom)}
-	f.Weakness = "The check reached its limit of work before it could tell which of the following changes are needed. To go on, add --all."
-	var texts, costs []string
-	for _, t := range cure.ByCause() {
-		f.Places = append(f.Places, c.sitesOf(t.Rule, t.Settings)...)
-		texts, costs = lists.AppendNew(texts, t.Text()), lists.AppendNew(costs, cure.Costs(t)...)
+	const result = "With all cures together, one seed no longer shows the problems. To test each cure by itself, add --all."
+	c.cured = plan.Variant
+	for _, cause := range causes {
+		c.reportTreatment(c.riskOf(cause.symptom, cause.drills), cure, cause.Treatment, cause.drills, result)
 	}
-	result := append([]string{"With all these changes, one seed no longer shows this problem. No drill shows a new risk."}, cure.Cautions()...)
-	f.Cure = &Cure{Text: strings.Join(texts, " "), Result: strings.Join(result, " "), Cost: strings.Join(costs, " "), Changes: cure.Changes()}
-	c.cured, c.mayCureTooMuch = plan.Variant, true
-	c.addFinding(f, drills)
+	for _, t := range plan.ByCause() {
+		if !c.Report.hasRule(t.Rule) {
+			f := Finding{Severity: Risk, Effect: "The other cures were tested only together with this change.", isUnfinished: true}
+			c.reportTreatment(f, cure, t, causes[0].drills[:1], result)
+		}
+	}
+}
+
+// reportUntested names the weak settings that usually cause the symptoms of some outcomes, and then the symptoms without such a cause.
+func (c *Check) reportUntested(plan advice.Plan, outcomes []*probe.Outcome, why string) {
+	untested := lists.Filter(plan.ByCause(), func(t advice.Treatment) bool { return !c.Report.hasRule(t.Rule) })
+	var explained []probe.SymptomKind
+	for _, cause := range c.likelyCauses(untested, outcomes) {
+		f := c.riskOf(cause.symptom, cause.drills)
+		f.Rule, f.Paths, f.Places, f.isUnfinished = cause.Rule, pathsOf(cause.Settings), c.sitesOf(cause.Rule, cause.Settings), true
+		f.Weakness = (&advice.Cure{Plan: plan}).Weakness(cause.Treatment) + c.requiredReplicas(cause.Settings) +
+			" This cure is likely, and was not tested: " + cause.Text() + " " + why
+		c.addFinding(f, cause.drills)
+		explained = append(explained, cause.symptom.Kind)
+	}
+	first := len(c.Report.Findings)
+	c.reportUncured(lists.Filter(outcomes, func(o *probe.Outcome) bool {
+		worst, _ := gravest([]*probe.Outcome{o})
+		return !slices.Contains(explained, worst.Kind)
+	}), why)
+	for i := first; i < len(c.Report.Findings); i++ {
+		c.Report.Findings[i].isUnfinished = true
+	}
+}
+
+// nameWeakSettings names each weak setting that has no finding, because the limit may have cut off the run that would show its risk.
+func (c *Check) nameWeakSettings() {
+	if !c.Report.ReachedLimit {
+		return
+	}
+	for _, t := range c.advisor.Safeguards(c.base, true).ByCause() {
+		if first := t.Settings[0]; !c.Report.hasRule(t.Rule) && c.PlaceOf(first.Path).File != "" {
+			text := fmt.Sprintf("whether %s needs this change: %s", c.PlaceOf(first.Path).Location(), strings.TrimSuffix(t.Text(), "."))
+			c.Report.uncovered = lists.AppendNew(c.Report.uncovered, text)
+			c.note("The limit of work left open %s.", text)
+		}
+	}
 }

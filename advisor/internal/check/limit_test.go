@@ -70,7 +70,7 @@ func TestNothingPassesForLackOfWork(t *testing.T) {
 	}
 }
 
-// With more and more work, a check first has only the risk, then one cure for all weaknesses, and then a finding for each.
+// With more and more work, a check first has only the risk, then the cures of all weak settings, and then only those that are needed.
 func TestCuresPastTheLimit(t *testing.T) {
 	testtier.Long(t)
 	s := small(acksOne, "topics.orders.replication.factor=1", "cluster.brokers.config.min.insync.replicas=1")
@@ -95,7 +95,7 @@ func TestCuresPastTheLimit(t *testing.T) {
 			break
 		}
 	}
-	if want := []string{"no cure", "1 findings, 1 cures", "3 findings, 3 cures"}; !slices.Equal(stages, want) {
+	if want := []string{"no cure", "3 findings, 3 cures"}; !slices.Equal(stages, want) {
 		t.Errorf("got %q, want %q", stages, want)
 	}
 }

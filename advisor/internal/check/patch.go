@@ -12,10 +12,11 @@ import (
 // It sets the source's scenario, and the changes that wait for a later stage.
 func (c *Check) MakePatch(src *importer.PatchSource) *importer.Patch {
 	src.Scenario = c.Source
-	if c.mayCureTooMuch {
-		src.Withheld = "The patch has no edit, because the check could not tell which of the changes are needed. Add --all."
+	tested := slices.Concat(c.Report.Changes()...)
+	if c.Report.ReachedLimit || len(c.Report.Accepted) > 0 { // the findings then have only a part of what the drills have tested
+		tested = slices.Concat(c.cured.Changes[len(c.base.Changes):], tested)
 	}
-	p := c.advisor.Guard.Stage(c.base, src, c.Report.Changes()...)
+	p := c.advisor.Guard.StagePart(c.base, tested, src, c.Report.Changes())
 	c.reportLimit()
 	for i, cure := range c.Report.cures() {
 		cure.Instructions = p.Cures[i]

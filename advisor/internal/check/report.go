@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -43,6 +44,10 @@ type Report struct {
 	// Findings has the risks, and then the improvements.
 	Findings    []Finding    `json:"findings"`
 	Assumptions []Assumption `json:"assumptions,omitempty"`
+	// Accepted has a sentence on each risk that .windtunnel.yaml accepts. Findings lacks those risks.
+	Accepted []string `json:"accepted,omitempty"`
+	// Unused has a sentence on each entry of .windtunnel.yaml that has ended or matches nothing.
+	Unused []string `json:"unused,omitempty"`
 	// ImportNotes are all that the import could not settle. NotRead has those of its gaps that are not about the value of a setting.
 	ImportNotes []reports.Note `json:"import_notes,omitempty"`
 	NotRead     []string       `json:"not_read,omitempty"`
@@ -67,6 +72,8 @@ type Row struct {
 	Status Status     `json:"status"`
 	// Why explains the statuses Skipped and Undecided.
 	Why string `json:"why,omitempty"`
+	// HasAcceptedRisk is set for a drill that passes only because the team accepts its risk. Figures shows that risk.
+	HasAcceptedRisk bool `json:"has_accepted_risk,omitempty"`
 	// Warns is set for a program's drill that has run, and that counts as Skipped because the program stopped without a loss.
 	Warns bool `json:"-"`
 	// Figures has the worst value of each figure over all seeds. It is nil unless a run was complete.
@@ -127,6 +134,9 @@ type Finding struct {
 	followsCures bool
 	// needsOtherCure is set, with followsCures, if the cluster as it is would refuse the cure.
 	needsOtherCure bool
+	// isInherent is set for what no setting of a library prevents, and isUnfinished if the limit of work has ended the search.
+	isInherent, isUnfinished bool
+	rank                     rank
 }
 
 // Site is one place of a finding.
@@ -135,12 +145,14 @@ type Site struct {
 	ID string `json:"id"`
 	setting.Place
 	Paths []string `json:"paths,omitempty"`
+	// Names are what .windtunnel.yaml must have to accept the weakness at this place.
+	Names []string `json:"names,omitempty"`
 }
 
 // Sites returns the places, also of a finding from a report that had a finding for each place.
 func (f *Finding) Sites() []Site {
 	if len(f.Places) == 0 {
-		return []Site{{f.ID, f.Place, f.Paths}}
+		return []Site{{ID: f.ID, Place: f.Place, Paths: f.Paths}}
 	}
 	return f.Places
 }
@@ -184,8 +196,12 @@ type Assumption struct {
 	brief string
 }
 
-// Flag is the flag that states the assumed value.
-func (a *Assumption) Flag() string { return "--given " + a.Key + "=" + a.Value }
+// HowToAnswer follows the text of an assumption that decides a drill.
+const HowToAnswer = " The result depends on this assumption. Answer it in " + repofile.Name + ", which simrun check --init drafts."
+
+func (r *Report) hasRule(rule string) bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Rule == rule })
+}
 
 func (r *Report) has(status Status) bool {
 	return slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Status == status })

@@ -26,8 +26,9 @@ const attributionRunsMax = 40
 // FindRisks adds a finding for each weakness behind the rows' symptoms, and for each symptom that no change removes.
 func (c *Check) FindRisks() {
 	defer c.reserve(0)
+	defer c.nameWeakSettings()
 	defer c.reportLimit()
-	defer c.Report.putCertainFirst()
+	defer c.Report.putGravestFirst()
 	defer c.reportOverloads(c.setOverloadsAside())
 	defer c.findCapacityRisks(true)
 	defer c.reportInherent()
@@ -86,10 +87,7 @@ func (c *Check) FindRisks() {
 		c.reportUncured(uncured, why)
 		return
 	}
-	isUntested := func(t advice.Treatment) bool {
-		return !slices.ContainsFunc(c.Report.Findings, func(f Finding) bool { return f.Rule == t.Rule })
-	}
-	c.reportUncured(uncured, "The check reached its limit of work. To go on, add --all.", lists.Filter(start.ByCause(), isUntested)...)
+	c.reportUntested(start, uncured, "The check reached its limit of work. To go on, add --all.")
 }
 
 // searchFrom finds out which treatments of a plan are needed. If the limit of work stops the search, the whole plan runs in every
@@ -135,10 +133,10 @@ func (c *Check) impliedAcks(cure *advice.Cure, all advice.Plan) []advice.Treatme
 
 // ListRisks takes the place of FindRisks if there is no time for a search. It adds a finding for each symptom, with a sentence on why.
 func (c *Check) ListRisks(why string) {
-	c.reportUncured(c.outcomes, why)
+	c.reportUntested(c.advisor.Safeguards(c.base, true), c.outcomes, why)
 	c.reportInherent()
 	c.findCapacityRisks(false)
-	c.Report.putCertainFirst()
+	c.Report.putGravestFirst()
 }
 
 // culpritOf returns the last treatment without which a cure does no harm. If only several together do harm, it returns the last.

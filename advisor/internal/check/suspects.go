@@ -48,11 +48,45 @@ func (c *Check) suspects(t advice.Treatment) []probe.Case {
 	return likely
 }
 
-// usuallyCures reports whether a safeguard is the usual cure for a kind of symptom in one of some drills.
-func usuallyCures(rule string, kind probe.SymptomKind, drills []*drill.Drill) bool {
-	isAboutRepeats := rule == "idempotence" || rule == "in-flight"
-	if kind == probe.Duplicates || kind == probe.Reordering {
-		return isAboutRepeats
+// likelyCause is a treatment, with the symptom that the lack of it usually causes.
+type likelyCause struct {
+	advice.Treatment
+	symptom probe.Symptom
+	drills  []*drill.Drill
+}
+
+// likelyCauses returns the treatments that usually cure a symptom of some outcomes. A cause in an earlier drill comes first, because
+// the drills begin with the commonest faults.
+func (c *Check) likelyCauses(treatments []advice.Treatment, outcomes []*probe.Outcome) (causes []likelyCause) {
+	for _, t := range treatments {
+		var shown []*probe.Outcome
+		for _, o := range outcomes {
+			own := *o
+			own.Symptoms = lists.Filter(o.Symptoms, func(s probe.Symptom) bool {
+				return usuallyCures(t.Rule, s.Kind, o.Drill) || slices.Contains(c.foundIn[t.Rule], o.Case)
+			})
+			shown = append(shown, &own)
+		}
+		if symptom, drills := gravest(shown); len(drills) > 0 {
+			causes = append(causes, likelyCause{t, symptom, drills})
+		}
 	}
-	return !isAboutRepeats && slices.ContainsFunc(drills, func(d *drill.Drill) bool { return slices.Contains(exposedBy[rule], d.Name) })
+	slices.SortStableFunc(causes, func(a, b likelyCause) int {
+		return slices.Index(c.options.Drills, a.drills[0]) - slices.Index(c.options.Drills, b.drills[0])
+	})
+	return causes
+}
+
+// usuallyCures reports whether a safeguard is the usual cure for a kind of symptom in a drill.
+func usuallyCures(rule string, kind probe.SymptomKind, d *drill.Drill) bool {
+	isRepeat, isExposed := kind == probe.Duplicates || kind == probe.Reordering, slices.Contains(exposedBy[rule], d.Name)
+	switch rule {
+	case "idempotence", "in-flight":
+		return isRepeat
+	case "retries":
+		return isExposed && kind == probe.FailedSends
+	case "acks", "min-insync-replicas", "unclean-election", "retention", "offset-reset":
+		return isExposed && kind == probe.Loss
+	}
+	return isExposed && !isRepeat && kind != probe.FailedSends
 }

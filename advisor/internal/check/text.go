@@ -83,7 +83,9 @@ func (row *Row) Result() string {
 	case row.Status == AtRisk:
 		return "risk: " + strings.Join(kinds, ", ")
 	case row.Status == Depends:
-		return "depends on --given " + strings.Join(row.DependsOn, ", ")
+		return "depends on " + strings.Join(row.DependsOn, ", ")
+	case row.HasAcceptedRisk:
+		return "an accepted risk"
 	case row.Status == OK && row.Kind == drill.Extreme:
 		return "ok (no configuration could stay available)"
 	case row.Status == OK:
@@ -153,15 +155,17 @@ func (t Terminal) Findings(r *Report) string {
 	if len(rest) > 0 {
 		WriteLabelled(&b, "Note", "The import has "+plural.Of(len(rest), "more note")+". --format json and --out list all.")
 	}
-	flags := ""
 	for _, a := range r.Assumptions {
 		WriteLabelled(&b, "Assumed", a.Text+" "+a.consequence(r.Interrupted))
-		if len(a.Drills) > 0 {
-			flags += " " + a.Flag()
-		}
 	}
-	if flags != "" {
-		t.writeCommand(&b, "If true", flags+t.Outputs)
+	if r.has(Depends) {
+		t.writeCommand(&b, "Answer", " --init")
+	}
+	for _, text := range r.Accepted {
+		WriteLabelled(&b, "Accepted", text)
+	}
+	for _, text := range r.Unused {
+		WriteLabelled(&b, "Unused", text)
 	}
 	for _, text := range r.Notes {
 		WriteLabelled(&b, "Note", text)
@@ -216,6 +220,9 @@ func (r *Report) Summary() string {
 		if count(label) > 0 {
 			parts = append(parts, plural.Of(count(label), label))
 		}
+	}
+	if len(r.Accepted) > 0 {
+		parts = append(parts, plural.Of(len(r.Accepted), "accepted risk"))
 	}
 	addRows := func(status Status, text string) {
 		if n := len(lists.Filter(r.Rows, func(row Row) bool { return row.Status == status && !row.onlyWarns() })); n > 0 {

@@ -62,7 +62,8 @@ func compare(r, baseline *check.Report) *Comparison {
 	}
 	for _, text := range r.NotRead {
 		file, _, _ := strings.Cut(text, ":")
-		if !slices.ContainsFunc(baseline.NotRead, func(old string) bool { return strings.HasPrefix(old, file+":") }) {
+		wasLeftOut := slices.ContainsFunc(baseline.NotChecked, func(old string) bool { return strings.Contains(old, " the Kafka in "+file) })
+		if !wasLeftOut && !slices.ContainsFunc(baseline.NotRead, func(old string) bool { return strings.HasPrefix(old, file+":") }) {
 			c.add(false, "Another file has a gap: %s", text)
 		}
 	}

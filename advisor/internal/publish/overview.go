@@ -25,7 +25,9 @@ type Overview struct {
 	Clusters []Entry         `json:"clusters"`
 	// NotChecked names the clusters that the check has left out.
 	NotChecked []string `json:"not_checked,omitempty"`
-	Apply      string   `json:"apply,omitempty"`
+	// Unused is as in the report of one cluster.
+	Unused []string `json:"unused,omitempty"`
+	Apply  string   `json:"apply,omitempty"`
 }
 
 // Entry is one checked cluster.
@@ -100,6 +102,9 @@ func (o *Overview) Files(root string) ([]File, error) {
 	}
 	for _, text := range o.NotChecked {
 		summary += "- **Left out:** " + escaped(text) + "\n"
+	}
+	for _, text := range o.Unused {
+		summary += "- **Unused:** " + escaped(text) + "\n"
 	}
 	if o.Verdict == reports.Inconclusive { // perhaps no cluster says why
 		rest := New(&check.Report{Scenario: "clusters", Verdict: o.Verdict, NotChecked: o.NotChecked}, nil)

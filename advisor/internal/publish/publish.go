@@ -116,13 +116,19 @@ func (d *Document) Title(index int) string {
 
 // Caveats returns what the verdict does not cover.
 func (d *Document) Caveats() (parts []Part) {
+	for _, text := range d.Accepted {
+		parts = append(parts, Part{Label: "Accepted", Text: text})
+	}
+	for _, text := range d.Unused {
+		parts = append(parts, Part{Label: "Unused", Text: text})
+	}
 	for _, n := range d.ImportNotes {
 		parts = append(parts, Part{Label: n.Label(), Text: n.String()})
 	}
 	for _, a := range d.Assumptions {
 		text := a.Text
 		if len(a.Drills) > 0 {
-			text += " The result depends on this assumption. To confirm it, add " + a.Flag() + "."
+			text += check.HowToAnswer
 		}
 		parts = append(parts, Part{Label: "Assumed", Text: text})
 	}

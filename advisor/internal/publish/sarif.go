@@ -135,7 +135,7 @@ func (run *sarifRun) addDoubts(d *Document, root string) {
 	}
 	for _, a := range d.Assumptions {
 		if len(a.Drills) > 0 {
-			warn("assumption", a.Key, a.Text+" The result depends on this assumption. To confirm it, add "+a.Flag()+".")
+			warn("assumption", a.Key, a.Text+check.HowToAnswer)
 		}
 	}
 	for _, row := range d.Rows {

@@ -52,6 +52,14 @@ func (f *Files) IsAssumed(path string) bool {
 	return slices.ContainsFunc(f.OriginsOf(path), isGuess)
 }
 
+// Assumes is IsAssumed for a setting.
+func (f *Files) Assumes(s Setting) bool { return f.IsAssumed(s.Path) }
+
+// IsUnknown reports whether the files set the value at a path in a way that could not be evaluated, and no answer states it.
+func (f *Files) IsUnknown(path string) bool {
+	return slices.ContainsFunc(f.OriginsOf(path), func(o scenarios.Origin) bool { return o.Unknown && slices.Contains(f.Source.Guessed, o.Subject) })
+}
+
 // IsWritten reports whether the user's files set a property, so that the user can remove it. An import also writes out the
 // defaults of a library's version, a framework or an image. Such a value has the place of its owner or,
 // for the brokers, the whole line of an assumed value that it follows from.

@@ -72,3 +72,19 @@ func AsWritten(s *scenarios.Scenario, change reports.Change) reports.Change {
 	}
 	return change
 }
+
+// ValueIn returns a property of the brokers, of a topic or of a client as Java spells it, or "" if the scenario leaves it unset.
+func ValueIn(s *scenarios.Scenario, at scenarios.Address) string {
+	config := []scenarios.KV(s.Cluster.Brokers.Config)
+	if client, isClient := ClientAt(s, at); isClient {
+		config = client.config
+	} else if t := s.Topic(at.Owner); at.Kind == scenarios.OfTopic && t != nil {
+		config = t.Config
+	}
+	for _, kv := range config {
+		if kv.Name == at.Property {
+			return PropertyOf(s, reports.Change{Path: at.String(), Value: kv.Value}).Value
+		}
+	}
+	return ""
+}

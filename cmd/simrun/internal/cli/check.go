@@ -28,7 +28,8 @@ PATH is whatever simrun import reads, and the current directory by default. It m
 scenario, whose timeline the drills replace. With --brokers it reads the live cluster,
 and with --prometheus the peak load.
 A log of a Java client or a broker, also as - for standard input, shows what really ran
-and wins over the files.
+and wins over the files. .windtunnel.yaml holds your answers to what the files leave open,
+and the risks that you accept. --init drafts it.
 
 Exit status: 0 without a risk, 1 with a risk, 2 bad input, 3 if the result depends on an
 assumption or a run was inconclusive. Ctrl-C prints the results so far.`
@@ -39,7 +40,7 @@ type checkFlags struct {
 	outputFlags
 	input     importFlags
 	drills    []string
-	given     []string
+	drafts    bool
 	show      string
 	maxStall  time.Duration
 	seed      seedFlag
@@ -60,13 +61,14 @@ func (a *App) checkCommand() *cobra.Command {
 		Use:   "check [PATH...]",
 		Short: "Find what breaks a cluster, from its configuration files or its running brokers",
 		Long:  checkHelp,
-		Example: "  simrun check\n  simrun check infra/kafka services/billing --given zones=3 --max-stall 15s\n" +
+		Example: "  simrun check\n  simrun check --init\n  simrun check infra/kafka services/billing --max-stall 15s\n" +
 			"  kubectl logs POD | simrun check . -\n  simrun check --brokers localhost:9092\n  simrun check --show zone-power-loss > drill.yaml",
 		RunE: func(cmd *cobra.Command, paths []string) error { return a.runCheck(cmd, &f, paths) },
 	}
 	set := cmd.Flags()
 	set.SortFlags = false
-	set.StringArrayVar(&f.given, "given", nil,
+	set.BoolVar(&f.drafts, "init", false, "draft .windtunnel.yaml with the questions that decide the verdict; on a terminal, ask them")
+	set.StringArrayVar(&f.input.given, "given", nil,
 		"supply a value that your files do not state, as `KEY=VALUE`, such as zones=3 (repeatable)")
 	set.Var((*quantity.DurationFlag)(&f.maxStall), "max-stall", "report a risk if writes or reads stop for longer than this")
 	set.StringSliceVar(&f.drills, "drill", nil, "run only the drill with this `name`; a file name adds that file's drills (repeatable)")
@@ -94,6 +96,22 @@ func (a *App) runCheck(cmd *cobra.Command, f *checkFlags, paths []string) error 
 		return err
 	}
 	memory.ExpectShortRuns()
+	if f.drafts && (slices.ContainsFunc(paths, namesScenario) || len(paths) == 0 && f.input.wantsLive()) {
+		return errors.New("--init asks about the files of a repository; name its directory")
+	}
+	if f.drafts {
+		return a.runInit(cmd, f, paths)
+	}
+	_, err := a.checkOnce(cmd, f, paths)
+	return err
+}
+
+// checkOnce prints its report, unless that is for --init. It returns no report for --show.
+func (a *App) checkOnce(cmd *cobra.Command, f *checkFlags, paths []string) (*advisor.TreeReport, error) {
+	if err := f.input.findRepository(paths); err != nil {
+		return nil, err
+	}
+	f.input.repository.CoversMore = f.input.repository.CoversMore || len(f.drills) > 0
 	status := a.newStatusLine(&f.outputFlags)
 	f.input.status, f.input.readsAll = status, f.all
 	options := f.options(cmd)
@@ -105,34 +123,34 @@ func (a *App) runCheck(cmd *cobra.Command, f *checkFlags, paths []string) error 
 	printer.listenTo(&options)
 	check, err := advisor.NewCheck(options)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	tree, first, err := a.loadClusters(cmd, &f.input, paths)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	ctx, done := a.watchSearch()
 	defer done()
 	if f.show != "" {
 		if len(tree.Deployments) == 0 {
-			return errors.New("--show needs a cluster, and the files have only one for development; select it with --cluster")
+			return nil, errors.New("--show needs a cluster, and the files have only one for development; select it with --cluster")
 		}
 		text, err := check.WorstRun(ctx, first.text, first.name, f.show)
 		status.say("")
 		a.printData("%s", text)
-		return err
+		return nil, err
 	}
 	if f.format == "text" {
 		a.printLoadSummary(tree)
 	}
-	printer.setCommand(cmd, a.checkCommandLine(cmd, f, paths)+first.flags, len(tree.Deployments))
+	printer.setCommand(a.checkCommandLine(cmd, f, paths)+first.flags, len(tree.Deployments))
 	report, err := check.RunEach(ctx, tree, first.name)
 	status.say("")
-	if err != nil {
-		return err
+	if err != nil || f.drafts {
+		return report, err
 	}
 	a.status = statusOf(report.Verdict)
-	return printer.publish(ctx, report)
+	return report, printer.publish(ctx, report)
 }
 
 // validate checks the flags before any work is done.
@@ -142,6 +160,8 @@ func (f *checkFlags) validate() error {
 		return fmt.Errorf("--runs must be a number from 1 to %d", checkSeedsMax)
 	case f.show != "" && f.patch != "":
 		return errors.New("--show does not search for cures, so there is no patch to write; leave out --show or --patch")
+	case f.drafts && (f.show+f.out != "" || f.patch+f.baseline != "" || f.format != "text" || f.input.ignoresRepository):
+		return errors.New("--init only writes .windtunnel.yaml; leave out --show, --out, --patch, --baseline, --format and --no-config")
 	case f.improve && f.risksOnly:
 		return errors.New("--risks-only finds no improvement for --improve; leave out one of them")
 	case f.maxStall < 0:
@@ -159,7 +179,8 @@ func (f *checkFlags) validate() error {
 func (f *checkFlags) options(cmd *cobra.Command) advisor.CheckOptions {
 	given := cmd.Flags().Changed
 	o := advisor.CheckOptions{
-		Drills: f.drills, Given: f.given, MaxStall: f.maxStall, RisksOnly: f.risksOnly, Improve: f.improve, Baseline: string(f.baseline),
+		Drills: f.drills, Given: f.input.given, MaxStall: f.maxStall, RisksOnly: f.risksOnly || f.drafts, Improve: f.improve,
+		Baseline: string(f.baseline), Repository: f.input.repository,
 		Exact: given("fast") || given("exact") || given("scale"), Variables: f.input.variableValues(), All: f.all, Today: time.Now(),
 	}
 	if given("runs") {
@@ -184,6 +205,9 @@ func (a *App) loadClusters(cmd *cobra.Command, f *importFlags, paths []string) (
 	if tree, err = a.importClusters(cmd, f, paths); err != nil {
 		return nil, first, err
 	}
+	if err := advisor.ApplyRepository(f.repository, tree, f.given); err != nil {
+		return nil, first, err
+	}
 	for i, d := range slices.Backward(tree.Deployments) {
 		if first, err = a.scenarioFlags.apply(source{name: "the imported scenario", text: d.Scenario}); err != nil {
 			return nil, first, err
@@ -199,7 +223,7 @@ func (a *App) importClusters(cmd *cobra.Command, f *importFlags, paths []string)
 		if err != nil {
 			return nil, err
 		}
-		tree := &importer.Tree{Deployments: make([]importer.Deployment, 1)}
+		tree := &importer.Tree{Deployments: []importer.Deployment{cluster.Deployment()}}
 		return tree, tree.Deployments[0].SetScenario(cluster)
 	}
 	query, err := f.metricsQuery(time.Now())
@@ -216,7 +240,7 @@ func (a *App) importClusters(cmd *cobra.Command, f *importFlags, paths []string)
 	}
 	options.ReadsAll = f.readsAll
 	defer f.status.say("")
-	tree, err := importer.ReadEach(paths, options)
+	tree, err := f.readTree(paths, options)
 	if query != nil && !namesFiles && importer.LacksKafka(err) {
 		tree, err = &importer.Tree{}, nil
 	}

@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -26,23 +24,18 @@ type checkPrinter struct {
 	separator string
 }
 
-func (p *checkPrinter) setCommand(cmd *cobra.Command, command string, clusters int) {
+func (p *checkPrinter) setCommand(command string, clusters int) {
 	p.terminal, p.hasSeveral = advisor.Terminal{Color: p.app.color, Command: command}, clusters > 1
 	if p.flags.risksOnly {
 		p.terminal.Command += " --risks-only"
 	} else if p.flags.improve {
 		p.terminal.Command += " --improve"
 	}
-	for _, name := range []string{"baseline", "out", "patch"} {
-		if flag := cmd.Flags().Lookup(name); flag.Changed {
-			p.terminal.Outputs += " --" + name + " " + shellQuote(flag.Value.String())
-		}
-	}
 	p.screen = advisor.NewScreen(p.terminal)
 }
 
 func (p *checkPrinter) listenTo(options *advisor.CheckOptions) {
-	if p.flags.format != "text" {
+	if p.flags.format != "text" || p.flags.drafts {
 		return
 	}
 	if !p.flags.details {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/connect"
 	"github.com/windtunnel/windtunnel/internal/fileio"
@@ -33,6 +35,11 @@ type importFlags struct {
 	status *statusLine
 	// readsAll lifts the limit on the number of clusters and environments.
 	readsAll bool
+	// given has the values of --given, which only check takes.
+	given []string
+	// repository is .windtunnel.yaml. readsPart is set if the paths are only a part of its directory.
+	repository                   *advisor.Repository
+	ignoresRepository, readsPart bool
 }
 
 func (a *App) importCommand() *cobra.Command {
@@ -81,6 +88,7 @@ func (f *importFlags) addTo(set *pflag.FlagSet) {
 		"if the files declare several clusters, select one by its `name`, environment, overlay or file")
 	set.StringArrayVar(&f.variables, "var", nil, "`NAME=VALUE` for a variable of Terraform or a ${NAME} placeholder (repeatable)")
 	set.StringSliceVar(&f.profiles, "spring-profile", nil, "the active `profiles` of Spring Boot (default: spring.profiles.active)")
+	set.BoolVar(&f.ignoresRepository, "no-config", false, "do not read .windtunnel.yaml")
 	f.prometheus.addTo(set)
 	set.StringVar(&f.since, "since", "",
 		"start the period of the load at this `time`: 2025-01-31T12:00:00Z, or 10m for ten minutes ago (default with --prometheus: 7d)")
@@ -106,11 +114,15 @@ func (f *importFlags) measuresLoad() bool {
 
 func (a *App) runImport(cmd *cobra.Command, f *importFlags, paths []string) error {
 	f.status = a.newStatusLine(&outputFlags{})
+	f.ignoresRepository = f.ignoresRepository || len(paths) == 0
+	if err := f.findRepository(paths); err != nil {
+		return err
+	}
 	cluster, err := a.readCluster(cmd, f, paths)
 	if err != nil {
 		return err
 	}
-	return a.printImported(cluster)
+	return a.printImported(cluster, f.repository)
 }
 
 // readCluster reads some files, the metrics and, without either or if a flag asks for it, the live cluster.
@@ -170,33 +182,44 @@ func (a *App) readClusterFiles(cmd *cobra.Command, f *importFlags, paths []strin
 		return nil, err
 	}
 	defer f.status.say("")
-	return importer.Read(paths, options)
+	return f.readFirst(paths, options)
 }
 
 func (a *App) importOptions(cmd *cobra.Command, f *importFlags) (importer.Options, error) {
-	options := importer.Options{Cluster: f.cluster, Profiles: f.profiles, Variables: map[string]string{}, Stdin: a.Stdin}
+	options := importer.Options{Cluster: f.cluster, Profiles: f.profiles, Variables: f.variableValues(), Stdin: a.Stdin}
+	options.Disk = &importer.Disk{Skips: f.repository.Skips}
+	if len(f.profiles) == 0 {
+		options.Profiles = f.repository.SpringProfiles.Texts()
+	}
 	options.Command = "simrun " + cmd.Name()
 	options.Progress = func(name string, bytes int64) {
 		f.status.update("reading %s, %d MiB so far", reports.CleanText(name), bytes>>20)
 	}
 	options.Flags = f.repeatedFlags(cmd, "set")
 	for _, text := range f.variables {
-		name, value, found := strings.Cut(text, "=")
+		name, _, found := strings.Cut(text, "=")
 		if !found || name == "" {
 			return options, errors.New("--var takes NAME=VALUE")
 		}
-		options.Variables[name] = value
 	}
 	return options, nil
 }
 
 // printImported prints a summary on standard error, because standard output usually goes to a file.
-func (a *App) printImported(cluster *importer.Cluster) error {
+func (a *App) printImported(cluster *importer.Cluster, repository *advisor.Repository) error {
 	text, summary, err := cluster.Scenario(importer.Outage{})
 	if err != nil {
 		return err
 	}
-	a.printData("%s", text)
+	tree := &importer.Tree{Deployments: []importer.Deployment{cluster.Deployment()}}
+	tree.Deployments[0].Scenario = text
+	if err := advisor.ApplyRepository(repository, tree, nil); err != nil {
+		return err
+	}
+	if !bytes.Equal(text, tree.Deployments[0].Scenario) {
+		summary = append(summary, "That is what the files show. The scenario also has the entries of "+reports.CleanText(repository.Path)+".")
+	}
+	a.printData("%s", tree.Deployments[0].Scenario)
 	a.warn("%s\n", strings.Join(summary, "\n"))
 	return nil
 }

@@ -115,6 +115,9 @@ func (f *sizeFlags) completeFromPrices(ofMachines bool) cobra.CompletionFunc {
 }
 
 func (a *App) runSize(cmd *cobra.Command, f *sizeFlags, paths []string) (err error) {
+	if err := f.input.findRepository(paths); err != nil {
+		return err
+	}
 	o := &f.options
 	o.TodaysMachine, f.load.LocalRetention = f.load.todaysMachine, o.LocalRetention
 	o.Headroom, o.Compressibility, o.Variables = f.headroom.value, f.compressibility.value, f.input.variableValues()
@@ -293,12 +296,12 @@ func writeSizeFiles(r *advisor.SizeReport, dir string) error {
 		writeOutputFile(filepath.Join(dir, fileSizeJSON), append(data, '\n')), writeOutputFile(filepath.Join(dir, fileSizeScenario), scenario))
 }
 
-// variableValues returns the values of --var by their names.
+// variableValues returns the values of --var and of .windtunnel.yaml by their names.
 func (f *importFlags) variableValues() map[string]string {
 	values := map[string]string{}
 	for _, text := range f.variables {
 		name, value, _ := strings.Cut(text, "=")
 		values[name] = value
 	}
-	return values
+	return f.repository.WithVariables(values)
 }
