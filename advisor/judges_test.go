@@ -24,7 +24,7 @@ type judge struct {
 	files string
 	// command runs in the sample's directory. The word FILES stands for the files that match.
 	command string
-	// setup may be empty. It installs the sample's libraries into its directory.
+	// setup may be empty. Its lines install the sample's libraries into its directory.
 	setup string
 	// install says how to get the command's program.
 	install string
@@ -36,7 +36,11 @@ type judge struct {
 
 const (
 	conda      = "micromamba install -c conda-forge "
-	copyClient = "mvn -q -B dependency:copy -Dartifact=org.apache.kafka:kafka-clients:2.8.2 -DoutputDirectory=."
+	copyJar    = "mvn -q -B dependency:copy -DoutputDirectory=. -Dmdep.stripVersion -Dartifact="
+	copyClient = copyJar + "org.apache.kafka:kafka-clients:2.8.2\n" + copyJar + "org.slf4j:slf4j-api:1.7.36"
+	classPath  = " -cp .:kafka-clients.jar:slf4j-api.jar "
+	// ofClients are the drills that lead to edits of acks, idempotence, retries and auto.offset.reset.
+	ofClients = "broker-replaced connections-break partitions-added"
 )
 
 var judges = []judge{
@@ -49,27 +53,33 @@ var judges = []judge{
 
 	{files: "*.go", setup: "go mod tidy", command: "go run .", install: conda + "go"},
 	{files: "*.go", command: "gofmt -d FILES", install: conda + "go"},
-	{files: "*.java", setup: copyClient, command: "javac -cp kafka-clients-2.8.2.jar FILES", install: conda + "openjdk maven"},
-	{files: "*.kt", setup: copyClient, command: "kotlinc -cp kafka-clients-2.8.2.jar FILES", install: conda + "kotlin maven"},
+	{files: "*.java", setup: copyClient, command: "java" + classPath + "FILES", install: conda + "openjdk maven"},
+	{files: "*.kt", setup: copyClient, command: "kotlinc" + classPath + "FILES", install: conda + "kotlin maven"},
+	{files: "*.kt", command: "kotlin" + classPath + "ShopKt", install: conda + "kotlin"},
 	{files: "*.py", setup: "python3 -m pip -q install --target . -r requirements.txt", command: "python3 FILES", install: conda + "python"},
-	{files: "*.ts", setup: "npm install --silent", command: "npx tsc --noEmit --strict --skipLibCheck FILES", install: conda + "nodejs"},
+	{files: "*.ts", setup: "npm install --silent", command: "npx tsc --strict --skipLibCheck FILES", install: conda + "nodejs"},
+	{files: "*.ts", command: "node shop.js", install: conda + "nodejs"},
+	{files: "*.cjs", setup: "npm install --silent", command: "node FILES", install: conda + "nodejs"},
 	{files: "*.csproj", command: "dotnet build --nologo --disable-build-servers --source .", install: conda + "dotnet-sdk"},
 }
 
 // samples has a row for each directory of testdata/patched: the drills that show its weakness, and a line that its patch adds.
 // If a judge prints manifests, they must have that line only after the patch. A sample without "rendered" has the same line there.
 var samples = map[string]struct{ drills, added, rendered string }{
-	"go":          {"broker-replaced", "RequiredAcks: kafka.RequireAll", ""},
-	"java":        {"broker-replaced", `ProducerConfig.ACKS_CONFIG, "all"`, ""},
-	"kotlin":      {"broker-replaced", `"acks" to "all"`, ""},
-	"python":      {"broker-replaced", `acks="all"`, ""},
-	"typescript":  {"broker-replaced", "acks: -1", ""},
-	"dotnet":      {"broker-replaced", "Acks = Acks.All", ""},
-	"helm":        {"lone-leader", "minISR: 2", "min.insync.replicas: 2"},
-	"kustomize":   {"lone-leader", "value: 2", "min.insync.replicas: 2"},
-	"msk":         {"lone-leader", "default = 2", ""},
-	"msk-default": {"stale-broker", "unclean.leader.election.enable = false", ""},
-	"strimzi":     {"broker-crash", "default.replication.factor: 3", ""},
+	"go":              {ofClients, "RequiredAcks: kafka.RequireAll", ""},
+	"java":            {ofClients, `ProducerConfig.ACKS_CONFIG, "all"`, ""},
+	"kotlin":          {ofClients, `"acks" to "all"`, ""},
+	"python":          {ofClients, `acks="all"`, ""},
+	"typescript":      {ofClients, "acks: -1", ""},
+	"dotnet":          {ofClients, "Acks = Acks.All", ""},
+	"kafka-python":    {ofClients, "enable_idempotence=True", ""},
+	"kafka-python-ng": {ofClients, `acks="all"`, ""},
+	"confluent-node":  {ofClients, "idempotent: true", ""},
+	"helm":            {"lone-leader", "minISR: 2", "min.insync.replicas: 2"},
+	"kustomize":       {"lone-leader", "value: 2", "min.insync.replicas: 2"},
+	"msk":             {"lone-leader", "default = 2", ""},
+	"msk-default":     {"stale-broker", "unclean.leader.election.enable = false", ""},
+	"strimzi":         {"broker-crash", "default.replication.factor: 3", ""},
 }
 
 // Goal: the real tools accept each sample once git has applied its patch.
@@ -115,8 +125,8 @@ func runJudges(t *testing.T) (manifests string) {
 		if len(files) == 0 {
 			continue
 		}
-		if j.setup != "" {
-			output(t, command(t, j.install, strings.Fields(j.setup)...))
+		for line := range strings.Lines(j.setup) {
+			output(t, command(t, j.install, strings.Fields(line)...))
 		}
 		words := strings.Fields(j.command)
 		if i := slices.Index(words, "FILES"); i >= 0 {

@@ -23,7 +23,7 @@ import (
 func (c *Check) namesAt(place setting.Place, rule string, settings []setting.Setting) (names []string) {
 	for _, s := range settings {
 		owner, where := cmp.Or(s.Owner, "cluster"), s.Path
-		if _, isOfClient := setting.ClientAt(c.base.Scenario, s.Address); isOfClient && place.File != "" {
+		if _, isOfClient := setting.ClientAt(c.Source, s.Address); isOfClient && place.File != "" {
 			owner, where = c.options.Entries.Own(place.File), fmt.Sprint(place)
 		}
 		name := rule + ":" + owner

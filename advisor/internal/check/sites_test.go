@@ -14,7 +14,8 @@ func TestSitesOfEqualClients(t *testing.T) {
 	for _, file := range []string{"a/main.go", "b/main.go", "b/send.go"} {
 		s.Origins = append(s.Origins, scenarios.Origin{Of: []string{acks.Path}, File: file, Line: 7})
 	}
-	c := &Check{Files: &setting.Files{Source: s}, ids: map[string]int{}}
+	c := &Check{Files: &setting.Files{Source: s}, ids: map[string]int{}, named: map[string][]string{},
+		options: Options{Entries: entriesOf("")}}
 	f := Finding{Places: c.sitesOf("acks", []setting.Setting{acks})}
 	if f.Where() != "a/main.go:7, b/main.go:7, b/send.go:7" || len(f.Places) != 3 || f.Places[1].ID != "acks:main.go:2" {
 		t.Errorf("%+v", f.Places)

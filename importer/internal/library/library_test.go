@@ -31,15 +31,24 @@ func TestEveryModelHasTheRecordedDefaults(t *testing.T) {
 
 // Goal: each dependency file gives the producer's defaults of its version, and a doubt where the versions disagree.
 func TestDefaultsByVersion(t *testing.T) {
+	const parent = "<artifactId>spring-boot-starter-parent</artifactId><version>3.2.0</version>"
+	const oldBOM, oldDefaults = "<artifactId>spring-boot-dependencies</artifactId><version>2.5.14</version>", "enable.idempotence=false acks=1"
+	const newClient = "<dependency><artifactId>kafka-clients</artifactId><version>3.7.1</version>"
 	for _, c := range []struct {
 		library          *Library
 		file, text, want string
 	}{
-		{Java, "pom.xml", "<kafka.version>2.0.1</kafka.version>", "enable.idempotence=false acks=1 retries=0"},
-		{Java, "pom.xml", "<kafka.version>0.11.0.2</kafka.version>", "enable.idempotence=false acks=1? retries=0"},
-		{Java, "pom.xml", "<kafka.version>6.2.0-ccs</kafka.version>", "enable.idempotence=false acks=1"},
+		{Java, "pom.xml", parent + "<kafka.version>2.0.1</kafka.version>", "enable.idempotence=false acks=1 retries=0"},
+		{Java, "pom.xml", parent + "<kafka.version>0.11.0.2</kafka.version>", "enable.idempotence=false acks=1? retries=0"},
+		{Java, "pom.xml", parent + "<kafka.version>6.2.0-ccs</kafka.version>", "enable.idempotence=false acks=1"},
 		{Java, "pom.xml", "<spring.boot.version>4.1.0</spring.boot.version>", "acks=all"},
 		{Java, "pom.xml", "", "acks=all?"},
+		{Java, "pom.xml", oldBOM + "<kafka.version>3.7.1</kafka.version>", oldDefaults},
+		{Java, "pom.xml", oldBOM + newClient + "<scope>test</scope></dependency>", oldDefaults},
+		{Java, "pom.xml", oldBOM + newClient + "</dependency>", "acks=all"},
+		{Java, "pom.xml", parent + "<artifactId>kafka-clients</artifactId><version>${ours}</version>", "acks=all?"},
+		{Java, "build.gradle", "id 'org.springframework.boot' version '2.5.14'\ntestImplementation 'a:kafka-clients:3.7.1'", oldDefaults},
+		{KafkaPython, "requirements.txt", "kafka-python-ng==2.2.3", ""},
 		{Java, "build.gradle", `implementation "org.apache.kafka:kafka-clients:3.1.0"`, "enable.idempotence=false acks=all"},
 		{Java, "build.gradle", `implementation "org.apache.kafka:kafka-clients:3.+"`, "enable.idempotence=true? acks=all"},
 		{Java, "build.gradle.kts", "val kafkaVersion = \"2.4.1\"\nimplementation(\"org.apache.kafka:kafka-clients:$kafkaVersion\")",
@@ -103,4 +112,13 @@ func textOf(list []fact.Property) string {
 		words = append(words, fmt.Sprint(p.Name, "=", p.Value, map[bool]string{true: "?"}[p.At.InDoubt()]))
 	}
 	return strings.Join(words, " ")
+}
+
+// Goal: a Java client runs as its own release, or as the oldest that is simulated, and not as the release of the brokers.
+func TestJavaRelease(t *testing.T) {
+	for version, want := range map[string]string{"3.7.1": "3.7", "2.8.2": "3.6", ">=3.7": "", "99.0.0": "", "": ""} {
+		if got := parseVersion(version).JavaRelease(); got != want {
+			t.Errorf("%s: got %q, want %q", version, got, want)
+		}
+	}
 }

@@ -1,7 +1,10 @@
 import org.apache.kafka.clients.producer.KafkaProducer
+import org.apache.kafka.common.serialization.StringSerializer
 
-fun producer(servers: String) = KafkaProducer<String, String>(
+fun main() = KafkaProducer<String, String>(
     mapOf(
-        "bootstrap.servers" to servers,
+        "bootstrap.servers" to "127.0.0.1:1",
     ),
-)
+    StringSerializer(),
+    StringSerializer(),
+).close()

@@ -16,9 +16,9 @@ func TestCheckExitStatus(t *testing.T) {
 		status int
 		text   string
 	}{
-		{"", exitInconclusive, "--given acks=all"},
+		{"", exitInconclusive, "with 1 question"},
 		{"--given acks=all --given replication.factor=3", exitPass, "PASS"},
-		{"--risks-only", exitInconclusive, "--risks-only --given"},
+		{"--risks-only", exitInconclusive, "--risks-only --init"},
 		{"--given acks=1", exitFail, "Set acks=all."},
 		{"--show noise-disk", exitPass, "fault: disk"},
 		{"--show triple-load", exitInput, "the load is not known"},
