@@ -1,0 +1,23 @@
+package metric_test
+
+import (
+	"testing"
+
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/history/historytest"
+	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
+)
+
+// Goal: a threshold sees the lag of uploads with a tiered topic. Without such a topic the lag is unknown, and not 0.
+func TestUploadLag(t *testing.T) {
+	tiered := []string{"cluster.brokers.config.remote.log.storage.system.enable=true", "topics.orders.config.remote.storage.enable=true"}
+	for want, changes := range map[metric.Value][]string{{}: nil, {Amount: 7, Known: true}: tiered} {
+		h := historytest.New(t, changes...).At(5).History
+		s := metric.NewSampler(h)
+		s.Sample(history.Origin, metric.Health{UploadLag: 7})
+		if got := s.Measure(&scenarios.Assertion{Metric: "upload_lag", Stat: "max"}, history.Outside, nil); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+}
