@@ -97,16 +97,19 @@ func (t *target) questionsOf(steps *check.Check) (questions []Question) {
 }
 
 // Questions returns the entries that .windtunnel.yaml lacks for a verdict, and those that would accept the risks.
-// While it is open which cluster is production, they are about the likeliest cluster alone.
+// While it is open which cluster is production, they are at most about a cluster that is named so.
 func (r *TreeReport) Questions() (questions []Question) {
 	if r.Verdict == reports.Pass {
 		return nil
 	}
 	clusters, gaps := r.Clusters, r.tree.Unread
 	if q, isOpen := r.askForProduction(); isOpen {
-		questions, clusters = []Question{q}, clusters[:min(len(clusters), 1)]
+		questions = []Question{q}
+		if len(clusters) > 0 && !strings.Contains(q.Answers[0].Value, "prod") {
+			return questions
+		}
 		if len(clusters) > 0 {
-			gaps = nil
+			clusters, gaps = clusters[:1], nil
 		}
 	}
 	for _, one := range clusters {
@@ -125,7 +128,12 @@ func (r *TreeReport) askForProduction() (q Question, isOpen bool) {
 	for _, d := range slices.Concat(r.tree.Deployments, r.tree.Development) {
 		choices = lists.AppendNew(choices, r.repository.OwnTerms(cmp.Or(d.Selector, d.File, "standard"), ","))
 	}
-	if len(r.repository.Production) > 0 || len(choices) == 0 || len(r.Clusters) > 0 && !hasOtherVerdict && !r.hasSkipped {
+	hasOnlyCompose := len(r.Clusters) == 1 && r.tree.Deployments[0].IsComposeBesideProgram()
+	if hasOnlyCompose {
+		choices = append(choices, "standard, for your clients on a cluster that no file describes")
+	}
+	isDoubtful := len(r.Clusters) == 0 || hasOtherVerdict || r.hasSkipped || hasOnlyCompose
+	if len(r.repository.Production) > 0 || len(choices) == 0 || !isDoubtful {
 		return q, false
 	}
 	text := "Which clusters are production? Only those are checked. Add a line for each. The files have: " + strings.Join(choices, "; ")
@@ -142,6 +150,9 @@ func (r *TreeReport) hints(command string) (hints []string) {
 		if a := q.Answers[0]; q.Section == repofile.InVariables {
 			hints = append(hints, fmt.Sprintf("The default of %s is not production. Add --var %[1]s=%s, or answer once:", a.Key, a.Value))
 		}
+	}
+	if len(r.Clusters)+len(open) == 0 {
+		hints = append(hints, "Nothing is left to check. Write your client's settings into a .properties file, or use simrun exec.")
 	}
 	if len(open) > 0 {
 		hints = append(hints, fmt.Sprintf("%s --init drafts %s with %s.", command, repofile.Name, plural.Of(len(open), "question")))

@@ -92,6 +92,11 @@ func ReadEach(paths []string, options Options) (*Tree, error) {
 	return t, nil
 }
 
+// IsComposeBesideProgram reports whether the cluster may only serve the development of the repository's own program.
+func (d *Deployment) IsComposeBesideProgram() bool {
+	return d.files != nil && d.files.Cluster.ManagedBy == inventory.ByCompose && len(d.files.Clients) > 0
+}
+
 // Add adds the clusters of another reading of the same files.
 func (t *Tree) Add(other *Tree) {
 	t.Deployments, t.Skipped = append(t.Deployments, other.Deployments...), append(t.Skipped, other.Skipped...)

@@ -76,8 +76,11 @@ func clean(own string) string {
 	return path.Clean(strings.TrimPrefix(strings.ReplaceAll(own, `\`, "/"), "/"))
 }
 
-// Names reports whether a word is the path of a file.
-func (f *File) Names(w *Word, name string) bool { return clean(w.Text) == f.Own(name) }
+// Names reports whether a word is the path of a client's file. If the word has a hash, that must be today's.
+func (f *File) Names(w *Word, name string) bool {
+	written, own := clean(w.Text), f.Own(name)
+	return written == own || strings.HasPrefix(written, own+"#") && written == f.ClientName(name)
+}
 
 // below spells a path of the file as the search of one of the command's paths would. isInside is false if none of them has the path.
 func (f *File) below(paths []string, own string) (name string, isInside bool) {

@@ -38,8 +38,8 @@ type File struct {
 	Today time.Time
 
 	text []byte
-	// lines has the files from which the names of gaps were computed.
-	lines map[string][]string
+	// lines has the files from which the names of gaps were computed, and projects the settings in each project.
+	lines, projects map[string][]string
 }
 
 // Word is one text of the file.
@@ -171,7 +171,8 @@ func (f *File) Unused() (sentences []string) {
 	note(f.Skip, "Correct the path, or remove it.")
 	for _, fact := range f.Facts {
 		before := len(sentences)
-		note(slices.Concat(fact.Cluster, fact.Topic, fact.Client), "Correct the name, or remove it.")
+		note(slices.Concat(fact.Cluster, fact.Topic), "Correct the name, or remove it.")
+		note(fact.Client, "That file has no such value, or the settings of its project have changed. Remove it, and run simrun check --init.")
 		if len(sentences) > before {
 			continue
 		}

@@ -158,6 +158,24 @@ func TestGapName(t *testing.T) {
 	}
 }
 
+// Goal: the names of a program's gap and of its client change with a setting anywhere in its project, and with nothing else.
+func TestNamesCoverTheProject(t *testing.T) {
+	for path, isSame := range map[string]bool{
+		"a/config/values.py": false, "a/settings.yaml": false,
+		"b/values.py": true, "a/test_values.py": true, "a/node_modules/x.js": true, "a/README.md": true, "a/.env": true,
+	} {
+		t.Chdir(t.TempDir())
+		write(t, "a/requirements.txt", "")
+		write(t, "a/src/app.py", "Producer(values)\n")
+		gap, client := parse(t, "").GapName("a/src/app.py", 1, ""), &Word{Text: parse(t, "").ClientName("a/src/app.py")}
+		write(t, "a/http.py", "timeout = 5\ncallbacks = []\n")
+		write(t, path, "'acks': 0,\n")
+		if f := parse(t, ""); (f.GapName("a/src/app.py", 1, "") == gap) != isSame || f.Names(client, "a/src/app.py") != isSame {
+			t.Errorf("with %s: want the same names: %t", path, isSame)
+		}
+	}
+}
+
 // Goal: the file is found from below, but not beyond the repository, and its paths hold in any working directory.
 func TestFindAndPaths(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -84,15 +84,18 @@ func (c *Check) isWorthAsking(u *unknown, one setting.Setting) bool {
 }
 
 func (c *Check) doubtOf(u *unknown, one setting.Setting, cluster repofile.Scope) doubt {
-	d := doubt{scope: cluster, text: fmt.Sprintf(u.question, "the cluster "+strings.TrimPrefix(strings.Join(cluster.Names, ", "), "the cluster"))}
-	d.text = strings.NewReplacer("  ", " ", " ?", "?").Replace(d.text) // a cluster may have no name
+	name := "the cluster " + strings.Join(cluster.Names, ", ")
+	if c.Report.Declared.File == "" || cluster.Names[0] == "the cluster" {
+		name = "your cluster"
+	}
+	d := doubt{scope: cluster, text: fmt.Sprintf(u.question, name)}
 	switch o := ownerOf(c.Files, one); {
 	case o.topic != "":
 		d.scope, d.text = repofile.Scope{Key: "topic", Names: []string{o.topic}}, "Which values do these topics have in production?"
 	case len(o.files) > 0:
-		d.scope, d.text = repofile.Scope{Key: "client"}, "Which values do these clients have in production?"
+		d.scope, d.text = repofile.Scope{Key: "client"}, "Which values do these clients have in production? The draft has only their defaults."
 		for _, file := range o.files {
-			d.scope.Names = append(d.scope.Names, c.options.Entries.Own(file))
+			d.scope.Names = append(d.scope.Names, c.options.Entries.ClientName(file))
 		}
 	}
 	d.answers = []repofile.Answer{{Key: u.key, Value: one.Value}}

@@ -60,7 +60,7 @@ var unknowns = []unknown{
 		question: "Which release of Kafka does %s run?", find: single(release),
 		isInDoubt: func(_ *unknown, files *setting.Files, s setting.Setting) bool { return files.IsUnknown(s.Path) }},
 	{key: factorKey, subject: importer.SubjectFactors, text: "The replication factor is %s", safe: "3", weak: "2",
-		question: "What is the replication factor in %s?", worseWith: setting.MinISR, matters: isNoNoise, find: factors},
+		question: "What is the replication factor of those topics in %s for which no file states one?", worseWith: setting.MinISR, matters: isNoNoise, find: factors},
 	{key: setting.MinISR, subject: importer.SubjectMinISR, text: setting.MinISR + " is %s", safe: "2", weak: "1", matters: isExtreme,
 		question: "What is " + setting.MinISR + " in %s?",
 		find:     ofTopics(setting.MinISR, func(t *scenarios.Topic) int64 { return t.Settings.MinInsyncReplicas })},

@@ -65,7 +65,11 @@ func (a *App) printDrafted(report *advisor.TreeReport, drafted []advisor.Questio
 	if risks := len(drafted) - len(questions); risks > 0 {
 		a.print("The check finds %s. simrun check shows each cure, and %s has the line that accepts a risk.\n", plural.Of(risks, "risk"), path)
 	}
-	a.print("Today's verdict is %s. Next, run simrun check.\n", strings.ToUpper(string(report.Verdict)))
+	next := "simrun check"
+	if len(questions) > 0 && (questions[0].Section == repofile.InProduction || questions[0].Section == repofile.InVariables) {
+		next += " --init again, because the first answer decides the other questions"
+	}
+	a.print("Today's verdict is %s. Next, run %s.\n", strings.ToUpper(string(report.Verdict)), next)
 }
 
 func wrapped(text string) string {

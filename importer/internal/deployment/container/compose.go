@@ -216,7 +216,13 @@ func (r Reader) addContainerClusters(members, zooKeepers []inventory.Member, h i
 			host, _, _ := strings.Cut(first.Quorum().Value, ":")
 			return len(clusters) > 1 && (host != z.Name || z.Like.At.File != first.Like.At.File)
 		})
-		build := func() inventory.Cluster { return r.clusterOfContainers(cluster, h.Tool, own) }
+		build := func() inventory.Cluster {
+			c := r.clusterOfContainers(cluster, h.Tool, own)
+			for i := 0; i < len(zooKeepers) && len(own) == 0 && c.ZooKeeper && c.ControllersAt.InDoubt(); i++ {
+				r.Gap(zooKeepers[i].Like.At, 0, "this ZooKeeper may serve the cluster, and is not counted. Leave out the other clusters' files.")
+			}
+			return c
+		}
 		c := inventory.Candidate{Name: first.Name, At: first.Like.At, Home: h, Build: build, Addresses: inventory.AddressesOf(cluster)}
 		r.Offer(c)
 	}

@@ -123,7 +123,8 @@ var (
 
 func (c Container) isZooKeeper() bool {
 	name, _ := fact.SplitImage(c.Image.String())
-	return strings.HasSuffix(name, "zookeeper") || c.runs(startsZooKeeper)
+	isNamedSo := strings.HasSuffix(name, "zookeeper") || c.spec.Get("name").String() == "zookeeper"
+	return isNamedSo || c.runs(startsZooKeeper)
 }
 
 // bitnamiAlias matches the properties that Bitnami's image also takes from variables without CFG_.

@@ -139,7 +139,7 @@ func (r reader) poolsOf(kafka *tree.Node, pools []*tree.Node) (own []*tree.Node)
 		switch {
 		case r.AreApart(pool.At.File, kafka.At.File):
 		case len(owners) == 0:
-			r.Warn(pool.At, "this pool is left out: no Kafka resource has its label strimzi.io/cluster and its namespace.")
+			r.Gap(pool.At, 0, "this pool is left out: no Kafka resource has its label strimzi.io/cluster and its namespace.")
 		case !slices.ContainsFunc(owners, func(c *inventory.Candidate) bool {
 			return c.At == kafka.At && c.Namespace == kubernetes.NamespaceOf(kafka)
 		}):
