@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/mark"
 )
 
 // Fetch is one fetch request of a consumer or a follower. The first part is the
@@ -213,6 +214,10 @@ func (m *Manager) read(c *step.Context, f *Fetch, sp *sessionPart, r *FetchResul
 		r.To, r.Bytes, r.more = len(got.Slices), got.Bytes, true
 		f.bytes += got.Bytes
 		f.reached += got.Bytes
+		if isRemote && mark.If(f.reached < int(f.MinBytes), "remote-read-below-min-bytes") {
+			// Kafka's DelayedRemoteFetch does not wait for fetch.min.bytes. A longer wait would let the read expire, again and again.
+			f.reached = int(f.MinBytes)
+		}
 		if got.Full {
 			// As much as the client wants of it is there, though batches are not
 			// cut in order to return exactly that.
