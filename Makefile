@@ -43,7 +43,7 @@ lint: lint-width lint-detlint lint-golangci lint-nested ## the width of lines, d
 
 docs: ## write the generated pages of docs/ and scenarios/schema.json again
 	$(GO) test ./scenarios/internal/model/spec -run Docs -update
-	$(GO) test ./internal/repofile -run Schema -update
+	$(GO) test ./advisor/internal/repofile -run Schema -update
 	$(GO) test ./scenarios/museum -run Page -update
 	$(GO) test ./scenarios/internal/check/fidelity -run Page -update
 	$(GO) test ./cmd/brokerctl -run Walk -update

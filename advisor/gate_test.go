@@ -17,8 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/windtunnel/windtunnel/advisor"
+	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/internal/testtier"
 	"github.com/windtunnel/windtunnel/reports"
 )

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
+	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -22,6 +22,8 @@ type (
 	Repository = repofile.File
 	// Question is an entry that a [Repository] lacks.
 	Question = repofile.Question
+	// Answer is one value of a [Question].
+	Answer = repofile.Answer
 )
 
 // FindRepository reads the .windtunnel.yaml that applies to some paths. Without such a file, the result has no entries.
@@ -47,7 +49,8 @@ func ApplyRepository(repository *Repository, tree *importer.Tree, given []string
 		if err != nil {
 			return err
 		}
-		tree.Deployments[i].Scenario = append([]byte("# Written by simrun import, with the entries of "+repofile.Name+".\n"), scenarios.Marshal(s)...)
+		const heading = "# Written by simrun import, with the entries of " + repofile.Name + ".\n"
+		tree.Deployments[i].Scenario = append([]byte(heading), scenarios.Marshal(s)...)
 	}
 	tree.Unread = slices.DeleteFunc(tree.Unread, func(gap reports.Note) bool {
 		return repository.Accepts(repository.Accept, repository.GapName(gap.File, gap.Line, gap.Text)) != ""
@@ -123,7 +126,8 @@ func (r *TreeReport) Questions() (questions []Question) {
 }
 
 func (r *TreeReport) askForProduction() (q Question, isOpen bool) {
-	hasOtherVerdict := len(r.Clusters) > 1 && slices.ContainsFunc(r.Clusters[1:], func(c *CheckReport) bool { return c.Verdict != reports.Pass })
+	isNoPass := func(c *CheckReport) bool { return c.Verdict != reports.Pass }
+	hasOtherVerdict := len(r.Clusters) > 1 && slices.ContainsFunc(r.Clusters, isNoPass)
 	var choices []string
 	for _, d := range slices.Concat(r.tree.Deployments, r.tree.Development) {
 		choices = lists.AppendNew(choices, r.repository.OwnTerms(cmp.Or(d.Selector, d.File, "standard"), ","))

@@ -115,7 +115,8 @@ func (t *Tree) doubtDevelopment() {
 	for _, d := range t.Development {
 		isBesideDeployment := hasBrokers && d.files.Cluster.ManagedBy == inventory.ByCompose
 		if len(t.Deployments) > 0 && !isBesideDeployment {
-			t.Unread = append(t.Unread, reports.Note{Severity: reports.NoteGap, File: d.File, Text: "no file says that this Kafka is not production."})
+			const text = "no file says that this Kafka is not production."
+			t.Unread = append(t.Unread, reports.Note{Severity: reports.NoteGap, File: d.File, Text: text})
 		}
 	}
 }

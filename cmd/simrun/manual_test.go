@@ -136,7 +136,8 @@ func withSamples(t *testing.T) string {
 	const shop = "examples/shop"
 	dir := t.TempDir()
 	err := os.CopyFS(filepath.Join(dir, shop), os.DirFS("../../"+shop))
-	for _, name := range []string{"scenarios/zone-failure.yaml", "examples/commit-before-processing/scenario.yaml", describedTopics} {
+	names := []string{"scenarios/zone-failure.yaml", "examples/commit-before-processing/scenario.yaml", "examples/parcels/kafka.yaml"}
+	for _, name := range append(names, describedTopics) {
 		text, readErr := os.ReadFile("../../" + name)
 		err = errors.Join(err, readErr, os.CopyFS(dir, fstest.MapFS{name: {Data: text}}))
 	}

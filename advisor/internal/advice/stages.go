@@ -24,7 +24,8 @@ func (g *Guard) Stage(today *lab.Variant, src *importer.PatchSource, cures ...[]
 }
 
 // StagePart is Stage for cures that are only a part of the changes which were tested together.
-func (g *Guard) StagePart(today *lab.Variant, tested []reports.Change, src *importer.PatchSource, cures [][]reports.Change) *importer.Patch {
+func (g *Guard) StagePart(today *lab.Variant, tested []reports.Change, src *importer.PatchSource,
+	cures [][]reports.Change) *importer.Patch {
 	src.Later = map[string]string{}
 	cured, err := g.Bench.Lab.Extend(today, tested)
 	if err != nil { // the cures were tested in another order, so nothing that the patch causes is excused

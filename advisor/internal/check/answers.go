@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
@@ -113,10 +113,12 @@ func (a *answering) applyAll(answers []answer) error {
 
 // withFewerReplicas lowers each replication factor that a number of brokers rules out, as the import does for a stated number.
 func withFewerReplicas(s *scenarios.Scenario, brokers string) []reports.Change {
+	settings := &s.Cluster.Brokers.Settings
 	list := append(factors(nil, s),
-		setting.Plain(setting.Brokers.Config("transaction.state.log.replication.factor"), s.Cluster.Brokers.Settings.TransactionStateReplicationFactor),
-		setting.Plain(setting.Brokers.Config("transaction.state.log.min.isr"), s.Cluster.Brokers.Settings.TransactionStateMinISR))
-	return changesTo(s, lists.Filter(list, func(one setting.Setting) bool { return setting.Number(one.Value) > setting.Number(brokers) }), brokers)
+		setting.Plain(setting.Brokers.Config("transaction.state.log.replication.factor"), settings.TransactionStateReplicationFactor),
+		setting.Plain(setting.Brokers.Config("transaction.state.log.min.isr"), settings.TransactionStateMinISR))
+	isTooHigh := func(one setting.Setting) bool { return setting.Number(one.Value) > setting.Number(brokers) }
+	return changesTo(s, lists.Filter(list, isTooHigh), brokers)
 }
 
 // ofProperty finds a property in the brokers, in each topic and in each client. Its value is empty where the scenario leaves it unset.
@@ -188,7 +190,9 @@ func (a *answering) settingsFor(u *unknown, answers []answer) []setting.Setting 
 	}
 	for _, t := range a.Source.Topics {
 		own := setting.Plain(setting.Topic(&t).Config(u.key), "")
-		isNamed := slices.ContainsFunc(answers, func(one answer) bool { return one.fact != nil && slices.Contains(one.fact.Topic.Texts(), t.Name) })
+		isNamed := slices.ContainsFunc(answers, func(one answer) bool {
+			return one.fact != nil && slices.Contains(one.fact.Topic.Texts(), t.Name)
+		})
 		if isNamed && !slices.ContainsFunc(list, func(other setting.Setting) bool { return other.Path == own.Path }) {
 			list = append(list, own)
 		}
@@ -293,7 +297,8 @@ func (a *answering) contradiction(one setting.Setting, with answer) []scenarios.
 		return nil
 	}
 	value, _, _ := strings.Cut(with.Value, repofile.InsteadOf)
-	text := fmt.Sprintf("%s is %s %s, but %s says %s. That answer does not count.", with.Text, cmp.Or(one.Value, "not set"), where, with.place, value)
+	text := fmt.Sprintf("%s is %s %s, but %s says %s. That answer does not count.",
+		with.Text, cmp.Or(one.Value, "not set"), where, with.place, value)
 	if a.IsAssumed(one.Path) {
 		text += fmt.Sprintf(" If your deployment replaces the value, write %q.", value+repofile.InsteadOf+one.Value)
 	}

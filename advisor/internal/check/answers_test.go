@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -188,7 +188,8 @@ func TestQuestions(t *testing.T) {
 	} {
 		check := findRisks(from(small(shopConfig+"={}", c.path+"="+c.value), c.path, c.origin), faked(stuckIfWeak, "broker-crash"))
 		r := &check.Report
-		if got := strings.Join(drafted(check), " "); got != c.want || len(r.Findings) != c.findings || (r.Verdict == reports.Pass) != (got == "") {
+		got := strings.Join(drafted(check), " ")
+		if got != c.want || len(r.Findings) != c.findings || (r.Verdict == reports.Pass) != (got == "") {
 			t.Errorf("%+v: got %s\n%s", c, got, textOf(r))
 		}
 	}

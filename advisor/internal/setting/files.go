@@ -57,7 +57,9 @@ func (f *Files) Assumes(s Setting) bool { return f.IsAssumed(s.Path) }
 
 // IsUnknown reports whether the files set the value at a path in a way that could not be evaluated, and no answer states it.
 func (f *Files) IsUnknown(path string) bool {
-	return slices.ContainsFunc(f.OriginsOf(path), func(o scenarios.Origin) bool { return o.Unknown && slices.Contains(f.Source.Guessed, o.Subject) })
+	return slices.ContainsFunc(f.OriginsOf(path), func(o scenarios.Origin) bool {
+		return o.Unknown && slices.Contains(f.Source.Guessed, o.Subject)
+	})
 }
 
 // IsWritten reports whether the user's files set a property, so that the user can remove it. An import also writes out the

@@ -13,7 +13,6 @@ import (
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -66,7 +65,7 @@ func (a *App) printDrafted(report *advisor.TreeReport, drafted []advisor.Questio
 		a.print("The check finds %s. simrun check shows each cure, and %s has the line that accepts a risk.\n", plural.Of(risks, "risk"), path)
 	}
 	next := "simrun check"
-	if len(questions) > 0 && (questions[0].Section == repofile.InProduction || questions[0].Section == repofile.InVariables) {
+	if len(questions) > 0 && questions[0].SelectsEnvironment() {
 		next += " --init again, because the first answer decides the other questions"
 	}
 	a.print("Today's verdict is %s. Next, run %s.\n", strings.ToUpper(string(report.Verdict)), next)
@@ -102,7 +101,7 @@ func (v *interview) ask(questions []advisor.Question) []advisor.Question {
 		if q.IsConfirmed {
 			q.Answers = answers
 		}
-		if q.IsConfirmed && (q.Section == repofile.InProduction || q.Section == repofile.InVariables) {
+		if q.IsConfirmed && q.SelectsEnvironment() {
 			return questions[:i+1]
 		}
 	}
@@ -110,7 +109,7 @@ func (v *interview) ask(questions []advisor.Question) []advisor.Question {
 }
 
 // read reports whether the user has given a value. The key Enter alone confirms nothing.
-func (v *interview) read(answer *repofile.Answer) bool {
+func (v *interview) read(answer *advisor.Answer) bool {
 	for {
 		if answer.Value == "" {
 			v.app.print("   %s (Enter leaves it open): ", answer.Key)

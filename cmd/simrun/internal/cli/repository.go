@@ -8,14 +8,13 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 )
 
 // This file gives check, size and import what .windtunnel.yaml says. A flag wins over the file.
 
 // findRepository reads the file. A scenario, and a live cluster without files, have no use for it.
 func (f *importFlags) findRepository(paths []string) (err error) {
-	f.repository = &advisor.Repository{Path: repofile.Name}
+	f.repository = &advisor.Repository{}
 	if f.ignoresRepository || slices.ContainsFunc(paths, namesScenario) || len(paths) == 0 && f.wantsLive() {
 		return nil
 	}

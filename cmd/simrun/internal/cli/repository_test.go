@@ -8,14 +8,13 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor"
-	"github.com/windtunnel/windtunnel/internal/repofile"
 )
 
 // Goal: on a terminal only a value or y confirms an answer, and a wrong value is asked for again.
 func TestInterview(t *testing.T) {
 	for typed, want := range map[string]string{"y\n": "3", "many\n2\n": "2", "\n": "", "n\n": "", "": ""} {
 		v := &interview{app: &App{Stdout: io.Discard}, lines: bufio.NewScanner(strings.NewReader(typed)), asked: map[string]bool{}}
-		q := v.ask([]advisor.Question{{Section: repofile.InFacts, Answers: []repofile.Answer{{Key: "zones", Value: "3"}}}})[0]
+		q := v.ask([]advisor.Question{{Answers: []advisor.Answer{{Key: "zones", Value: "3"}}}})[0]
 		if q.IsConfirmed != (want != "") || q.IsConfirmed && q.Answers[0].Value != want {
 			t.Errorf("%q: %+v", typed, q)
 		}

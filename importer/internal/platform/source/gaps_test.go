@@ -86,7 +86,7 @@ func TestDependencies(t *testing.T) {
 func TestMarks(t *testing.T) {
 	const source = "\n-- src/main/java/A.java --\n"
 	const settings = "-- src/main/resources/application.properties --\n"
-	const quarkus = "-- pom.xml --\n<artifactId>quarkus-messaging-kafka</artifactId>spring-boot-starter-parent <kafka.version>3.9.0<\n" + settings +
+	const quarkus = "-- pom.xml --\n<artifactId>quarkus-messaging-kafka</artifactId>kafka-clients:3.9.0\n" + settings +
 		"mp.messaging.outgoing.known.connector=smallrye-kafka" + source
 	const bridge = source + "import org.springframework.cloud.stream.function.StreamBridge;\nclass A { StreamBridge b; }"
 	const boot = "-- pom.xml --\nspring-boot-starter-parent <kafka.version>3.9.0<\n" + settings + "spring.kafka.producer.acks=all"

@@ -39,6 +39,11 @@ type Question struct {
 	IsConfirmed bool
 }
 
+// SelectsEnvironment reports whether the answer decides which other questions there are.
+func (q *Question) SelectsEnvironment() bool {
+	return q.Section == InProduction || q.Section == InVariables
+}
+
 // Scope is a key such as cluster or gap, with its names.
 type Scope struct {
 	Key   string

@@ -236,7 +236,8 @@ func TestDraft(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add("skip: [a]\nvariables: { a: b }\nfacts: [{ client: a, acks: all instead of 1 }]\naccept: [{ gap: a#1, reason: b, until: 2027-01-01 }]")
+	f.Add("skip: [a]\nvariables: { a: b }\nfacts: [{ client: a, acks: all instead of 1 }]")
+	f.Add("accept: [{ gap: a#1, reason: b, until: 2027-01-01 }]")
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Parse([]byte(text), Name)
 		if err != nil && !strings.HasPrefix(err.Error(), Name+":") {
@@ -282,7 +283,7 @@ func schemaOf(of reflect.Type) object {
 
 // Goal: the JSON Schema has every key of the loader.
 func TestSchema(t *testing.T) {
-	const path = "../../advisor/windtunnel.schema.json"
+	const path = "../../windtunnel.schema.json"
 	root := schemaOf(schema.Root)
 	root["$schema"], root["title"] = "https://json-schema.org/draft/2020-12/schema", Name
 	want, _ := json.MarshalIndent(root, "", "  ")
