@@ -103,6 +103,10 @@ func (p Plan) asWritten(t Treatment, s setting.Setting) string {
 	if n, err := strconv.ParseInt(s.Value, 10, 64); err == nil && t.remedy.find != nil && s.Kind == string(scenarios.OfProducer) {
 		return setting.PropertyOf(p.Base.Scenario, reports.Change{Path: s.Path}).Spell(n)
 	}
+	if producer := p.Base.Scenario.Workload.ProducerAt(s.Address); producer != nil && t.Rule == "idempotence" && t.remedy.find != nil {
+		own, _ := producer.Settings.Library.Own(clientconfig.RoleProducer, scenarios.KV{Name: setting.Idempotence, Value: s.Value})
+		return own.Value
+	}
 	if c := p.Base.Scenario.Workload.ConsumerAt(s.Address); c != nil && t.Rule == "offset-reset" {
 		own, _ := c.Settings.Library.Own(clientconfig.RoleConsumer, scenarios.KV{Name: "auto.offset.reset", Value: s.Value})
 		return own.Value

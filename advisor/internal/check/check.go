@@ -246,8 +246,12 @@ func (c *Check) describe() {
 	if len(s.Topics) == 1 && isInvented(&s.Topics[0]) {
 		r.uncovered = append(r.uncovered, "your topics' settings, because no file declares a topic (the drills use "+s.Topics[0].Name+")")
 	}
-	if slices.ContainsFunc(s.Workload.Consumers, func(one scenarios.Consumer) bool { return one.CommitsEarly() && !s.FinishesLater(&one) }) {
-		r.uncovered = append(r.uncovered, "a crash between a consumer's automatic commit and the end of its work, which simrun exec tests")
+	mayCommitEarly := func(one scenarios.Consumer) bool {
+		commitsInCode := !one.Settings.EnableAutoCommit && !one.Settings.Library.Spring && len(c.Source.Origins) > 0
+		return commitsInCode || one.CommitsEarly() && !s.FinishesLater(&one)
+	}
+	if slices.ContainsFunc(s.Workload.Consumers, mayCommitEarly) {
+		r.uncovered = append(r.uncovered, "whether a consumer commits before its work is done, which simrun exec tests")
 	}
 	if len(idle) > 0 {
 		r.uncovered = append(r.uncovered, "losses in the topics without a producer")

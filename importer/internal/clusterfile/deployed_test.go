@@ -61,8 +61,8 @@ func TestWhatIsDeployed(t *testing.T) {
 	deployment := strings.NewReplacer("v1, kind: Pod", "apps/v1, kind: Deployment")
 	inLoop := strings.Replace(brokerTemplate("a"), "apiVersion", "{{ range .Values.zones }}\n---\napiVersion", 1) + "{{ end }}\n"
 	for name, c := range map[string]struct{ files, cluster, want string }{
-		"built in dev, beside a platform": {builtIn("compose.prod.yaml", "dev/Dockerfile") + nais, "", "standard/6/0 dev [n]"},
-		"built in dev, beside a cluster":  {builtIn("compose.prod.yaml", "dev/Dockerfile") + strimzi("k.yaml", "bus", 3), "", "bus/3/0 dev []"},
+		"built in dev, beside a platform": {builtIn("compose.prod.yaml", "dev/Dockerfile") + nais, "", "/1/0 standard/6/0 [] [n]"},
+		"built in dev, beside a cluster":  {builtIn("compose.prod.yaml", "dev/Dockerfile") + strimzi("k.yaml", "bus", 3), "", "kafka/1/0 bus/3/0 [] []"},
 		"built in dev, and alone":         {builtIn("compose.prod.yaml", "dev/Dockerfile"), "", "/1/0 []"},
 		"production beside a platform":    {builtIn("compose.prod.yaml", "bus/Dockerfile") + nais, "", "/1/0 standard/6/0 [] [n]"},
 		"an installation and a platform":  {installed("compose.yaml", "bus:9092") + nais, "", "standard/6/0 /1/0 [n] []"},

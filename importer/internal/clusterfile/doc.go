@@ -11,10 +11,8 @@
 //   - a Compose file beside another deployment.
 //   - a cluster in a directory such as examples, local, e2e or a top-level test, beside another deployment.
 //   - a cluster in such a directory, or a Compose file for tests, beside an application with a client.
-//   - a single broker or a Compose file in a directory such as integration or smoke, beside a program with a client.
-//   - a stray copy such as kafka copy.yaml, a directory such as archive, or an image for tests such as confluent-local.
+//   - an image for tests such as confluent-local.
 //   - a single broker in Compose, in such a directory, or in dev or test.
-//   - a Compose broker that is built from a directory such as dev, beside another deployment or a platform's topics.
 //
 // In other cases:
 //

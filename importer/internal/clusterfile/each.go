@@ -104,7 +104,7 @@ func (e *explorer) isSelected(d *inventory.Description) bool {
 
 func (e *explorer) hasDeployment() bool {
 	return slices.ContainsFunc(e.Clusters, func(d *inventory.Description) bool {
-		return !d.HasNoBrokers() && !looksLocal(d) && !saysItIsLocal(d) && !d.Cluster.IsBuiltForDevelopment
+		return !d.HasNoBrokers() && !looksLocal(d) && !saysItIsLocal(d)
 	})
 }
 
@@ -228,11 +228,6 @@ var (
 	// testSuite is a directory of tests at the top of a tree, with directories of its own. An environment named test lies deeper.
 	testSuite      = regexp.MustCompile(`(^|,)(tests?|hack)/[^,]*/`)
 	productionName = withWord(`prod|production|prd|live`)
-	// suiteDirectory is named for a kind of test, but an environment may have such a name too.
-	suiteDirectory = regexp.MustCompile(`(?i)(^|[,/])(integration|it|itests?|smoke|functional|regression|bench(marks?)?)/`)
-	// strayCopy matches what a file manager or an editor leaves behind, and a directory of retired files.
-	strayCopy = regexp.MustCompile(`(?i)( copy( \d+)?| \(\d+\)|\.(bak|orig|old))\.\w+$|` +
-		`(^|/)(copy of |_?(archived?|attic|deprecated|obsolete)/)`)
 )
 
 func withWord(words string) *regexp.Regexp {
@@ -270,24 +265,7 @@ func isFixture(d *inventory.Description) bool {
 	}
 	isInCompose := d.Cluster.ManagedBy == inventory.ByCompose
 	isForTests := isInCompose && stageName.MatchString(namesOf(d))
-	if suite := suiteOf(d); suite != "" && (isInCompose || hasOneBroker(d)) {
-		isOutside := func(c inventory.Client) bool {
-			return isOwn(c) && !strings.HasPrefix(belowRequest(d, c.At.File), suite)
-		}
-		if slices.ContainsFunc(d.Clients, isOutside) {
-			return true
-		}
-	}
 	return (isForTests || isSampleName(namesOf(d))) && slices.ContainsFunc(d.Clients, isOwn)
-}
-
-// suiteOf returns the directory of a kind of test that has a cluster, or "".
-func suiteOf(d *inventory.Description) string {
-	path := belowRequest(d, d.Cluster.At.File)
-	if span := suiteDirectory.FindStringIndex(path); span != nil {
-		return path[:span[1]]
-	}
-	return ""
 }
 
 // hasOneBroker does not hold for a Compose file of single brokers with a mirror between them, which is a rehearsal of a failover.
@@ -307,7 +285,7 @@ func isOnlyInstallation(d *inventory.Description) bool {
 func isForDevelopment(d *inventory.Description, hasDeployment bool) bool {
 	isBesidePlatform := d.Cluster.ManagedBy == inventory.ByCompose && d.ForOtherTopics != ""
 	switch {
-	case saysItIsLocal(d), d.Cluster.IsBuiltForDevelopment && (hasDeployment || isBesidePlatform):
+	case saysItIsLocal(d):
 		return true
 	case !looksLocal(d):
 		return false
@@ -325,10 +303,9 @@ func looksLocal(d *inventory.Description) bool {
 	return d.Cluster.ManagedBy == inventory.ByCompose || isSampleName(names) || hasOneBroker(d) && stageName.MatchString(names) || isFixture(d)
 }
 
-// saysItIsLocal reports whether a cluster's own file shows that it is not deployed: by its image or its name.
+// saysItIsLocal reports whether a cluster has an image that is made only for tests.
 func saysItIsLocal(d *inventory.Description) bool {
-	isMarked := d.Cluster.IsMarkedLocal || strayCopy.MatchString(belowRequest(d, d.Cluster.At.File))
-	return isMarked && !productionName.MatchString(namesOf(d))
+	return d.Cluster.IsMarkedLocal && !productionName.MatchString(namesOf(d))
 }
 
 func urgency(d *inventory.Description) int {

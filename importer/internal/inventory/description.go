@@ -57,8 +57,6 @@ type Cluster struct {
 	IsUnattended bool
 	// IsMarkedLocal is set if the image is made only for development.
 	IsMarkedLocal bool
-	// IsBuiltForDevelopment is set if Compose builds the brokers' image from a directory such as dev.
-	IsBuiltForDevelopment bool
 	// StoppedAt is the value that scales all brokers to zero. It is the zero Origin if a broker runs, or may run.
 	StoppedAt fact.Origin
 	// zeroAt is a value that gives some brokers no replicas.

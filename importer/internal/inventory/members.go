@@ -23,8 +23,8 @@ type Member struct {
 	// Profiles are those of a service of Compose. ProfilesAt is the assumption that one of them is active.
 	Profiles   []string
 	ProfilesAt fact.Origin
-	// IsUnattended, IsMarkedLocal and IsBuiltForDevelopment are as in Cluster.
-	IsUnattended, IsMarkedLocal, IsBuiltForDevelopment bool
+	// IsUnattended and IsMarkedLocal are as in Cluster.
+	IsUnattended, IsMarkedLocal bool
 	// LosesLogsAtEdit is set for an unattended service of Compose whose logs are on no volume.
 	LosesLogsAtEdit bool
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/internal/fileio"
 	"github.com/windtunnel/windtunnel/internal/properties"
 )
@@ -36,6 +37,8 @@ func (d *Disk) Loaded() int { return d.loaded }
 // listing is the files below a directory that may concern Kafka.
 type listing struct {
 	files, unreadable []string
+	// commands are the places at which a build file or a workflow creates topics.
+	commands []fact.Origin
 	// environments has names such as prod, by absolute path.
 	environments map[string]string
 }
@@ -57,7 +60,7 @@ var (
 // isSkipped reports whether a directory holds builds, dependencies, a tool's own state, unit tests or a report of simrun.
 func isSkipped(dir string) bool {
 	name := filepath.Base(dir)
-	isHidden := name[0] == '.' && !deploymentName.MatchString(name)
+	isHidden := name[0] == '.' && name != ".github" && !deploymentName.MatchString(name)
 	isOfTests := filepath.Base(filepath.Dir(dir)) == "src" && strings.HasSuffix(strings.ToLower(name), "test")
 	isReport := IsRegular(filepath.Join(dir, "report.html")) &&
 		(IsRegular(filepath.Join(dir, "check.json")) || IsRegular(filepath.Join(dir, "result.json")))
@@ -103,6 +106,9 @@ func (d *Disk) list(root string) (listing, error) {
 			return fs.SkipDir
 		case isExcluded || strings.HasPrefix(entry.Name(), ".windtunnel."):
 			return nil
+		case !entry.IsDir() && isBuildFile(strings.TrimPrefix(path, root+string(filepath.Separator))):
+			found.commands = append(found.commands, topicCommandIn(path)...)
+			return nil
 		}
 		relative, _ := filepath.Rel(root, path) // the path is below the root
 		if environment := environmentIn(relative); environment != "" {
@@ -126,6 +132,23 @@ func (d *Disk) list(root string) (listing, error) {
 		d.listings[root] = found
 	}
 	return found, err
+}
+
+func isBuildFile(path string) bool {
+	name := strings.ToLower(filepath.Base(path))
+	return name == "makefile" || name == "justfile" || filepath.Ext(name) == ".mk" || strings.Contains(filepath.ToSlash(path), ".github/")
+}
+
+// topicCommandIn returns the first line of a build file that creates topics, if there is one.
+func topicCommandIn(path string) []fact.Origin {
+	if !IsRegular(path) || filepath.Ext(path) == ".md" {
+		return nil
+	}
+	data, _ := fileio.ReadStart(path, searchedBytesMax) // a file that cannot be read runs no command either
+	if span := topicCommand.FindIndex(data); span != nil {
+		return []fact.Origin{{File: path, Line: 1 + bytes.Count(data[:span[0]], []byte("\n"))}}
+	}
+	return nil
 }
 
 // searchedBytesMax is far above the size of a program or a template that people write.

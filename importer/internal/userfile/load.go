@@ -79,6 +79,9 @@ func (r *Set) loadDirectory(root string) (files []File, err error) {
 		f.Found = true
 		files = append(files, f)
 	}
+	for _, at := range listed.commands {
+		r.Gap(at, 0, TopicsNotRead)
+	}
 	for _, path := range listed.unreadable {
 		r.Gap(fact.Origin{File: path}, fact.OfCluster|fact.OfApplications, "this cannot be read, or is larger than %d MiB.", FileBytesMax>>20)
 	}

@@ -22,12 +22,15 @@ var settingPatterns = []struct {
 		`(default|offsets.?topic).?replication.?factor|state.?log.?min.?isr|` +
 		`advertised[._]listeners|number_?of_?broker_?nodes|^\[?kafka[_-]?(broker|controller)s?(\]|:\s*$)|^[\s-]*image:.*[/-]kafka(:|\s*$)`)},
 	{fact.OfTopics, regexp.MustCompile(`(?i)replication[._-]?factor|TopicBuilder\b|\bNewTopic\(|` +
-		`kafka-topics.*--(create|alter)|\bKafkaTopic["']?\s*$`)},
+		topicCommand.String() + `|\bKafkaTopic["']?\s*$`)},
 	{fact.OfProducers, regexp.MustCompile(`(?i)(\b|_|required)acks\b["']?\s*[:=,(]|ACKS_CONFIG|enable[._-]?idempotence|` +
 		`SPRING_KAFKA_PRODUCER_(RETRIES|PROPERTIES|TRANSACTION)`)},
 	{fact.OfConsumers, regexp.MustCompile(`(?i)auto[._-]?offset[._-]?reset|enable[._-]?auto[._-]?commit|max[._-]?poll[._-]?interval|` +
 		`SPRING_KAFKA_CONSUMER_(ISOLATION|PROPERTIES)`)},
 }
+
+// topicCommand matches a command that creates or changes topics.
+var topicCommand = regexp.MustCompile(`kafka-topics.*--(create|alter)|--replication-factor|rpk topic (create|alter)`)
 
 // settingWords has a word of each alternative of settingPatterns. Few lines have one, and the patterns are slow.
 var settingWords = strings.Fields("isr sync unclean factor advertised broker kafka topic acks idempotence offset commit poll")
@@ -49,7 +52,7 @@ var label = regexp.MustCompile(`^\s*"[\w.-]+"\s*:\s*"([^"=:]*[^\x00-\x7f]|\p{Lu}
 
 func MentionsKafka(text string) bool {
 	text = strings.ToLower(text)
-	return slices.ContainsFunc([]string{"kafka", "insync", "sarama", "franz-go", "msk"}, func(word string) bool {
+	return slices.ContainsFunc([]string{"kafka", "insync", "sarama", "franz-go", "msk", "rpk topic"}, func(word string) bool {
 		return strings.Contains(text, word)
 	})
 }

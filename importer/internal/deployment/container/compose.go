@@ -141,14 +141,6 @@ func (p composeProject) isUnattended(service *tree.Node) bool {
 	return restarts && len(composeMounts(service)) > 0 && (!servesOwnHost(service) || p.IsDeployedByWorkflow())
 }
 
-var developmentDirectory = regexp.MustCompile(`(?i)(^|/)\.?(dev|development|devcontainer|local|tests?|e2e)/`)
-
-// isBuiltForDevelopment looks at the directory of a service's Dockerfile.
-func isBuiltForDevelopment(build *tree.Node) bool {
-	context := cmp.Or(build.Get("context"), build).String()
-	return developmentDirectory.MatchString(path.Join(context, cmp.Or(build.Get("dockerfile").String(), "Dockerfile")))
-}
-
 // replicasAmong returns the replicas of a member. They are an assumption if another node of its role can run without the member.
 func replicasAmong(m inventory.Member, all []inventory.Member) fact.Fact[int] {
 	rolesOf := func(one inventory.Member) (isBroker, isController bool) {
@@ -183,7 +175,6 @@ func (p composeProject) read() {
 			}
 		case c.isNode():
 			m.IsUnattended = p.isUnattended(service)
-			m.IsBuiltForDevelopment = isBuiltForDevelopment(service.Get("build"))
 			m = p.into.memberOf(c, m)
 			m.LosesLogsAtEdit = m.IsUnattended && c.writesBesideVolumes(m.Properties, composeMounts(service))
 			members = append(members, m)
@@ -242,7 +233,7 @@ func (r Reader) readApplication(c Container, h inventory.Home) {
 // clusterOfContainers returns a cluster whose members are all known. zooKeepers are the ZooKeeper nodes beside it, if any.
 func (r Reader) clusterOfContainers(members []inventory.Member, managedBy string, zooKeepers []inventory.Member) inventory.Cluster {
 	c := inventory.Cluster{At: members[0].Like.At, ManagedBy: managedBy, Release: members[0].Release, IsUnattended: members[0].IsUnattended}
-	c.IsMarkedLocal, c.IsBuiltForDevelopment = members[0].IsMarkedLocal, members[0].IsBuiltForDevelopment
+	c.IsMarkedLocal = members[0].IsMarkedLocal
 	for _, m := range members {
 		if m.LosesLogsAtEdit {
 			c.Limits = unmountedLimits

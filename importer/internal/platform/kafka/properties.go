@@ -49,6 +49,9 @@ func (r reader) readProperties(f userfile.File) (recognised bool, err error) {
 		}
 		return false, err
 	}
+	if _, isConnector := fact.Last(list, "connector.class"); isConnector { // the caller names it as a gap
+		return false, nil
+	}
 	servers, hasServers := fact.Last(list, fact.BootstrapServers)
 	lacksAddress := f.Found && hasServers && strings.Trim(servers.Value, `"' `) == ""
 	if mayBeOther { // such as a list of words

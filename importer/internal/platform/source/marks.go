@@ -21,7 +21,8 @@ type mark struct {
 	// channel is the name of a channel of SmallRye.
 	channel string
 	// profile is the expression of Spring's @Profile, or empty.
-	profile string
+	profile       string
+	hasOwnFactory bool
 }
 
 type markKind uint8
@@ -33,17 +34,32 @@ const (
 )
 
 var markWords = strings.Fields("KafkaTemplate KafkaOperations ProducerFactory KafkaListener ConsumerFactory " +
-	"StreamBridge AckMode @Outgoing @Incoming @Channel")
+	"StreamBridge AckMode seekToEnd seek_to_end @Outgoing @Incoming @Channel")
+
+// namesItsFactory reports whether an annotation has a listener use a factory of the program, and not Spring Boot's consumer.
+func namesItsFactory(f *program.File, annotation int) bool {
+	if !f.Is(annotation, "KafkaListener") || !f.Is(annotation+1, "(") {
+		return false
+	}
+	return slices.ContainsFunc(f.Inside(annotation+1).Items(), func(item program.Expr) bool {
+		_, name, _ := item.Cut("=")
+		return item.Begins("containerFactory") && name.First().Kind == program.String && name.First().Content() != "kafkaListenerContainerFactory"
+	})
+}
 
 func (x *index) findMarks(f *program.File) {
+	for _, i := range slices.Concat(f.Find("seekToEnd"), f.Find("seek_to_end")) {
+		x.notes.Gap(f.Start(i).WholeLine(), fact.InRestarts, "this skips a consumer's waiting records. Test the service itself with simrun exec.")
+	}
 	if family(f.Language) != program.Java {
 		return
 	}
 	first := func(module, name string, m mark) {
 		isMarked := map[string]bool{} // by profile
 		for _, i := range f.Find(name) {
-			if m.profile = profileAt(f, i); f.Uses(module) && !isInImport(f, i) && !isMarked[m.profile] {
-				m.at, isMarked[m.profile] = f.Start(i).WholeLine(), true
+			m.profile, m.hasOwnFactory = profileAt(f, i), namesItsFactory(f, i)
+			if f.Uses(module) && !isInImport(f, i) && !isMarked[m.profile] {
+				m.at, isMarked[m.profile] = f.Start(i).WholeLine(), !m.hasOwnFactory
 				x.marks = append(x.marks, m)
 			}
 		}
@@ -90,7 +106,12 @@ func firstUse(f *program.File, name string) int {
 func (r *Reader) applyMark(m mark, a *application.Application) {
 	switch m.kind {
 	case ofBoot:
-		a.CodeUses[m.role] = cmp.Or(a.CodeUses[m.role], m.at)
+		makesConsumer := func(s *site) bool { return s.role == consumer && s.maker.isOfSpring && a.OwnerOf(s.at.File) == a }
+		if !m.hasOwnFactory || !slices.ContainsFunc(r.found.sites, makesConsumer) {
+			a.CodeUses[m.role] = cmp.Or(a.CodeUses[m.role], m.at)
+		} else if a.CodeUses[m.role].File == "" { // the code still shows that it needs no producer
+			a.CodeUses[m.role] = fact.Origin{}
+		}
 	case ofBridge:
 		isOutput := func(name string) bool { return strings.Contains(strings.ToLower(name), "out") }
 		hasOutput := slices.ContainsFunc(a.Settings.Below("spring.cloud.stream.bindings"), func(p fact.Property) bool { return isOutput(p.Name) })
