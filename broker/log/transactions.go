@@ -33,6 +33,9 @@ func (l *Log) Ongoing(producerID int64, epoch int16) bool {
 	return e != nil && e.txnFirst >= 0 && e.epoch == epoch
 }
 
+// KnowsProducer reports whether the log has any state of a producer, against which Append can check a sequence number.
+func (l *Log) KnowsProducer(producerID int64) bool { return l.producers.get(producerID) != nil }
+
 // Aborted appends the aborted transactions that may have records in [from, to), by the
 // offset of their markers.
 func (l *Log) Aborted(dst []AbortedTxn, from, to int64) []AbortedTxn {

@@ -73,6 +73,8 @@ type verifications struct {
 	next uint32
 	list []*verification
 	due  bool // some are to be sent before the event is over
+	// refused has the first batches that their producers will send again, oldest first.
+	refused []firstBatch
 }
 
 // mustVerify leaves a batch to wait if its transaction is not known to be open in the
@@ -120,6 +122,7 @@ func (m *Manager) unsent(c *step.Context, t transaction) *verification {
 // overtake notes that a marker has ended a producer's transaction in a partition. Where each
 // has its own epoch, the marker bears that of the next one, which may be waiting here.
 func (x *verifications) overtake(key log.Partition, producer int64, epoch int16) {
+	x.forgetRefused(key, producer)
 	for _, v := range x.list {
 		if v.txn.producer != producer || v.txn.joins && epoch <= v.txn.epoch {
 			continue
@@ -268,11 +271,8 @@ func (m *Manager) verified(c *step.Context, v *verification, codeOf func(log.Par
 				m.internal.done(InternalResult{Kind: InternalAppended, Token: w.token, Error: code, BaseOffset: -1, LastOffset: -1})
 				w.batch.Release()
 			case w.produce.generation != w.generation || w.produce.Parts[w.part].decided: // it has timed out
-			case code == errcode.None:
-				m.appendPart(c, w.produce, w.part)
 			default:
-				w.produce.refuse(w.part, code)
-				m.decide(c, w.produce, w.part, w.produce.Parts[w.part].ErrorCode)
+				m.admitFirstBatch(c, v.txn, part, w, code)
 			}
 		}
 	}

@@ -1,0 +1,36 @@
+package partition
+
+import (
+	"testing"
+
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/log"
+)
+
+// Goal: no batch overtakes the first batch of its own transaction, and a refused batch holds up nothing else.
+func TestFirstBatchIsNotOvertaken(t *testing.T) {
+	const passes, retry, tooEarly = errcode.None, errcode.NotEnoughReplicas, errcode.OutOfOrderSequenceNumber
+	for name, c := range map[string]struct {
+		next       firstBatch
+		code, want int16
+	}{
+		"the retry":            {firstBatch{sequence: 5}, passes, passes},
+		"a later batch":        {firstBatch{sequence: 6}, passes, tooEarly},
+		"an unverified batch":  {firstBatch{sequence: 6}, retry, retry},
+		"a new producer epoch": {firstBatch{sequence: 6, txn: transaction{epoch: 1}}, passes, passes},
+		"a new leader epoch":   {firstBatch{sequence: 6, leaderEpoch: 1}, passes, passes},
+		"another partition":    {firstBatch{sequence: 6, key: log.Partition{Index: 1}}, passes, passes},
+		"version 2 from 0":     {firstBatch{txn: transaction{joins: true}}, passes, passes},
+		"version 2 from 1":     {firstBatch{sequence: 1, txn: transaction{joins: true}}, passes, tooEarly},
+	} {
+		var x verifications
+		x.keepOrder(firstBatch{sequence: 5}, retry)
+		x.keepOrder(firstBatch{sequence: 9}, retry)
+		if got := x.keepOrder(c.next, c.code); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+		if x.overtake(log.Partition{}, 0, 0); len(x.refused) > 0 {
+			t.Errorf("%s: a marker has left %v", name, x.refused)
+		}
+	}
+}
