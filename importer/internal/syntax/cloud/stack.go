@@ -81,8 +81,11 @@ var (
 	kafkaWorkload      = regexp.MustCompile(`(?im)(^|[/_.-]|kind"?: *"?)kafka(-?(cluster|topics?|nodepool))?("|:|-[\d.]+tgz|\s*$)`)
 )
 
+// lambdaTrigger is a consumer of Kafka if it has topics.
+const lambdaTrigger = "aws_lambda_event_source_mapping"
+
 func IsResourceOfInterest(kind string) bool {
-	return KafkaResource.MatchString(kind) || ClientResource.MatchString(kind) || kubernetesResource.MatchString(kind)
+	return kind == lambdaTrigger || KafkaResource.MatchString(kind) || ClientResource.MatchString(kind) || kubernetesResource.MatchString(kind)
 }
 
 func (s *Stack) Add(c Resource) {
@@ -91,7 +94,7 @@ func (s *Stack) Add(c Resource) {
 		s.ZoneOfSubnet[cmp.Or(c.Word("id").Value, c.Address)] = c.Word("availability_zone").Value
 		return
 	case slices.ContainsFunc(s.readers, func(r StackReader) bool { return r.Add(c) }):
-	case ClientResource.MatchString(c.Kind):
+	case ClientResource.MatchString(c.Kind), c.Kind == lambdaTrigger && c.Get("topics") != nil:
 		s.Pending.Gap(c.At, 0, userfile.ClientsLeftOut, c.Kind)
 	case KafkaResource.MatchString(c.Kind) && strings.Contains(c.Kind, "topic"):
 		s.Pending.Gap(c.At, fact.OfTopics, "%s is not read. %s", c.Kind, s.LiveCommand())

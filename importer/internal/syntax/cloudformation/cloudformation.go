@@ -67,7 +67,7 @@ func (c *cloudFormation) readResource(name string, resource *tree.Node) {
 		c.Pending.Gap(at, fact.OfCluster, "%s is not expanded. %s", name, c.processCommand())
 	case kind == "AWS::MSK::ServerlessCluster":
 		c.Pending.Gap(at, fact.OfBrokers, "%s is not read. %s", kind, c.LiveCommand())
-	case cloud.ClientResource.MatchString(kind):
+	case cloud.ClientResource.MatchString(kind), kind == "AWS::Lambda::EventSourceMapping" && resource.Get("Properties", "Topics") != nil:
 		c.Pending.Gap(at, 0, userfile.ClientsLeftOut, kind)
 	}
 	terraformType := map[string]string{"AWS::EC2::Subnet": "aws_subnet"}[kind]

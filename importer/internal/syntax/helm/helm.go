@@ -88,6 +88,7 @@ func (r *Reader) RenderHelm(f userfile.File) ([]*tree.Node, error) {
 	}
 	values, variants := r.valuesOfChart(chart)
 	r.noteVariants(f, variants, reachOfKinds(f.Text))
+	r.noteScripts(f)
 	t := template{Reader: r, chartValues: values, inserted: map[int][]*tree.Node{}}
 	documents, err := r.ParseYAML(t.render(f), kubernetes.MayConcernKafka)
 	if r.Values > userfile.ValuesMax {
