@@ -119,7 +119,7 @@ func TestMetricsWithAHole(t *testing.T) {
 	if err := os.WriteFile(file, []byte(cluster), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for since, want := range map[string]string{"23": `\nPASS`, "21": `\nINCONCLUSIVE.*\nGap +Prometheus has no samples.*partial-metrics`} {
+	for since, want := range map[string]string{"23": `\nPASS`, "21": `\nINCONCLUSIVE.*\nGap +Prometheus has no samples.*--init`} {
 		_, screen := simrun(t, "check", file, "--drill", "disk-space", "--runs", "1", "--quiet", "--no-cache",
 			"--prometheus", url, "--since", "2025-03-16T"+since+":00:00Z", "--until", "2025-03-17T00:00:00Z")
 		t.Log(screen)

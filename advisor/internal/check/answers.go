@@ -191,7 +191,7 @@ func (a *answering) settingsFor(u *unknown, answers []answer) []setting.Setting 
 	for _, t := range a.Source.Topics {
 		own := setting.Plain(setting.Topic(&t).Config(u.key), "")
 		isNamed := slices.ContainsFunc(answers, func(one answer) bool {
-			return one.fact != nil && slices.Contains(one.fact.Topic.Texts(), t.Name)
+			return one.fact != nil && slices.ContainsFunc(one.fact.Topic, func(w *repofile.Word) bool { return a.namesTopic(w, t.Name) })
 		})
 		if isNamed && !slices.ContainsFunc(list, func(other setting.Setting) bool { return other.Path == own.Path }) {
 			list = append(list, own)
@@ -206,7 +206,8 @@ func (a *answering) keepingStated(answered setting.Setting, changes []reports.Ch
 	return lists.Filter(changes, func(c reports.Change) bool {
 		at := a.Source.ParseAddress(c.Path)
 		_, isOfClient := setting.ClientAt(a.Source, at)
-		return !isOfClient || c.Path == answered.Path || a.IsUnknown(c.Path) || setting.ValueIn(a.Source, at) == ""
+		dropsAssumedIdempotence := c.Value == "false" && a.IsAssumed(c.Path)
+		return !isOfClient || dropsAssumedIdempotence || c.Path == answered.Path || a.IsUnknown(c.Path) || setting.ValueIn(a.Source, at) == ""
 	})
 }
 
@@ -221,7 +222,7 @@ func (a *answering) answerFor(u *unknown, one setting.Setting, answers []answer)
 		}
 		matches := len(candidate.fact.Client)+len(candidate.fact.Topic) == 0 && owner.isCluster()
 		for _, w := range candidate.fact.Topic {
-			if one.Address.Kind == scenarios.OfTopic && one.Address.Owner == w.Text {
+			if one.Address.Kind == scenarios.OfTopic && a.namesTopic(w, one.Address.Owner) {
 				w.IsUsed, candidate.IsUsed = true, true
 				return candidate, true
 			}
@@ -237,6 +238,15 @@ func (a *answering) answerFor(u *unknown, one setting.Setting, answers []answer)
 		}
 	}
 	return chosen, isFound && (len(lacking) == 0 || !a.IsAssumed(one.Path))
+}
+
+// namesTopic reports whether a word is the name of a topic. If the word has a hash, that must be today's.
+func (a *answering) namesTopic(w *repofile.Word, topic string) bool {
+	return w.Text == topic || strings.HasPrefix(w.Text, topic+"#") && w.Text == nameOfTopic(a.Files, a.file, topic)
+}
+
+func nameOfTopic(files *setting.Files, file *repofile.File, topic string) string {
+	return file.TopicName(topic, files.PlaceOf(setting.Topic(&scenarios.Topic{Name: topic}).At(factorKey).String()).File)
 }
 
 // owner is what a fact must name to concern a setting: a topic, the files of a client, or else only the cluster.

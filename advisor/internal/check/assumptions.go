@@ -36,12 +36,21 @@ func changesTo(s *scenarios.Scenario, list []setting.Setting, value string) (cha
 		switch {
 		case one.Value == value && value != "latest": // the drills test latest only in a consumer that states it
 		case isOfClient:
-			changes = lists.AppendNew(changes, advice.Complete(s, one.To(value))...)
+			changes = lists.AppendNew(changes, advice.Complete(s, append(one.To(value), withoutIdempotence(s, one, value)...))...)
 		default:
 			changes = lists.AppendNew(changes, one.To(value)...)
 		}
 	}
 	return changes
+}
+
+// withoutIdempotence returns the change that a producer needs to start with fewer acks.
+func withoutIdempotence(s *scenarios.Scenario, one setting.Setting, value string) []reports.Change {
+	p := s.Workload.ProducerAt(one.Address)
+	if p == nil || one.Path != setting.Acks(p).Path || value == "all" || !asksForIdempotence(p) {
+		return nil
+	}
+	return setting.ClientProperty(setting.Producer(p), setting.Idempotence, true).To("false")
 }
 
 // replaceUnknowns gives each value that could not be evaluated its safe value, so that it is a question and causes no finding.

@@ -91,7 +91,8 @@ func (c *Check) doubtOf(u *unknown, one setting.Setting, cluster repofile.Scope)
 	d := doubt{scope: cluster, text: fmt.Sprintf(u.question, name)}
 	switch o := ownerOf(c.Files, one); {
 	case o.topic != "":
-		d.scope, d.text = repofile.Scope{Key: "topic", Names: []string{o.topic}}, "Which values do these topics have in production?"
+		d.scope = repofile.Scope{Key: "topic", Names: []string{nameOfTopic(c.Files, c.options.Entries.File, o.topic)}}
+		d.text = "Which values do these topics have in production?"
 	case len(o.files) > 0:
 		d.scope, d.text = repofile.Scope{Key: "client"}, "Which values do these clients have in production? The draft has only their defaults."
 		for _, file := range o.files {

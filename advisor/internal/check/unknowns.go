@@ -71,11 +71,11 @@ var unknowns = []unknown{
 	{key: "acks", text: "Producers have acks=%s", safe: "all", weak: "1", matters: isNoNoise, find: ofProducers(acksOf),
 		question: "Which acks do those producers of %s have that no file describes?"},
 	{key: "retries", text: "The number of a producer's retries is %s", safe: enoughRetries, matters: isOutage, isInDoubt: isWeakOrComputed,
-		find: ofProducers(func(p *scenarios.Producer) (setting.Setting, bool) {
+		find: ofProducers(func(_ *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
 			return setting.ClientProperty(setting.Producer(p), "retries", p.Settings.Retries), true
 		})},
 	{key: "idempotence", text: "A producer's idempotence is %s", safe: "true", matters: isOutage, isInDoubt: isWeakOrComputed,
-		find: ofProducers(func(p *scenarios.Producer) (setting.Setting, bool) {
+		find: ofProducers(func(_ *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
 			one := setting.ClientProperty(setting.Producer(p), setting.Idempotence, p.Settings.EnableIdempotence)
 			return one, p.Settings.Library.HasIdempotence()
 		})},
@@ -154,10 +154,10 @@ func ofTopics[V int64 | bool](name string, value func(*scenarios.Topic) V) finde
 	}
 }
 
-func ofProducers(find func(*scenarios.Producer) (setting.Setting, bool)) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func ofProducers(find func(*setting.Files, *scenarios.Producer) (setting.Setting, bool)) finder {
+	return func(files *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
 		for i := range s.Workload.Producers {
-			if one, has := find(&s.Workload.Producers[i]); has {
+			if one, has := find(files, &s.Workload.Producers[i]); has {
 				list = append(list, one)
 			}
 		}
@@ -165,12 +165,16 @@ func ofProducers(find func(*scenarios.Producer) (setting.Setting, bool)) finder 
 	}
 }
 
-// acksOf leaves out a producer that asks for idempotence or transactions, because it starts only with acks=all.
-func acksOf(p *scenarios.Producer) (setting.Setting, bool) {
-	asksForIdempotence := p.Settings.EnableIdempotence && slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool {
+// acksOf leaves out a producer that certainly asks for idempotence or transactions, because it starts only with acks=all.
+func acksOf(files *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
+	isOnlyAssumed := files.Assumes(setting.ClientProperty(setting.Producer(p), setting.Idempotence, true))
+	return setting.Acks(p), (!asksForIdempotence(p) || isOnlyAssumed) && p.Transaction.Every == 0
+}
+
+func asksForIdempotence(p *scenarios.Producer) bool {
+	return p.Settings.EnableIdempotence && slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool {
 		return p.Settings.Library.Canonical(clientconfig.RoleProducer, kv).Name == setting.Idempotence
 	})
-	return setting.Acks(p), !asksForIdempotence && p.Transaction.Every == 0
 }
 
 func offsetResets(files *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {

@@ -22,11 +22,13 @@ import (
 var (
 	settingLine = regexp.MustCompile(`(?i)(^|[^a-z]|required)acks|ack.?mode|replic|in.?sync|isr\b|unclean|idempot|retries|retry|in.?flight|` +
 		`offset|commit|beginning|timeout|retention|persist|emptydir|ephemeral|(^|[^a-z])(rack|zone)|quorum|brokers?.?(count|nodes)|` +
-		`guarantee|subnet|topic.*[(, :=]\d\b`)
+		`guarantee|subnet|topic.*[(, :=]\d\b|(^| )(--set\S*|--values|-f)[ =]|starting.?position`)
 	// clientLine is narrower than settingLine, because it applies to a whole project.
 	clientLine = regexp.MustCompile(`(?i)(^|[^a-z]|required|kafka|producer)acks|ack.?mode|idempoten(ce|t\W{0,2} ?[:=(]|twrite)|` +
 		`offsets?.?(reset|initial)|(start|reset).?offset|from.?beginning|auto.?commit|in.?sync.?replicas|replication.?factor|` +
 		`(kafka|producer|consumer|record).*(retries|retry|attempts)|retries(_config|["'])|(delivery|message|session).?timeout|max.?in.?flight`)
+	// topicLine matches the calls that may create a topic, also through a function of the project.
+	topicLine   = regexp.MustCompile(`(?i)(create|ensure|new|add|make|declare|init|setup) ?\w*topic|topic.*[(, :=]\d\b|replica`)
 	smallValue  = regexp.MustCompile(`(?i)^[\s-]*[\w."-]+ *[:=] *["']?(-?\d|true|false|all)["']?,?$`)
 	commentLine = regexp.MustCompile(`^(#|//|/?\*)`)
 )
@@ -47,7 +49,7 @@ func (f *File) GapName(file string, line int, text string) string {
 	for _, name := range moduleOf(file) {
 		covered = append(covered, linesLike(f.linesOf(name), isSetting)...)
 	}
-	return f.Own(file) + "#" + hashOf(append(covered, f.settingsOfProject(file)...))
+	return f.Own(file) + "#" + hashOf(append(covered, f.settingsOfProject(file, clientLine)...))
 }
 
 // ClientName returns FILE#HASH for a client whose values the program computes. The hash covers the settings of the client's project.
@@ -55,7 +57,16 @@ func (f *File) ClientName(file string) string {
 	if f.projectOf(file) == "" {
 		return f.Own(file)
 	}
-	return f.Own(file) + "#" + hashOf(f.settingsOfProject(file))
+	return f.Own(file) + "#" + hashOf(f.settingsOfProject(file, clientLine))
+}
+
+// TopicName returns TOPIC#HASH for a topic whose values a program computes. One such topic can stand for all that a function creates,
+// so the hash covers each line of the project that may create a topic.
+func (f *File) TopicName(topic, file string) string {
+	if f.projectOf(file) == "" {
+		return topic
+	}
+	return topic + "#" + hashOf(f.settingsOfProject(file, topicLine))
 }
 
 var (
@@ -82,10 +93,11 @@ func (f *File) projectOf(file string) string {
 	return top
 }
 
-// settingsOfProject returns the lines that look like a client's settings in a program's project, which the program may import or load.
-func (f *File) settingsOfProject(file string) []string {
+// settingsOfProject returns the lines that match a pattern in a program's project, which the program may import or load.
+func (f *File) settingsOfProject(file string, pattern *regexp.Regexp) []string {
 	project := f.projectOf(file)
-	if found, isKnown := f.projects[project]; isKnown || project == "" {
+	search := project + " " + pattern.String()
+	if found, isKnown := f.projects[search]; isKnown || project == "" {
 		return found
 	}
 	var found []string
@@ -95,22 +107,22 @@ func (f *File) settingsOfProject(file string) []string {
 		case entry == nil, entry.IsDir() && (isAside || name != project && exists(filepath.Join(name, "report.html"))):
 			return fs.SkipDir
 		case !isAside && (programName.MatchString(name) || settingsName.MatchString(name)):
-			found = append(found, clientSettingsIn(name)...)
+			found = append(found, settingsIn(name, pattern)...)
 		}
 		return nil
 	})
 	if f.projects == nil {
 		f.projects = map[string][]string{}
 	}
-	f.projects[project] = found
+	f.projects[search] = found
 	return found
 }
 
-// clientWords has a word of each alternative of clientLine. Few lines have one, and the pattern is slow.
-var clientWords = strings.Fields("ack idempot offset beginning commit replica retr attempts timeout flight")
+// settingWords has a word of each alternative of clientLine and topicLine. Few lines have one, and the patterns are slow.
+var settingWords = strings.Fields("ack idempot offset beginning commit replica retr attempts timeout flight topic")
 
-// clientSettingsIn returns nothing for the output of simrun, which quotes settings.
-func clientSettingsIn(name string) []string {
+// settingsIn returns nothing for the output of simrun, which quotes settings.
+func settingsIn(name string, pattern *regexp.Regexp) []string {
 	const bytesMax, lineMax = 1 << 20, 1000
 	lines := readLines(name, bytesMax)
 	if slices.ContainsFunc(lines, func(l string) bool {
@@ -120,8 +132,8 @@ func clientSettingsIn(name string) []string {
 	}
 	return linesLike(lines, func(line string) bool {
 		lower := strings.ToLower(line)
-		hasWord := slices.ContainsFunc(clientWords, func(word string) bool { return strings.Contains(lower, word) })
-		return len(line) < lineMax && hasWord && clientLine.MatchString(line)
+		hasWord := slices.ContainsFunc(settingWords, func(word string) bool { return strings.Contains(lower, word) })
+		return len(line) < lineMax && hasWord && pattern.MatchString(line)
 	})
 }
 

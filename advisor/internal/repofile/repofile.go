@@ -171,7 +171,8 @@ func (f *File) Unused() (sentences []string) {
 	note(f.Skip, "Correct the path, or remove it.")
 	for _, fact := range f.Facts {
 		before := len(sentences)
-		note(slices.Concat(fact.Cluster, fact.Topic), "Correct the name, or remove it.")
+		note(fact.Cluster, "Correct the name, or remove it.")
+		note(fact.Topic, "There is no such topic, or the code that creates it has changed. Remove it, and run simrun check --init.")
 		note(fact.Client, "That file has no such value, or the settings of its project have changed. Remove it, and run simrun check --init.")
 		if len(sentences) > before {
 			continue

@@ -294,3 +294,35 @@ func TestSchema(t *testing.T) {
 		t.Errorf("%s is outdated; run make docs: %v", path, err)
 	}
 }
+
+// Goal: a gap opens again with a setting of its Terraform module, with a value on a line of its own, and with an argument of Helm.
+func TestWhatReopensAGap(t *testing.T) {
+	for _, c := range []struct{ gap, file, start string }{
+		{"main.tf", "prod.tfvars", "replicas = "},
+		{"A.java", "B.java", "put(ACKS_CONFIG,\nLEVEL_"},
+		{"A.java", "B.java", "acks =\nLEVEL_"},
+		{"deploy.sh", "deploy.sh", "helm upgrade\n-f values-"},
+		{"deploy.sh", "deploy.sh", "helm upgrade\n--set size=pods"},
+	} {
+		t.Chdir(t.TempDir())
+		write(t, c.gap, "first line")
+		write(t, c.file, c.start+"3")
+		before := parse(t, "").GapName(c.gap, 1, "")
+		if write(t, c.file, c.start+"1"); parse(t, "").GapName(c.gap, 1, "") == before {
+			t.Errorf("%+v keeps its name", c)
+		}
+	}
+}
+
+// Goal: a file that was found knows the day, skips nothing by default, and gives its variables.
+func TestFoundFile(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, Name), "variables: { a: b }\naccept: [{ gap: old, reason: r, until: 2027-01-01 }, { gap: kept, reason: r }]")
+	f, err := Find([]string{filepath.Join(dir, Name)}, time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f.Accepts(f.Accept, "old") != "" || f.Accepts(f.Accept, "kept") == "" || f.Skips(dir) || f.WithVariables(nil)["a"] != "b" {
+		t.Error(f)
+	}
+}

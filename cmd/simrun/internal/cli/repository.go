@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/reports"
 )
 
 // This file gives check, size and import what .windtunnel.yaml says. A flag wins over the file.
@@ -60,7 +61,26 @@ func (f *importFlags) readTree(paths []string, options importer.Options) (tree *
 		}
 		return err
 	})
+	if err == nil && f.cluster == "" && slices.Equal(f.repository.Production.Texts(), []string{"standard"}) {
+		err = nameDeclaredClusters(tree, paths, options)
+	}
 	return tree, err
+}
+
+// nameDeclaredClusters makes a gap of each deployment that contradicts a team's answer that no file describes its brokers.
+func nameDeclaredClusters(standard *importer.Tree, paths []string, options importer.Options) error {
+	options.Disk = standard.Disk
+	all, err := importer.ReadEach(paths, options)
+	if err != nil {
+		return err
+	}
+	for _, d := range all.Deployments {
+		if !d.IsStandard && !d.IsComposeBesideProgram() {
+			const text = "this declares a cluster, but production is only the standard cluster. Add this file to production, or to skip."
+			standard.Unread = append(standard.Unread, reports.Note{Severity: reports.NoteGap, File: d.File, Text: text})
+		}
+	}
+	return nil
 }
 
 // readFirst reads the first cluster of production.
