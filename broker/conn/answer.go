@@ -115,6 +115,9 @@ func (t *Table) answer(c *step.Context, p *pending) {
 		switch {
 		case cn.gone:
 			releaseBody(&q.send)
+			if !q.silent {
+				cn.loseResponse(c)
+			}
 		case !q.silent:
 			q.send.Conn = cn.id
 			c.Out.Sends = append(c.Out.Sends, q.send)
@@ -128,6 +131,15 @@ func (t *Table) answer(c *step.Context, p *pending) {
 		cn.order = append(cn.order[:0], cn.order[sent:]...)
 	}
 	t.begin(c, cn)
+}
+
+// loseResponse follows a response to a peer that has closed. The first such response brings a TCP reset, and so Kafka's write of
+// the second fails. Kafka then closes its end, and never reads the other requests in the socket.
+func (cn *connection) loseResponse(c *step.Context) {
+	if cn.wasReset && cn.serialProduce {
+		cn.dropWaiting(c)
+	}
+	cn.wasReset = true
 }
 
 // begin admits what has waited, as far as it may begin now.

@@ -60,6 +60,7 @@ type connection struct {
 	queued        int64 // bytes of waiting
 	closed        bool  // from this side: nothing more of it begins
 	gone          bool  // closed by the peer: its pending requests still execute; the responses are dropped
+	wasReset      bool  // see loseResponse
 	muted         bool
 	tokens        bool // frames have no headers
 	nodes         bool // only other nodes send requests, which do not depend on one another
@@ -160,7 +161,7 @@ func (t *Table) InFlight() int { return t.inFlight }
 
 // Closed forgets a connection that its peer has closed. What it had sent is still
 // carried out, in order, as by Kafka (a producer with acks=0 sends and goes); the
-// answers go nowhere. What it returns, if anything, is the request that all others wait
+// answers go nowhere, and loseResponse may end the rest. What it returns, if anything, is the request that all others wait
 // for.
 func (t *Table) Closed(c *step.Context, id edge.ConnID) *Request {
 	cn := t.conns.Get(id)

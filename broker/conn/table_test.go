@@ -133,3 +133,27 @@ func TestARequestWaitsForThoseBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+// Goal: as in Kafka, the requests of a peer that has closed end with the second response. Those with acks=0 need none, and all execute.
+func TestRequestsOfAClosedConnection(t *testing.T) {
+	for needsResponse, want := range map[bool]int{true: 2, false: 6} {
+		table, c := NewTable(1<<30), &step.Context{Out: &edge.Effects{}}
+		table.SerializeProduce()
+		table.Opened(&edge.Event{Conn: 1}, false)
+		for i := range int32(6) {
+			table.Frame(c, 1, frameOfKey(kmsg.Produce, i, 0))
+		}
+		table.Closed(c, 1)
+		executed := 0
+		for r, ok := table.Next(); ok; r, ok = table.Next() {
+			if executed++; needsResponse {
+				table.Respond(c, r.ID, kmsg.NewPtrProduceResponse())
+			} else {
+				table.NoResponse(c, r.ID)
+			}
+		}
+		if executed != want || table.InFlight() > 0 {
+			t.Errorf("%d requests have executed, want %d", executed, want)
+		}
+	}
+}
