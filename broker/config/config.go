@@ -167,6 +167,7 @@ type Broker struct {
 	UncleanElectionIntervalMillis       int64
 
 	// The controller quorum.
+	MetadataMaxIdleIntervalMillis         int64
 	ControllerQuorumFetchTimeoutMillis    int64
 	ControllerQuorumElectionTimeoutMillis int64
 	ControllerQuorumRequestTimeoutMillis  int64

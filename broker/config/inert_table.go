@@ -228,7 +228,6 @@ var harmlessBrokerProperties = [][2]string{
 		metadata.log.segment.bytes
 		metadata.log.segment.min.bytes
 		metadata.log.segment.ms
-		metadata.max.idle.interval.ms
 		metadata.max.retention.bytes
 		metadata.max.retention.ms`},
 	{"no release up to Kafka 4.4 assigns warm-up tasks", `

@@ -114,6 +114,7 @@ func (k *Controller) activate(c *step.Context) {
 	}
 	c.Logf(edge.Info, "controller: active at term %d, offset %d", k.quorum.term, k.applied)
 	k.activateSessions(c)
+	k.armIdleTimer(c)
 	k.startTask(c, timerBalance, clock.Span(k.cfg.Broker.LeaderImbalanceCheckIntervalSeconds, time.Second))
 	k.startTask(c, timerUnclean, millis(k.cfg.Broker.UncleanElectionIntervalMillis))
 	if k.cfg.Tokens.Secret != "" {
@@ -152,7 +153,7 @@ func (k *Controller) resign(c *step.Context) {
 		k.notController(c, &p.to, p.request)
 	}
 	k.answerFetches(c, func(metadataFetch) bool { return true }) // they go to the next controller
-	for _, kind := range []uint8{timerSession, timerBalance, timerUnclean, timerFetch, timerTokens} {
+	for _, kind := range []uint8{timerSession, timerBalance, timerUnclean, timerFetch, timerTokens, timerIdle} {
 		k.cancelTimer(c, kind)
 	}
 }
@@ -164,9 +165,12 @@ func (k *Controller) begin(c *step.Context) *change {
 // propose hands the change's records to raft and moves head forward.
 func (k *Controller) propose(t *change) {
 	t.flush()
-	if len(t.records) == 0 {
-		return
+	if len(t.records) > 0 {
+		k.proposeBatch(t)
 	}
+}
+
+func (k *Controller) proposeBatch(t *change) {
 	a := k.active
 	if err := k.quorum.node.Propose(meta.AppendRecords(nil, t.records)); err != nil {
 		// Only a leader proposes, and it has no limit of uncommitted bytes.

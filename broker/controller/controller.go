@@ -164,6 +164,8 @@ func (k *Controller) Timer(c *step.Context, id timer.ID) {
 		k.uncleanTimer(c)
 	case timerTokens:
 		k.tokensTimer(c)
+	case timerIdle:
+		k.idleTimer(c)
 	case timerFetch:
 		k.fetchTimer(c)
 	}

@@ -45,6 +45,7 @@ const (
 	timerUnclean        // active: unclean.leader.election.interval.ms
 	timerFetch          // active: the earliest metadata fetch ends its wait
 	timerTokens         // active: delegation.token.expiry.check.interval.ms
+	timerIdle           // active: metadata.max.idle.interval.ms
 )
 
 // writing says what the disk does for the quorum: one write at a time, so that a crash
@@ -91,10 +92,11 @@ type quorum struct {
 	// orders are what raft wants written, in its order, and writing is what the first
 	// inWriting of them wait for. Meanwhile raft goes on: only what promises something on
 	// their strength waits with them, as their Responses. Heartbeats do not, so that a
-	// slow disk costs nobody the leadership.
-	orders    []*pb.Message
-	inWriting int
-	writing   writing
+	// slow disk costs nobody the leadership; but see isHeldByDisk.
+	orders     []*pb.Message
+	inWriting  int
+	writing    writing
+	writeBegan clock.Instant
 	// snapshotEntries is snapshotEntriesMax; tests lower it.
 	snapshotEntries uint64
 	keptEntries     uint64
@@ -223,7 +225,9 @@ func (k *Controller) tick(c *step.Context) {
 	if k.active != nil {
 		k.stoodStill(c)
 	}
-	k.quorum.node.Tick()
+	if !k.isHeldByDisk(c) {
+		k.quorum.node.Tick()
+	}
 	if k.leaving {
 		k.HandOver(c) // again: who was to take over may have died
 	}
@@ -427,7 +431,7 @@ func (k *Controller) write(c *step.Context) bool {
 		k.catchUp(snapshot, entries)
 		k.journal.roll(c, q.fresh, snapshot, hard, entries)
 	case raft.MustSync(hard, promised, len(entries)):
-		q.writing = writeLog
+		q.writing, q.writeBegan = writeLog, c.Now
 		k.catchUp(nil, entries)
 		k.journal.append(c, q.fresh, hard, entries, k.cfg.Broker.Bugs)
 	default:
