@@ -41,17 +41,22 @@ func ownProperties(l clientconfig.Library, role clientconfig.Role) PropertyKind 
 func (r *Reader) addJavaDefaults() {
 	for i := range r.Clients {
 		if c := &r.Clients[i]; c.Code == nil && c.Library.Value != clientconfig.Librdkafka.String() {
-			c.AddDefaults(library.Java, library.Use{Version: library.Java.VersionAt(r.Set, c.At.File)})
+			r.AddDefaults(c, library.Java, library.Use{Version: library.Java.VersionAt(r.Set, c.At.File)})
 		}
 	}
 }
 
 // AddDefaults completes a client's settings with the defaults of its version.
-func (c *Client) AddDefaults(l *library.Library, use library.Use) {
+func (r *Reader) AddDefaults(c *Client, l *library.Library, use library.Use) {
 	simulated := l.Simulated(use.Version)
 	use.At, use.Role = c.At, c.Role
 	if release := use.Version.JavaRelease(); l == library.Java && release != "" && !strings.Contains(c.Library.Value, "@") {
 		c.Library = fact.Of(cmp.Or(c.Library.Value, "java")+"@"+release, cmp.Or(c.Library.At, c.At))
+	} else if c.Library.Value == SpringKafka {
+		c.Library.At = c.Library.At.DefaultOf("the brokers' release")
+	}
+	if text := l.OtherVersion(use.Version); text != "" {
+		r.Warn(fact.Origin{}, "%s", text)
 	}
 	has := func(name, value string) bool {
 		return slices.ContainsFunc(c.Config, func(p fact.Property) bool {

@@ -3,7 +3,9 @@
 package library
 
 import (
+	"cmp"
 	"embed"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -179,4 +181,18 @@ func simulatedDefault(l clientconfig.Library, role clientconfig.Role, row string
 		}
 	}
 	return clientconfig.KV{}
+}
+
+// OtherVersion returns a sentence if all versions that the files allow are older or newer than the modelled ones, and else "".
+func (l *Library) OtherVersion(v Version) string {
+	simulated := l.Simulated(v)
+	modelled := simulated.Version()
+	if l == Java {
+		modelled = cmp.Or(v.JavaRelease(), modelled)
+	}
+	if !v.IsKnown() || simulated.Foreign != "" || !v.IsBefore(modelled) && slices.Compare(v.from, partsOf(modelled).filled(anyPart)) <= 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s runs with its own defaults, but with the rules of %s %s. To test that version, use simrun test or simrun exec.",
+		l.Title(v), simulated, modelled)
 }

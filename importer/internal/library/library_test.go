@@ -122,3 +122,17 @@ func TestJavaRelease(t *testing.T) {
 		}
 	}
 }
+
+// Goal: only a version that is certainly not modelled is named.
+func TestOtherVersion(t *testing.T) {
+	for l, versions := range map[*Library]map[string]bool{
+		Sarama: {"1.38.1": true, "1.62.3": false, "1.63.0": true, ">=1.38": false, "": false},
+		Java:   {"2.8.2": true, "3.7.1": false, ">=3.1.1": false, "99.0.0": true},
+	} {
+		for version, want := range versions {
+			if got := l.OtherVersion(parseVersion(version)); (got != "") != want {
+				t.Errorf("%s %s: %q", l.Name, version, got)
+			}
+		}
+	}
+}

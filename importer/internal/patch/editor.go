@@ -379,6 +379,9 @@ func (e *editor) set(k key, value string) (proposal, error) {
 	why := fmt.Errorf("simrun found no plain edit of %s that sets %s", place, k.name)
 	if value == removed && k.name != oneBootstrap {
 		why = fmt.Errorf("no removal at %s is sure to leave %s at Kafka's default, so state that default", place, k.name)
+		if e.now.value(key{k.owner, fact.AnyProperty}) != removed { // a file that was not read may set it too
+			return nil, why
+		}
 	}
 	for _, p := range (proposer{e.tree, e.now, k, value}).proposals() {
 		after, err := e.readWith(p)

@@ -2,6 +2,7 @@ package clientconfig
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -41,6 +42,8 @@ type Library struct {
 	Foreign string
 	// StandsFor names a library or framework that has neither a model nor settings of its own, such as alpakka.
 	StandsFor string
+	// OtherVersion is the version that a scenario names for a library other than Java's, unless that version is the modelled one.
+	OtherVersion string
 }
 
 // IsJava reports whether the library takes the Java client's properties.
@@ -96,6 +99,8 @@ func LibraryNames() []string {
 // RunTheRealOne ends the message about what the simulator cannot model.
 const RunTheRealOne = "to test the real library, run your program under simrun exec (docs/test-your-own-service.md)"
 
+var versionNumber = regexp.MustCompile(`^v?\d+(\.\d+){0,3}$`)
+
 // ParseLibrary reads a name such as sarama, confluent-kafka-python or java@3.6. The error is a *config.Error.
 func ParseLibrary(text string) (Library, error) {
 	fail := func(problem, suggestion string) (Library, error) {
@@ -124,8 +129,13 @@ func ParseLibrary(text string) (Library, error) {
 	switch {
 	case !versioned:
 		return l, nil
+	case family != Java && !versionNumber.MatchString(version):
+		return fail("takes a version after @, such as "+l.Version(), "")
 	case family != Java:
-		return fail(fmt.Sprintf("is simulated in one version, %s: remove @%s; %s", profiles[family].version, version, RunTheRealOne), "")
+		if version = strings.TrimPrefix(version, "v"); !strings.HasPrefix(version+".", l.Version()+".") {
+			l.OtherVersion = version
+		}
+		return l, nil
 	}
 	var release config.Release
 	if err := release.Parse(version); err != nil {

@@ -203,7 +203,7 @@ func (r *Reader) add(s *site, a *application.Application) {
 	default:
 		r.addToApplication(c, s, a)
 	}
-	r.Clients[len(r.Clients)-1].AddDefaults(s.maker.library, library.Use{Version: s.version, Record: s.maker.record, IsInCode: true})
+	r.AddDefaults(&r.Clients[len(r.Clients)-1], s.maker.library, library.Use{Version: s.version, Record: s.maker.record, IsInCode: true})
 	r.Files = lists.AppendNew(r.Files, s.at.File)
 }
 
