@@ -128,6 +128,9 @@ const (
 	// CauseObjectStore: a consumer, a follower or an upload waited for the object store, for a quota of tiered storage or for
 	// __remote_log_metadata. Hint: remote.fetch.max.wait.ms, the quota, the threads.
 	CauseObjectStore CauseKind = "object_store"
+	// CauseNoOwner: the members of a group subscribe to different topics, and some partitions were assigned to none.
+	// Hint: a group for each.
+	CauseNoOwner CauseKind = "no_owner"
 	// CauseSetting: the recording shows no cause, but an experiment found a setting that ends the symptom.
 	CauseSetting CauseKind = "setting"
 )
@@ -142,7 +145,7 @@ func CauseKinds() []CauseKind {
 		CauseApplication, CauseUnreplicated, CauseDiskDamage, CauseRetry, CauseRejected, CauseBrokerBug,
 		CauseCrossZone, CauseLoad, CauseNotProvoked, CauseTransactionTimeout, CauseTransactionVerification,
 		CauseOffsetsExpired, CauseOffsetReset, CauseStaleMetadata, CauseSkew, CauseIdleMembers, CauseSetting,
-		CauseClientSaturated, CauseGarbageCollection, CauseExhausted, CauseObjectStore,
+		CauseClientSaturated, CauseGarbageCollection, CauseExhausted, CauseObjectStore, CauseNoOwner,
 		CauseAuthentication, CauseBrokerHung, CauseReplicasGone, CauseMirror, CauseOffsetTranslation, CauseFailover,
 	}
 }

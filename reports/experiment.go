@@ -223,6 +223,7 @@ func ClassOf(path string) ChangeClass {
 		return ClassSetting
 	case slices.Contains([]string{
 		"replicas", "flush", "dns_cache", "kill_unless_serving_after", "instance_ids", "racks", "on_poison_pill", "renew", "commit", "volume",
+		"group",
 		"leave_group", "on_error", "termination_grace_period",
 	}, last):
 		return ClassSetting

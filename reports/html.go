@@ -252,7 +252,7 @@ func (m mark) class() string {
 func (v *pageView) judgements(r *Result) {
 	made, held := r.claimTally()
 	v.ClaimsHeld = fmt.Sprintf("%d of %d passed", held, made)
-	for _, m := range []mark{markFailed, markUndecided, markHeld, markNotMade} {
+	for _, m := range []mark{markFailed, markUndecided, markHeld, markNotChecked, markNotMade} {
 		for i := range r.Claims {
 			if c := &r.Claims[i]; r.claimMark(c) == m {
 				row := markedRow{m.class(), m.sign, m.word, c.title(), c.Why}

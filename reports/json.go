@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 )
 
 // JSON is the content of result.json: indented, fields in the order of Result,
@@ -36,7 +37,11 @@ func encode(r *Result, indent string) ([]byte, error) {
 	if err := e.Encode(&filled); err != nil {
 		return nil, fmt.Errorf("encode the result of %s seed %d: %w", r.Scenario, r.Seed, err)
 	}
-	return b.Bytes(), nil
+	text := b.Bytes()
+	for _, key := range r.Unknown {
+		text = regexp.MustCompile(`([\s,]"`+regexp.QuoteMeta(key)+`": ?)0,`).ReplaceAll(text, []byte("${1}null,"))
+	}
+	return text, nil
 }
 
 // orEmpty keeps null out of lists, so that readers need no special case.

@@ -14,8 +14,15 @@ import (
 // has not decided: an undecided run's claim that did not hold is undecided, any
 // other run's is violated.
 
+// whyUnchecked begins the Why of a guarantee that applies, but that the run cannot see.
+const whyUnchecked = "Not checked: "
+
+func (c *Claim) isUnchecked() bool { return !c.Made && strings.HasPrefix(c.Why, whyUnchecked) }
+
 func (r *Result) claimMark(c *Claim) mark {
 	switch {
+	case c.isUnchecked():
+		return markNotChecked
 	case !c.Made:
 		return markNotMade
 	case c.Held:
@@ -55,9 +62,9 @@ func (r *Result) contradicts(claim string) bool {
 // checks is false for permitted_anomalies, which only lists what is legal, and so cannot pass or fail.
 func (c *Claim) checks() bool { return c.Name != "permitted_anomalies" }
 
-func (r *Result) claimsNotMade() (n int) {
+func (r *Result) claimsWith(m mark) (n int) {
 	for i := range r.Claims {
-		if !r.Claims[i].Made {
+		if r.claimMark(&r.Claims[i]) == m {
 			n++
 		}
 	}

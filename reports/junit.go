@@ -50,9 +50,9 @@ func addCases(s *junit.Suite, r *Result) {
 		c := &r.Claims[i]
 		k := blank
 		k.Name = "claim " + c.title()
-		switch r.claimMark(c) {
-		case markNotMade:
-			k.Skipped = &junit.Text{Message: "does not apply: " + c.Why}
+		switch m := r.claimMark(c); m {
+		case markNotMade, markNotChecked:
+			k.Skipped = &junit.Text{Message: m.word + ": " + strings.TrimPrefix(c.Why, whyUnchecked)}
 		case markUndecided:
 			k.Error = &junit.Text{Message: "undecided: " + c.title(), Type: string(Inconclusive), Text: r.evidence(c.Name, c.Why)}
 		case markFailed:

@@ -148,6 +148,9 @@ type Result struct {
 	Halts  []Halt        `json:"halts,omitempty"`
 	Series []SeriesPoint `json:"series"` // one per virtual second
 
+	// Unknown has the JSON keys of the figures that a real run cannot see. Their fields are 0, and result.json has null.
+	Unknown []string `json:"unknown_figures,omitempty"`
+
 	// LatencyHistograms is set in a result that was read from JSON. Call CoarseHistograms for any result.
 	LatencyHistograms []LatencyHistogram `json:"latency_histograms,omitempty"`
 	// Histograms in nanoseconds, by name ("produce.before", ...); written as

@@ -213,7 +213,10 @@ func (t *terminal) claims(r *Result) {
 	}
 	made, held := r.claimTally()
 	facts := []string{fmt.Sprintf("%d of %d passed", held, made)}
-	if n := r.claimsNotMade(); n > 0 {
+	if n := r.claimsWith(markNotChecked); n > 0 {
+		facts = append(facts, fmt.Sprint(n, " not checked"))
+	}
+	if n := r.claimsWith(markNotMade); n > 0 {
 		facts = append(facts, plural.Irregular(int64(n), "does not apply", "do not apply"))
 	}
 	t.section("Guarantees", glued(facts...))
@@ -230,7 +233,7 @@ func (t *terminal) claims(r *Result) {
 	for _, of := range topics {
 		t.marked(markHeld, strings.Join(names[of], ", ")+clean(of))
 	}
-	for _, m := range []mark{markFailed, markUndecided, markNotMade} {
+	for _, m := range []mark{markFailed, markUndecided, markNotChecked, markNotMade} {
 		for i := range r.Claims {
 			if c := &r.Claims[i]; r.claimMark(c) == m {
 				t.marked(m, clean(c.title())+": "+clean(c.Why))

@@ -89,6 +89,8 @@ func claimWord(r *Result, title string) string {
 	for _, c := range r.Claims {
 		switch {
 		case c.title() != title:
+		case c.isUnchecked():
+			return markNotChecked.word
 		case !c.Made:
 			return "does not apply"
 		case c.Held:
@@ -97,7 +99,7 @@ func claimWord(r *Result, title string) string {
 			return "VIOLATED"
 		}
 	}
-	return "does not apply"
+	return markNotChecked.word
 }
 
 // thresholdWord says what a run has measured for a threshold, and how that compares with the limit.

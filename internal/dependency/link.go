@@ -17,7 +17,8 @@ type link struct {
 
 	awaiting   bool // the last bytes came from the client
 	http       bool
-	spared     int // responses that a cut lets pass
+	openedIn   *Fault // the cut during which the client has connected, or nil
+	responses  int    // that have begun to pass
 	clientGone bool
 	ended      bool
 }
@@ -58,10 +59,7 @@ func (p *Proxy) connect(client *net.TCPConn) *link {
 	k := &link{proxy: p, client: client, server: server.(*net.TCPConn)}
 	p.links[k] = true
 	p.traffic.Connections++
-	// Each connection gets one response further than the last. Otherwise no cut would come later than in the login.
-	if cut := p.active(Cut); cut != nil {
-		k.spared = cut.hits
-	}
+	k.openedIn = p.active(Cut)
 	if p.closed || p.hit(Refuse) {
 		p.goDown()
 	}
@@ -167,15 +165,11 @@ func (k *link) admitResponse() bool {
 	if !k.survives() {
 		return false
 	}
-	begins := k.awaiting
-	k.awaiting = false
-	switch {
-	case !begins:
-	case k.spared > 0 && !k.http:
-		k.spared--
-	case p.hit(Cut):
+	if cut := p.active(Cut); k.awaiting && cut != nil && cut.takesResponse(k) {
+		p.hit(Cut)
 		k.reset()
 	}
+	k.awaiting = false
 	return !k.ended
 }
 

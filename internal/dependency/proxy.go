@@ -133,6 +133,11 @@ type Fault struct {
 	met    chan struct{}
 	hits   int
 	metAt  time.Time
+
+	reach Reach
+	// movesThroughHTTP and httpResponses are for [Fault.MoveThroughHTTP].
+	movesThroughHTTP bool
+	httpResponses    int
 }
 
 // Inject begins a fault.

@@ -196,3 +196,26 @@ func TestAddresses(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the older connections of a pool make the cuts skip no response, and the cuts of HTTP move on only when they are told to.
+func TestCutsSkipNoResponse(t *testing.T) {
+	f := &Fault{proxy: &Proxy{}}
+	outcomes := func(k *link, count int) (text string) {
+		for range count {
+			text += map[bool]string{true: "x", false: "."}[f.takesResponse(k)]
+		}
+		return text
+	}
+	if got := outcomes(&link{}, 2) + outcomes(&link{openedIn: f}, 7); got != "xxx.x..x." || f.Reach().Depth != 3 || !f.Reach().HasLastPassed {
+		t.Error(got, f.Reach())
+	}
+	f = &Fault{proxy: &Proxy{}}
+	got := outcomes(&link{http: true, openedIn: f}, 3)
+	f.MoveThroughHTTP()
+	for range 6 {
+		got += outcomes(&link{http: true}, 1)
+	}
+	if got != "xxxx.x..x" {
+		t.Error(got)
+	}
+}

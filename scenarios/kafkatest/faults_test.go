@@ -13,6 +13,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/testtier"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/kafkatest"
 )
 
@@ -80,7 +81,7 @@ func TestEveryVerb(t *testing.T) {
 	for _, v := range spec.VerbTable() {
 		verb := v.Name
 		bubble(t, verb, func(t *testing.T) {
-			if v.NotLive != "" {
+			if support.InsteadOf(v.Name, support.Kafkatest) != "" {
 				record(func(t kafkatest.TB) { kafkatest.Start(t).Inject("{operator: " + verb + "}") }).failedWith(t, verb+" is not available here: ")
 				return
 			}

@@ -14,13 +14,14 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/supervisor"
 )
 
 // runClusters runs the user's program on several clusters. The run of the cluster with the workload supervises the program and
 // decides the verdict. The other runs add their brokers and their events. One checker sees the program's connections to all clusters.
 func runClusters(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
-	if o.Guest == nil {
+	if o.Guest == nil || o.Kafka != nil {
 		return nil, errSeveralClusters
 	}
 	if _, err := spec.Parts(s); err != nil {
@@ -181,7 +182,7 @@ func (r *run) reportOthers(run *verdict.Run, res *reports.Result, checked *repor
 		res.FaultsInjected += len(events.Done)
 		run.FaultsInjected += events.Injected
 		run.Timeline = append(run.Timeline, events.Missed...)
-		for _, text := range append(machinesNotChecked(c.scenario), lossNotChecked(c.scenario)...) {
+		for _, text := range notChecked(support.Brokerd, c.scenario) {
 			checked.NotChecked = append(checked.NotChecked, "in "+c.scenario.ClusterName+": "+text)
 		}
 	}

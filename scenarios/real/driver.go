@@ -138,7 +138,7 @@ func (r *run) startCluster() (err error) {
 	var server process.Server = brokerd
 	var nodeOf func(clientID string) string
 	if o.Kafka != nil {
-		server, nodeOf = process.Kafka{Installation: o.Kafka.jvm}, process.KafkaParty
+		server, nodeOf = process.Kafka{Installation: o.Kafka.jvm, Program: o.Guest != nil}, process.KafkaParty
 	}
 	r.network = proxy.New(o.Seed, nodeOf)
 	if o.Requests != nil || o.Restarted != nil {
@@ -206,7 +206,7 @@ func (r *run) prepareClients() (err error) {
 	for _, n := range r.cluster.Nodes {
 		reach.Brokers[n.Address] = n.ID
 	}
-	r.replicas = realadmin.NewReplicaWatch()
+	r.replicas = realadmin.NewReplicaWatch(r.admin.MinISR)
 	r.workload = load.New(r.ctx, r.scenario, r.journal, r.options.Seed)
 	r.workload.Encoders = r.encoders
 	r.workload.NumberBase = numberBase(r.scenario.Program)
@@ -253,7 +253,9 @@ func (r *run) startWorkload(reading, loading context.Context) error {
 		return err
 	}
 	r.faults = realfault.New(realfault.Config{
-		Plan: r.scenario, Seed: r.options.Seed, Cluster: r.cluster, Network: r.network, Admin: r.admin, Workload: r.workload, Journal: r.journal,
+		Engine: engineOf(r.options.Kafka),
+		Plan:   r.scenario, Seed: r.options.Seed, Cluster: r.cluster, Network: r.network, Admin: r.admin,
+		Workload: r.workload, Journal: r.journal,
 		Clients: append(instances, r.workload.Clients()...), Poison: r.franz.Poison, Program: r.program, Loading: loading, Say: r.options.Progress,
 	})
 	if r.options.Kafka != nil {

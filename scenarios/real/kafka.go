@@ -1,16 +1,16 @@
 package real
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/driverload"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/kafkajvm"
+	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
 )
 
 // Kafka is an installation of Apache Kafka. With it in Options, a run starts Kafka's brokers and controllers instead of
@@ -61,7 +61,7 @@ func (k *Kafka) checkRelease(s *plan.Cluster) error {
 }
 
 // InstallClients installs the client libraries that a scenario names in the user's cache directory, unless they are there.
-// It refuses what they cannot do. kafka is nil for a run on brokerd. Run calls it too.
+// It refuses what the run cannot do. kafka is nil for a run on brokerd. Run calls it too.
 func InstallClients(ctx context.Context, s *scenarios.Scenario, kafka *Kafka, progress func(text string)) error {
 	if len(s.Clusters) > 0 {
 		return errSeveralClusters
@@ -71,11 +71,14 @@ func InstallClients(ctx context.Context, s *scenarios.Scenario, kafka *Kafka, pr
 }
 
 func installClients(ctx context.Context, s *plan.Cluster, kafka *Kafka, progress func(string)) (*driverload.Drivers, error) {
-	if reasons := driverload.Refusals(s, kafka != nil); len(reasons) > 0 {
-		return nil, errors.New("the real client libraries cannot run this scenario:\n  " + strings.Join(reasons, "\n  "))
+	if err := checkFor(engineOf(kafka), s); err != nil {
+		return nil, err
 	}
 	if kafka == nil {
 		return driverload.Install(ctx, s, nil, progress)
 	}
 	return driverload.Install(ctx, s, kafka.jvm, progress)
 }
+
+// CheckJava returns an error that says what to install, unless this machine has the JDK that Apache Kafka needs.
+func CheckJava() error { return cmp.Or(process.CheckSystem(), kafkajvm.CheckJDK()) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/kafkajvm"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -16,7 +17,7 @@ import (
 func TestCheckForKafka(t *testing.T) {
 	for name, want := range map[string]string{
 		"smoke": "", "acks-1-loss": "", "client-crash": "", "transactions": "", "rolling-restart": "",
-		"slow-disk": "disk: Kafka writes to this machine's file system", "wrong-clocks": "clock: every JVM uses this machine's clock",
+		"slow-disk": "the nodes write to this machine's file system", "wrong-clocks": "clock: every process uses this machine's clock",
 		"poison-pill": "deserializes nothing", "rolling-upgrade": "the jars of one release", "recreated-topic": "recreate_topic: ",
 	} {
 		text, err := scenarios.ReadShipped(name)
@@ -49,7 +50,8 @@ cluster: { `+c.keys+`, controllers: 1, brokers: 3 }
 topics: { orders: { partitions: 1, replication.factor: 3 } }
 workload: { producers: [{ name: shop, topic: orders, rate: 1/s }] }`)).Only()
 		k := &Kafka{&kafkajvm.Installation{Release: c.home}}
-		if err := errors.Join(checkForKafka(s), k.checkRelease(s)); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		err := errors.Join(checkFor(support.Kafka, s), k.checkRelease(s))
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -108,11 +109,12 @@ func runOnBrokerd(t *testing.T, s *scenarios.Scenario) *reports.Result {
 func TestLossOfUnsyncedDataIsNamed(t *testing.T) {
 	timeline := `{ at: 6s, for: 2s, fault: power_loss, target: { nodes: [broker-1, broker-2] } }`
 	s := scenariotest.Parse(t, fmt.Sprintf(lossScenario, "", "all", "", timeline))
-	if lost := simulate(t, s).Records.Lost; lost == 0 || len(lossNotChecked(plan.Compile(s).Only())) != 1 {
-		t.Errorf("the simulation loses %d records, and a real run says %q", lost, lossNotChecked(plan.Compile(s).Only()))
+	s.Cluster.Brokers.StartTime = nil // which a real run would name too
+	if lost := simulate(t, s).Records.Lost; lost == 0 || len(notChecked(support.Brokerd, plan.Compile(s).Only())) != 1 {
+		t.Errorf("the simulation loses %d records, and a real run says %q", lost, notChecked(support.Brokerd, plan.Compile(s).Only()))
 	}
 	s.Cluster.Disks.Flush.Mode = scenarios.FlushBeforeAck
-	if said := lossNotChecked(plan.Compile(s).Only()); len(said) > 0 {
+	if said := notChecked(support.Brokerd, plan.Compile(s).Only()); len(said) > 0 {
 		t.Errorf("nothing is unsynced, and a real run says %q", said)
 	}
 }

@@ -16,7 +16,7 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 	events := r.faults.Report()
 	notes := events.Notes
 	res := &reports.Result{Faults: r.located(events.Done), FaultsInjected: len(events.Done)}
-	res.NotChecked = append(machinesNotChecked(r.scenario), lossNotChecked(r.scenario)...)
+	res.NotChecked = notChecked(engineOf(r.options.Kafka), r.scenario)
 	res.Nodes = r.nodes()
 	run := verdict.Run{Measures: metric.Real, Starvation: r.meter.Stop(), FaultsInjected: events.Injected, Timeline: events.Missed}
 	notes = append(notes, r.reportOthers(&run, res, checked)...)
@@ -41,6 +41,7 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 	if err := r.journal.Decide(run, res); err != nil {
 		return nil, err
 	}
+	res.Unknown = []string{"controller_elections", "isr_shrinks", "isr_expands", "produce_retries"}
 	if w := &r.scenario.Workload; len(w.Producers)+len(w.Consumers) == 0 {
 		res.Claims, res.NotChecked = []reports.Claim{}, slices.Clone(checked.NotChecked) // guarantees are about the workload
 	}
@@ -70,7 +71,7 @@ func (r *run) driverFailures() (failures []string) {
 	if err := r.driven.Err(); err != nil {
 		failures = append(failures, err.Error())
 	}
-	if unknown := r.network.Unknown(); len(unknown) > 0 {
+	if unknown := r.network.Unknown(); len(unknown) > 0 && r.program == nil { // a program's own commands need no faults
 		failures = append(failures, fmt.Sprintf("the proxies do not know the client ids %q, so no network fault applied to their connections", unknown))
 	}
 	return failures

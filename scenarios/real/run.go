@@ -1,23 +1,19 @@
 package real
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/registry"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realfault"
 )
 
 // Options are what a run needs besides its scenario.
@@ -73,27 +69,11 @@ func newRun(ctx context.Context, s *plan.Cluster, o Options) (*run, error) {
 		return nil, err
 	}
 	if o.Kafka != nil {
-		if o.Guest != nil {
-			return nil, errors.New("a run against Apache Kafka cannot include a program of your own; " +
-				"simrun exec runs your program against brokerd")
-		}
-		if err := cmp.Or(checkForKafka(s), o.Kafka.checkRelease(s)); err != nil {
+		if err := o.Kafka.checkRelease(s); err != nil {
 			return nil, err
 		}
 	}
 	if err := s.NeedsProgram(); err != nil && o.Guest == nil {
-		return nil, err
-	}
-	if i := slices.IndexFunc(s.Timeline, func(e plan.Event) bool { return plan.Is[*spec.RecreateTopic](&e) }); i >= 0 {
-		return nil, fmt.Errorf("line %d: %w", s.Timeline[i].Line, realfault.ErrRecreated)
-	}
-	if err := refuseSimulatedOnly(s); err != nil {
-		return nil, err
-	}
-	if s.HasHistory() {
-		return nil, errHistory
-	}
-	if err := refuseKubernetes(&s.Layout); err != nil {
 		return nil, err
 	}
 	if o.Progress == nil {

@@ -385,6 +385,10 @@
 - names: [renew]
   cost: The application must acknowledge each record itself, and renew the locks of the records that are still waiting.
 
+- names: [group]
+  step: Give {owner} a group.id of its own.
+  cost: The new group has no offsets, so auto.offset.reset decides where it starts.
+
 - names: [instance_ids]
   cost: A stopped member keeps its partitions until its session expires.
 

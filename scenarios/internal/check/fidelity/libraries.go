@@ -1,6 +1,7 @@
 package fidelity
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/reports"
@@ -30,6 +31,12 @@ var ofLibraries = []Difference{
 		Title: "the defaults of the new release",
 		Kafka: "A broker that restarts as another release takes that release's defaults, such as `num.recovery.threads.per.data.dir`.",
 		Ours:  "It follows the rules of the new release, and keeps the defaults of the first.",
+	},
+	{
+		ID: "library-version", Evidence: Read, Scope: &otherVersions, Reverses: &assertedOrder, subjects: namesOfOtherVersions,
+		Title: "your version of the library",
+		Kafka: "The versions of a library differ in their defaults, their retries and their bugs.",
+		Ours:  "Each library but Java's is modelled in one version. To test another, run your program under `simrun test` or `simrun exec`.",
 	},
 	{
 		ID: "library-transactions", Evidence: Read, Scope: &libraryTransactions, Reverses: &narrowStalls,
@@ -110,6 +117,9 @@ var (
 	softwareChanges = Scope{"an upgrade or downgrade of the software", func(s *scenario) bool {
 		return s.BehavesAsKafka() && s.AnyEvent(spec.ChangesSoftware)
 	}}
+	otherVersions = Scope{"a `client` with another version after `@`", func(s *scenario) bool { return len(namesOfOtherVersions(s)) > 0 }}
+	assertedOrder = when("such a producer meets a fault, and the scenario expects order or no duplicates",
+		"another version may retry in another way, which only simrun test or simrun exec can show", reliesOnRetries)
 	libraryTransactions = Scope{"transactions of a library other than Java's, with a fault or restart", func(s *scenario) bool {
 		return len(s.Timeline) > 0 && slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool {
 			return p.Transaction.Every > 0 && p.Settings.Library.Family != clientconfig.Java
@@ -177,4 +187,22 @@ func fillsBeforeRetention(s *scenario, r *reports.Result) bool {
 
 func consumesWith(s *scenario, families ...clientconfig.Family) bool {
 	return anyConsumer(s, func(c *consumer) bool { return slices.Contains(families, c.Settings.Library.Family) })
+}
+
+func namesOfOtherVersions(s *scenario) (names []string) {
+	for _, l := range s.Libraries() {
+		if l.OtherVersion != "" {
+			names = append(names, fmt.Sprintf("%s %s runs as %s; test it with simrun test or simrun exec", l, l.OtherVersion, l.Version()))
+		}
+	}
+	return names
+}
+
+func reliesOnRetries(s *scenario, r *reports.Result) bool {
+	isOfOtherVersion := func(p scenarios.Producer) bool { return p.Settings.Library.OtherVersion != "" }
+	hasThreshold := slices.ContainsFunc(r.Thresholds, func(t reports.Threshold) bool {
+		return t.Metric == "reordered_records" || t.Metric == "broker_duplicates"
+	})
+	hasGuarantee := slices.Contains(s.Expect.Safety, "no_reorder") || slices.Contains(s.Expect.Safety, "no_broker_duplicates")
+	return len(s.Timeline) > 0 && (hasThreshold || hasGuarantee) && slices.ContainsFunc(s.Workload.Producers, isOfOtherVersion)
 }

@@ -22,10 +22,10 @@ var (
 	noScenario = Scope{"none", func(*scenario) bool { return false }}
 
 	controllerFaults = Scope{"a fault or restart that can hit a controller", func(s *scenario) bool {
-		return anyEvent(s, func(e *event) bool { return disturbsNodes(e) && canHitController(s, e) })
+		return anyEvent(s, func(e *event) bool { return disturbsNodes(e) && s.CanHitController(e) })
 	}}
 	controllerDataLoss = Scope{"a controller's disk is lost, damaged or restored", func(s *scenario) bool {
-		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && canHitController(s, e) })
+		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && s.CanHitController(e) })
 	}}
 	brokersCloseFirst = Scope{"the brokers' `connections.max.idle.ms` is below `network.idle_timeout`", func(s *scenario) bool {
 		kept := s.Brokers.Settings.ConnectionsMaxIdleMillis
@@ -104,21 +104,6 @@ func canLoseRecords(s *scenario) bool {
 }
 
 // canHitController reports whether an event's target may include a controller. An event
-// without a target, such as a partition or an upgrade, counts as hitting every node.
-func canHitController(s *scenario, e *event) bool {
-	switch e.Target.Kind {
-	case scenarios.TargetActiveController, scenarios.TargetControllers, scenarios.TargetAll:
-		return true
-	case scenarios.TargetNone:
-		return e.Fault != "" || e.Software != ""
-	}
-	for _, n := range s.Nodes {
-		if n.Controller && (slices.Contains(e.Target.Nodes, n.Name) || e.Target.Kind == scenarios.TargetZone && n.Zone == e.Target.Zone) {
-			return true
-		}
-	}
-	return false
-}
 
 // disturbsNodes reports whether an event can interrupt a node or move a leader.
 func disturbsNodes(e *event) bool {

@@ -6,7 +6,8 @@ var notModelled = []Difference{
 		ID: "quorum-protocol", Evidence: Read, Scope: &controllerFaults, Reverses: &narrowElections,
 		Title: "KRaft's own elections",
 		Kafka: "Controllers replicate metadata with KRaft, so their elections take somewhat different times.",
-		Ours:  "They use etcd/raft with KRaft's timeouts.",
+		Ours: "They use etcd/raft with KRaft's timeouts. In a scenario, an idle leader writes to its log only if a controller's disk " +
+			"is slow or has a fault.",
 	},
 	{
 		ID: "forgotten-registration", Evidence: Read, Scope: &controllerDataLoss,

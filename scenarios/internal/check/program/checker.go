@@ -176,7 +176,9 @@ type Checker struct {
 type observed struct {
 	acked, fetched int64
 	progress       uint64
-	undecoded      int64 // frames
+	fetchProgress  uint64 // the part of progress that fetches have made
+	requests       uint64 // that the program has accepted from a source
+	undecoded      int64  // frames
 	shareGroups    bool
 	moments        []MomentKind // that the program has reached before its shutdown
 	listed         int64        // records that the program has listed as sent
@@ -225,6 +227,13 @@ func (c *Checker) Progress() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.seen.progress
+}
+
+// FinishedWork is Progress without the fetches, which go on while the program's work is stuck. An accepted request counts too.
+func (c *Checker) FinishedWork() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.seen.progress - c.seen.fetchProgress + c.seen.requests
 }
 
 // ExpectFinished says that the program was given time to finish, so that work still pending makes the check inconclusive.

@@ -48,6 +48,9 @@ func (c *Checker) Offered(source string, r *record.Record, accepted bool, at tim
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.addOutside(source, r, !accepted, at.UnixMilli())
+	if accepted && p.topic.end.Kind == RequestSource {
+		c.seen.requests++
+	}
 	// A stored record or a request is work for the program, even while a fault keeps the program from sending its result.
 	if accepted || p.topic.end.Kind == RequestSource {
 		c.noteWork(at.UnixMilli(), at)

@@ -243,6 +243,7 @@ func (c *Checker) received(by *client, p *partition, batch record.Batch, from in
 	}
 	u.dataEnd = batch.NextOffset()
 	c.seen.progress++
+	c.seen.fetchProgress++
 	if batch.NextOffset() > p.deliveredTo {
 		if restores := p.topic.written && !by.grouped; !restores {
 			c.measureDelivery(p, batch.MaxTimestamp(), count, at)

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math/bits"
@@ -223,6 +224,20 @@ func (c *Checker) decode(r *record.Record) *record.Record {
 		return r
 	}
 	decoded := *r
-	decoded.Key, decoded.Value = c.config.Decode(r.Key), c.config.Decode(r.Value)
+	decoded.Key, decoded.Value = c.decodePart(r, r.Key, "__key_schema_id"), c.decodePart(r, r.Value, "__value_schema_id")
 	return &decoded
+}
+
+// decodePart takes the name of the header in which a serializer may have put the framing of a key or a value.
+func (c *Checker) decodePart(r *record.Record, data []byte, header string) []byte {
+	for _, h := range r.Headers {
+		if string(h.Key) != header || data == nil {
+			continue
+		}
+		framed := slices.Concat(h.Value, data)
+		if decoded := c.config.Decode(framed); !bytes.Equal(decoded, framed) {
+			return decoded
+		}
+	}
+	return c.config.Decode(data)
 }

@@ -28,8 +28,12 @@ const schemaBytesMax = 1 << 20
 func (r *Registry) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", r.serve)
+	mux.HandleFunc("GET /schemas/types", func(w http.ResponseWriter, _ *http.Request) {
+		respond(w, http.StatusOK, []string{"JSON", "PROTOBUF", "AVRO"})
+	})
 	for _, prefix := range []string{"POST ", "POST /contexts/{context}"} {
 		mux.HandleFunc(prefix+"/subjects/{subject}/versions", r.register)
+		mux.HandleFunc(prefix+"/subjects/{subject}", r.lookUp)
 		mux.HandleFunc(prefix+"/compatibility/subjects/{subject}/versions", r.testCompatibility)
 		mux.HandleFunc(prefix+"/compatibility/subjects/{subject}/versions/{version}", r.testCompatibility)
 	}
@@ -58,6 +62,7 @@ func (r *Registry) readCandidate(w http.ResponseWriter, req *http.Request) *cand
 		respondError(w, http.StatusUnprocessableEntity, sr.ErrInvalidSchema.Code, "Invalid schema: "+err.Error())
 		return nil
 	}
+	r.respell(c, schema)
 	req.Body = io.NopCloser(bytes.NewReader(c.request))
 	return c
 }
@@ -91,15 +96,13 @@ func (r *Registry) register(w http.ResponseWriter, req *http.Request) {
 	r.registering.Lock()
 	defer r.registering.Unlock()
 	// A schema that the subject has already keeps its id, even if it conflicts with a later version.
-	var known sr.SubjectSchema
-	lookUp := r.call(httptest.NewRequest(http.MethodPost, subjectPath(c.subject), bytes.NewReader(c.request)))
 	var conflict error
-	if json.Unmarshal(lookUp.Body.Bytes(), &known) != nil || known.Subject != c.subject {
+	if _, isKnown := r.find(c); !isKnown {
 		conflict = r.findConflict(c, r.versionsToCompare(c.subject))
 	}
 	switch {
 	case conflict == nil:
-		r.serve(w, req)
+		r.storeCandidate(w, req, c)
 	case errors.Is(conflict, errUndecided):
 		respondError(w, http.StatusNotImplemented, http.StatusNotImplemented, conflict.Error())
 	default:

@@ -13,12 +13,13 @@ import (
 )
 
 type jsonCodec struct {
+	text       string
 	root       *jsonSchema
 	referenced map[string]*jsonSchema // by the names of the references
 }
 
 func parseJSONSchema(text string, references []confluent.Reference) (jsonCodec, error) {
-	c := jsonCodec{root: new(jsonSchema), referenced: map[string]*jsonSchema{}}
+	c := jsonCodec{text: text, root: new(jsonSchema), referenced: map[string]*jsonSchema{}}
 	if err := json.Unmarshal([]byte(text), c.root); err != nil {
 		return c, fmt.Errorf("parse the JSON Schema: %w", err)
 	}

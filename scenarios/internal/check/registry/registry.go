@@ -43,6 +43,8 @@ type codec interface {
 	fromJSON(text []byte, message string) ([]byte, error)
 	// checkReads says why the schema cannot read what was written with another.
 	checkReads(writer codec) error
+	// canonical is the same for two spellings of one schema.
+	canonical() string
 }
 
 // New returns an empty registry, which must be closed.
@@ -96,7 +98,7 @@ func (r *Registry) call(req *http.Request) *httptest.ResponseRecorder {
 // Decode returns the JSON of a key or value in the registry's framing. It returns any other data as it is.
 func (r *Registry) Decode(data []byte) []byte {
 	const idMax = 1 << 20 // ids count from 1, so this excludes most data that only begins with a zero byte
-	id, payload, err := confluent.Unframe(data)
+	id, payload, err := confluent.Unframe(r.withID(data))
 	if err != nil || id == 0 || id > idMax {
 		return data
 	}

@@ -243,6 +243,7 @@ var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) descript
 	recorder.MemberLost:            (*explainer).describeMemberLost,
 	recorder.MemberBusy:            (*explainer).describeMemberBusy,
 	recorder.Rebalancing:           (*explainer).describeRebalancing,
+	recorder.Unassigned:            (*explainer).describeUnassigned,
 	recorder.UnknownPartition:      (*explainer).describeUnknownPartition,
 	recorder.GroupForming:          (*explainer).describeGroupForming,
 	recorder.CoordinatorLoading:    (*explainer).describeCoordinatorLoading,

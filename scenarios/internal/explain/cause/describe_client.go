@@ -312,6 +312,14 @@ func (x *explainer) describeMemberBusy(p *recorder.Part) description {
 		"The rebalance waited until %s had processed the records of its last poll", x.name(p.Node))
 }
 
+func (x *explainer) describeUnassigned(p *recorder.Part) description {
+	c := x.consumer(p.Node)
+	ownGroup := choice(x.clientAddress(p.Node).At("group"), c.Group, c.Group+"-"+c.Topics[0])
+	return say(reports.CauseNoOwner, "partitions without an owner", ownGroup,
+		"The members of group %s subscribe to different topics, and its leader assigned no partition of a topic that %s reads",
+		c.Group, x.name(p.Node))
+}
+
 func (x *explainer) describeRebalancing(p *recorder.Part) description {
 	c := x.consumer(p.Node)
 	s := x.clientSetting(p.Node, "heartbeat.interval.ms", c.Settings.HeartbeatIntervalMillis, max(c.Settings.HeartbeatIntervalMillis/6, 1))

@@ -81,6 +81,11 @@ var failedOver = []string{
 }
 
 var experiments = slices.Concat(storeExperiments, []experiment{
+	{"members with different topics", reports.CauseNoOwner, "group", []string{"different topics"}, []string{
+		"topics.audit={ partitions: 1, replication.factor: 3 }", producer + "topic=[orders, audit]",
+		"workload.consumers=[{ name: a, client: kafkajs, group: g, topic: orders, config: { fromBeginning: true } }, " +
+			"{ name: b, client: kafkajs, group: g, topic: audit, config: { fromBeginning: true } }]",
+	}},
 	{"topic not mirrored", reports.CauseReplicasGone, "topics", []string{"orders from main"},
 		append(slices.Clip(failedOver), "topics.other={ partitions: 1, replication.factor: 3 }", "mirrors.mm2.topics=[other]")},
 	{"topic not discovered", reports.CauseMirror, "refresh.topics.interval.seconds", []string{"every 60 s"},

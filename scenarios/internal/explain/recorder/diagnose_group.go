@@ -10,8 +10,10 @@ import (
 	"github.com/windtunnel/windtunnel/broker/group"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/sim"
@@ -164,7 +166,27 @@ func (d *diagnosis) ofMember(g *history.Group, reader int32) (Wait, int) {
 	if c.MissesPartitions(d.partitionCount) {
 		return waitOn(UnknownPartition, id), rankStale
 	}
+	if d.lacksTopic(g, id) {
+		return waitOn(Unassigned, id), rankStale
+	}
 	return waitOn(Rebalancing, id), rankUnaware
+}
+
+// lacksTopic reports whether a stable group has assigned nothing of a topic to which a member subscribes, and another does not.
+func (d *diagnosis) lacksTopic(g *history.Group, id netsim.HostID) bool {
+	entries := d.cluster.Plan.Workload.Consumers
+	own := lists.Filter(entries[d.cluster.Hosts[id].Entry].Topics, func(topic string) bool {
+		return slices.ContainsFunc(entries, func(c scenarios.Consumer) bool { return c.Group == g.Name && !slices.Contains(c.Topics, topic) })
+	})
+	if len(own) == 0 || d.coordinatorMissing(g.Name) {
+		return false
+	}
+	l, _ := d.coordinatorOf(g.Name)
+	view, _ := d.Hosts[l.host].process.Groups().Group(g.Name)
+	owners, _ := view.Owners() // our own clients have written the assignment
+	return view.State == group.Stable.String() && slices.ContainsFunc(own, func(topic string) bool {
+		return d.partitionCount(topic) > 0 && !slices.ContainsFunc(owners, func(o group.Owner) bool { return o.Topic == topic })
+	})
 }
 
 // longPoll is the work for one poll from which a rebalance noticeably waits for it.

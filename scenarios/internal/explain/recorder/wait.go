@@ -159,6 +159,7 @@ const (
 	Rebalancing // Node learns of the rebalance with its next heartbeat
 	GroupForming
 	UnknownPartition // Node has not refreshed its metadata since partitions were added
+	Unassigned       // the group is stable, but its assignment lacks a topic of Node
 
 	CoordinatorLoading  // Node
 	Verifying           // the leader Peer waits for a response from Node, the transaction coordinator, before it appends

@@ -144,3 +144,27 @@ func Executes[X spec.Executor](p *spec.Producer) bool {
 
 // ParseAddress takes apart the path of a value in the cluster's own scenario.
 func (c *Cluster) ParseAddress(path string) spec.Address { return c.source.ParseAddress(path) }
+
+// CanHitController reports whether the target of an event may be a controller.
+func (c *Cluster) CanHitController(e *Event) bool {
+	switch e.Target.Kind {
+	case spec.TargetActiveController, spec.TargetControllers, spec.TargetAll:
+		return true
+	case spec.TargetNone:
+		return e.Fault != "" || e.Software != ""
+	}
+	for _, n := range c.Nodes {
+		if n.Controller && (slices.Contains(e.Target.Nodes, n.Name) || e.Target.Kind == spec.TargetZone && n.Zone == e.Target.Zone) {
+			return true
+		}
+	}
+	return false
+}
+
+// NeedsIdleWrites reports whether a disk of a controller has a fault or is slow. Otherwise the simulator spares itself the empty
+// batches of an idle controller, which reach every node twice a second.
+func (c *Cluster) NeedsIdleWrites() bool {
+	isSlow := 4*(c.Disks.SyncLatency+c.Disks.WriteLatency).Milliseconds() > c.Brokers.Settings.ControllerQuorumFetchTimeoutMillis
+	hitsDisk := func(e Event) bool { return Is[*spec.DiskFault](&e) && !e.Lose && c.CanHitController(&e) }
+	return isSlow || slices.ContainsFunc(c.Timeline, hitsDisk)
+}

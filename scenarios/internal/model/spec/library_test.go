@@ -94,7 +94,7 @@ func TestLibraryRefusals(t *testing.T) {
 		{"", "client: aiokafka@0.8", "", "remove @0.8"},
 		{"", "client: kafka-go, transaction: 100ms", "", "kafka-go has no transactions"},
 		{"", "client: saramma", "", `did you mean "sarama"`},
-		{"", "client: sarama@1.26", "", "one version, 1.62"},
+		{"", "client: sarama@old", "", "such as 1.62"},
 		{"", "client: sarama, config: { max.block.ms: 5 }", "", "the simulated sarama has nothing like it"},
 		{"", "client: sarama, config: { Producer.Idempotent: true, Net.MaxOpenRequests: 5 }", "", "Net.MaxOpenRequests must be at most 1"},
 		{"", "client: sarama, config: { Producer.RequiredAcks: Everything }", "", "WaitForAll"},

@@ -325,7 +325,7 @@ type Consumer struct {
 	ProcessingTime time.Duration `key:"processing_time" default:"0s" min:"0s" max:"1h" doc:"Time that the application takes for each record."`
 	Lag            []Lag         `key:"lag" doc:"Partitions in which the group begins behind, in the topic's history. In the others auto.offset.reset decides."`
 	CommitsChanges bool          `key:"commits_changes" doc:"A commit names only the partitions whose offset has moved, as when an application commits the offsets of the records that it has polled. Without this key, Java's client commits all its partitions."`
-	Committed      bool          `key:"committed" doc:"The group has run before: it begins with an offset at the end of each partition that has no lag, so auto.offset.reset does not apply at its start. A real run begins without those offsets."`
+	Committed      bool          `key:"committed" doc:"The group has run before: it begins with an offset at the end of each partition that has no lag, so auto.offset.reset does not apply at its start."`
 	OnPoisonPill   string        `key:"on_poison_pill" default:"crash" enum:"crash|skip" doc:"What the application does with a record that it cannot deserialize. crash exits, restarts after restart_backoff and gets the same record again; skip seeks past it."`
 	StartAt        time.Duration `key:"start_at" default:"0s" min:"0s" max:"720h" doc:"When they start."`
 	StartTime      *Range        `key:"start_time" doc:"As for producers."`

@@ -62,8 +62,6 @@ type Verb struct {
 	Name     string
 	Operator bool
 	Odds     Odds
-	// NotLive says what to do instead, for a verb that a running cluster without a workload cannot take.
-	NotLive string
 	// Blocked says what can keep an operator action from finishing although the cluster has no bug.
 	Blocked Blocker
 	// Example is an event for the reference and the tests. It begins at 10s, in a cluster with the zones a, b and c, whose

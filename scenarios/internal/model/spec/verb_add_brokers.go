@@ -14,7 +14,6 @@ func init() {
 	defineVerb(&AddBrokers{}, Verb{
 		Name: "add_brokers", noun: "new brokers", Operator: true,
 		Odds:    Odds{Scopes: Unrestricted, Weight: 1, Once: true},
-		NotLive: "start with all brokers, and move replicas with reassign",
 		Example: "{ at: 10s, operator: add_brokers, zones: [b, c] }",
 		doc: "A broker with an empty disk joins in each of the zones. It holds nothing until a reassignment or a new topic " +
 			"gives it replicas. It lasts until all of them serve.",

@@ -6,6 +6,8 @@ import "slices"
 type DependencyFault struct {
 	Name   string `key:"name" need:"yes" doc:"the dependency, as under program.dependencies."`
 	Effect string `key:"effect" need:"yes" enum:"refuse|hang|cut|http_503" doc:"see [the effects](program-drills.md#make-a-database-or-a-service-fail)."`
+
+	EachExchange bool `key:"each_exchange" default:"false" doc:"a cut goes on until it has hit each exchange of a record's work."`
 }
 
 func init() {
@@ -21,6 +23,9 @@ func (*DependencyFault) traits(*Event) Trait { return NeedsOwnProgram | KeepsRep
 func (d *DependencyFault) check(l *loader, s *Scenario, _ *Event, path string) *Error {
 	if names := s.Program.dependencyNames(); !slices.Contains(names, d.Name) {
 		return l.Refuse(path+"/name", "no dependency has this name; declare the dependency first", nearest(d.Name, names))
+	}
+	if d.EachExchange && d.Effect != "cut" {
+		return l.Refuse(path+"/each_exchange", "only the effect cut has this key; remove it")
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ type Expel struct{}
 func init() {
 	defineVerb(&Expel{}, Verb{
 		Name: "expel", noun: "eviction", target: required, targets: AtNodes | AtClients,
-		NotLive: "set a short max.poll.interval.ms, and let your handler outlast it",
 		Example: "{ at: 10s, fault: expel, target: program }",
 		doc: "Instances of your own program lose their places in their groups and keep running, " +
 			"as when a handler outlasts max.poll.interval.ms.",

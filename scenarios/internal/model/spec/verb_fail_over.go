@@ -26,7 +26,6 @@ const (
 func init() {
 	defineVerb(&FailOver{}, Verb{
 		Name: "fail_over", noun: "failover", Operator: true, target: optional, targets: AtNodes | AtClients,
-		NotLive: "give your own clients the other cluster's address",
 		Blocked: ByOtherFaults,
 		Example: "{ at: 10s, operator: fail_over, target: { clients: [writer] }, to: standby }",
 		doc: "Producers and groups stop, and start again beside another cluster; see [failover.md](failover.md). Without a target, all " +

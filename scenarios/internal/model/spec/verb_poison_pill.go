@@ -15,7 +15,6 @@ func init() {
 	defineVerb(&PoisonPill{}, Verb{
 		Name:    "poison_pill",
 		Odds:    Odds{Scopes: Unrestricted, Weight: 2},
-		NotLive: "produce the bad record with a client",
 		Example: "{ at: 10s, fault: poison_pill, partition: orders/1 }",
 		doc: "The next record of a partition cannot be deserialized. Each group stalls there until its application skips it " +
 			"(on_poison_pill) or an operator resets its offsets (reset_offsets). For share groups use reject instead.",

@@ -8,7 +8,6 @@ type RefuseWrite struct {
 func init() {
 	defineVerb(&RefuseWrite{}, Verb{
 		Name: "refuse_write", noun: "refused write", lasts: required,
-		NotLive: "fail a Produce request instead",
 		Example: "{ at: 10s, for: 1s, when: before_produce, fault: refuse_write, topic: orders }",
 		doc: "The next write of your own program to a topic is not stored, and gets UNKNOWN_SERVER_ERROR, which clients do not retry. " +
 			"The fault waits for that write as long as 'for' says.",

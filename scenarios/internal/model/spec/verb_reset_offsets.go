@@ -23,7 +23,6 @@ type ResetOffsets struct {
 func init() {
 	defineVerb(&ResetOffsets{}, Verb{
 		Name: "reset_offsets", Operator: true,
-		NotLive: "commit the offsets with an admin client",
 		Blocked: ByOtherFaults, // the group's coordinator may be down for all of its pause
 		Example: "{ at: 10s, operator: reset_offsets, group: readers, to_earliest: true }",
 		doc: "A group's offsets are reset, as with kafka-consumer-groups --reset-offsets: in all its topics, in one topic or " +

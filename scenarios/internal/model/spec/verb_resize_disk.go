@@ -13,7 +13,6 @@ type ResizeDisk struct {
 func init() {
 	defineVerb(&ResizeDisk{}, Verb{
 		Name: "resize_disk", noun: "larger disk", Operator: true, target: required, targets: AtZones | AtNodes,
-		NotLive: "fill and free a disk with the fault disk",
 		Example: "{ at: 10s, operator: resize_disk, target: brokers, capacity: 2TB }",
 		doc: "Disks get a larger capacity, and keep their files. A broker that a full disk has halted comes back with its next restart. " +
 			"It lasts until the brokers serve.",

@@ -10,7 +10,6 @@ type RestoreBackup struct {
 func init() {
 	defineVerb(&RestoreBackup{}, Verb{
 		Name: "restore_backup", Operator: true, target: required, targets: AtZones | AtNodes,
-		NotLive: "LoseDisk gives a node an empty disk",
 		Example: "{ at: 10s, operator: restore_backup, target: { node: broker-1 }, age: 8s }",
 		doc:     "The disk of a node is replaced by a backup of the given age. An earlier event must have taken the node down.",
 	})

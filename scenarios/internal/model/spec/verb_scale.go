@@ -17,7 +17,6 @@ type ScaleClients struct {
 func init() {
 	defineVerb(&ScaleClients{}, Verb{
 		Name: "scale", noun: "scaling", Operator: true, target: required, targets: AtNodes | AtClients,
-		NotLive: "start or close your own clients",
 		Blocked: ByOtherFaults,
 		Example: "{ at: 10s, operator: scale, target: { clients: [writer] }, count: 5 }",
 		doc: "An entry of producers or consumers gets more or fewer processes, all at once. Those with the highest numbers stop, cleanly. " +

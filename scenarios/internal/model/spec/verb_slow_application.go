@@ -14,7 +14,6 @@ type SlowApplication struct {
 func init() {
 	defineVerb(&SlowApplication{}, Verb{
 		Name: "slow_application", noun: "slowdown", lasts: required, target: required, targets: AtNodes | AtClients,
-		NotLive: "slow your own handler down",
 		Example: "{ at: 10s, for: 8s, fault: slow_application, target: { clients: [reader] }, processing_time: 200ms }",
 		doc: "Consumers take longer for each record, as when their database is overloaded. Their heartbeats continue. " +
 			"It also slows the records that are left of the current poll, and processes that start meanwhile.",

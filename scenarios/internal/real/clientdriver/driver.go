@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -31,6 +32,8 @@ import (
 // settings, then send, flush, init, begin, commit and abort, or subscribe, poll and commitSync, and close.
 // A library that calls a handler for each record returns from that handler when the call after the poll arrives.
 type Driver struct {
+	Process *os.Process
+
 	kill func()
 	done chan struct{} // closed when every call has ended
 
@@ -75,10 +78,12 @@ func Start(cmd *exec.Cmd, log io.Writer) (*Driver, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start the driver: %w", err)
 	}
-	return newDriver(requests, replies, sync.OnceFunc(func() {
+	d := newDriver(requests, replies, sync.OnceFunc(func() {
 		_ = cmd.Process.Kill() // it may have ended already
 		go func() { _ = cmd.Wait() }()
-	})), nil
+	}))
+	d.Process = cmd.Process
+	return d, nil
 }
 
 func newDriver(requests io.Writer, replies io.Reader, kill func()) *Driver {

@@ -45,7 +45,7 @@ func (c *consumer) Run(s load.Session) load.Departure {
 		return load.Departure{Again: s.Until}
 	}
 	c.since = c.Journal.Now()
-	for err == nil && c.Journal.Now() < s.Until {
+	for err == nil && c.Journal.Now() < s.Until && s.Stop.Err() == nil {
 		err = c.pollOnce(calls, client, s.Until)
 	}
 	if s.Life.Err() == nil {

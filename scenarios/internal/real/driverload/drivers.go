@@ -66,7 +66,7 @@ type drivenClient struct {
 // drivenClients lists them. On brokerd, an entry that names no library runs on franz-go with Java's settings, which needs no JDK.
 func drivenClients(s *plan.Cluster, onKafka bool) (list []drivenClient) {
 	for _, c := range s.Producers {
-		if p := &s.Workload.Producers[c.Entry]; onKafka || p.Client != "" {
+		if p := &s.Workload.Producers[c.Entry]; isDriven(p, onKafka) {
 			list = append(list, drivenClient{c, p.Settings.Library})
 		}
 	}
@@ -76,6 +76,11 @@ func drivenClients(s *plan.Cluster, onKafka bool) (list []drivenClient) {
 		}
 	}
 	return list
+}
+
+// isDriven leaves the input of a user's program to franz-go, because that producer is not under test.
+func isDriven(p *scenarios.Producer, onKafka bool) bool {
+	return p.Client != "" || onKafka && p.Record == nil
 }
 
 // needsFranzGo reports whether the checkers need acquired ranges or markers from consumers, which only franzload shows.
@@ -89,7 +94,7 @@ func Refusals(s *plan.Cluster, onKafka bool) (reasons []string) {
 		}
 	}
 	for i := range s.Workload.Producers {
-		if p := &s.Workload.Producers[i]; onKafka || p.Client != "" {
+		if p := &s.Workload.Producers[i]; isDriven(p, onKafka) {
 			refuse("producers "+p.Name, slices.Concat(producerRefusals(p), sharedIDRefusals(s, p.Count))...)
 		}
 	}
@@ -98,20 +103,7 @@ func Refusals(s *plan.Cluster, onKafka bool) (reasons []string) {
 			refuse("consumers "+c.Name, slices.Concat(consumerRefusals(s, c), sharedIDRefusals(s, c.Count))...)
 		}
 	}
-	for i := range s.Timeline {
-		if e := &s.Timeline[i]; plan.Is[*spec.PoisonPill](e) && (onKafka || readByDriver(s, e.Partition)) {
-			refuse(fmt.Sprintf("line %d, %s", e.Line, e.Verb()),
-				"the driver of a real library deserializes nothing; leave out --real to simulate the bad record")
-		}
-	}
 	return reasons
-}
-
-func readByDriver(s *plan.Cluster, partition string) bool {
-	topic, _, _ := scenarios.ParsePartition(partition)
-	return slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool {
-		return c.Client != "" && slices.Contains(c.Topics, topic)
-	})
 }
 
 func foreignRefusals(library clientconfig.Library) []string {

@@ -15,6 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/clientdriver"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
+	signals "github.com/windtunnel/windtunnel/scenarios/internal/real/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/proxy"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/realadmin"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
@@ -33,7 +34,7 @@ type Config struct {
 	Others load.Library
 }
 
-// Library is the processes of the clients, and implements load.Library. A client that the timeline kills has a process
+// Library is the processes of the clients, and implements load.Library. A client that the timeline hits has a process
 // of its own; the other clients of a library share one.
 type Library struct {
 	*load.Workload
@@ -50,7 +51,7 @@ type Library struct {
 // process is a driver, through its kills.
 type process struct {
 	library clientconfig.Library
-	own     bool                 // it has one client, which the timeline kills
+	own     bool                 // it has one client, which the timeline may kill or pause
 	driver  *clientdriver.Driver // the Library's lock guards it
 }
 
@@ -62,8 +63,10 @@ func New(w *load.Workload, c Config) (*Library, error) {
 	}
 	l := &Library{Workload: w, Config: c, log: log, ofClient: map[string]*process{}}
 	for _, client := range drivenClients(w.Plan, c.Drivers.onKafka) {
-		killed := slices.ContainsFunc(w.Plan.Timeline, func(e plan.Event) bool { return e.Has(spec.TakesDown) && client.IsIn(&e.Target) })
-		if l.ofClient[client.Name], err = l.processFor(client.library, killed); err != nil {
+		isHit := slices.ContainsFunc(w.Plan.Timeline, func(e plan.Event) bool {
+			return e.Has(spec.TakesDown|spec.Freezes|spec.Restarts) && client.IsIn(&e.Target)
+		})
+		if l.ofClient[client.Name], err = l.processFor(client.library, isHit); err != nil {
 			l.Close()
 			return nil, err
 		}
@@ -128,6 +131,14 @@ func (l *Library) Kill(name string) {
 	p.driver = cmp.Or(next, p.driver)
 }
 
+// Pause implements load.Library.
+func (l *Library) Pause(name string) (resume func()) {
+	if p := l.ofClient[name]; p != nil && p.own {
+		return signals.Pause(l.driverOf(p).Process)
+	}
+	return nil
+}
+
 func (p *process) err() error {
 	if err := p.driver.Err(); err != nil {
 		return fmt.Errorf("%s: %w", p.library, err)
@@ -174,7 +185,7 @@ func (l *Library) identity(name, sharedID string) []clientconfig.KV {
 		id = sharedID
 	}
 	l.Network.Alias(id, name)
-	return []clientconfig.KV{{Name: "bootstrap.servers", Value: strings.Join(l.Seeds, ",")}, {Name: "client.id", Value: id}}
+	return []clientconfig.KV{{Name: "bootstrap.servers", Value: strings.Join(l.SeedsOf(name, l.Seeds), ",")}, {Name: "client.id", Value: id}}
 }
 
 // SharesClientIDs reports whether clients of one name must share their client id.

@@ -85,7 +85,6 @@ func TestRefusals(t *testing.T) {
 		{"client: kafkajs, config: { compression: snappy }", "count: 1", "", "no codec but gzip"},
 		{"count: 1", "client: kafkajs, config: { max.poll.records: 9 }", "", "consumers billing: eachMessage"},
 		{"client: franz-go", "client: kafkajs", "", "cannot read what shop compresses"},
-		{"count: 1", "client: sarama", pill, "deserializes nothing"},
 	} {
 		got := strings.Join(Refusals(planWith(t, c.producer, c.consumer, c.timeline), false), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {

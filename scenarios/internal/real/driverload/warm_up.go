@@ -27,7 +27,7 @@ const (
 // topics. Otherwise the first second of the load would look like an outage.
 func (l *Library) WarmUp(ctx context.Context, brokers int) error {
 	admin := kadm.NewClient(l.Admin.Client)
-	if len(l.Plan.Workload.Consumers) > 0 {
+	if len(l.Plan.Workload.Consumers) > 0 || l.Plan.Program != nil {
 		if _, err := l.Admin.Coordinator(ctx, warmUpTopic); err != nil {
 			return err
 		}

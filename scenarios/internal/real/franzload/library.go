@@ -38,6 +38,9 @@ func New(w *load.Workload, c Cluster) *Library { return &Library{Workload: w, cl
 // Kill does nothing: a client is no process, and ends with its life.
 func (*Library) Kill(string) {}
 
+// Pause returns nil, for the same reason.
+func (*Library) Pause(string) (resume func()) { return nil }
+
 // Close closes every client.
 func (l *Library) Close() {
 	l.mu.Lock()
@@ -70,7 +73,9 @@ func (l *Library) client(name string, opts ...kgo.Opt) (*kgo.Client, error) {
 }
 
 func (l *Library) clientBy(create func(...kgo.Opt) (*kgo.Client, error), name string, opts ...kgo.Opt) (*kgo.Client, error) {
-	cl, err := create(append(l.cluster.Options(name), opts...)...)
+	reach := l.cluster
+	reach.Seeds = l.SeedsOf(name, reach.Seeds)
+	cl, err := create(append(reach.Options(name), opts...)...)
 	if err != nil {
 		return nil, fmt.Errorf("create client %s: %w", name, err)
 	}

@@ -63,7 +63,7 @@ func (c *consumer) Run(s load.Session) load.Departure {
 	defer cancel()
 	defer context.AfterFunc(s.Run, cancel)()
 	limit := time.Duration(group.Settings.MaxPollIntervalMillis) * time.Millisecond
-	for ctx.Err() == nil {
+	for ctx.Err() == nil && s.Stop.Err() == nil {
 		if back := c.rest(ctx, limit, load.StallOf(group, c.Journal.Now())); back > 0 {
 			return load.Departure{Again: back}
 		}

@@ -35,6 +35,14 @@ func (j *Journal) PartitionChanged(p lin.Partition, state PartitionState) {
 	})
 }
 
+// Blocked records whether a partition of the scenario's topics, and one of __consumer_offsets, lacks the replicas for a write.
+func (j *Journal) Blocked(writes, commits bool) {
+	j.later(func(r *replay) {
+		r.Cluster.UnderMinISR.Set(writes, r.Now(), r.Faults)
+		r.Cluster.Coordinators.Set(commits, r.Now(), r.Faults)
+	})
+}
+
 // sampleStates tells the history which partitions have leaders and would take writes.
 func (r *replay) sampleStates() {
 	for p, state := range r.states {

@@ -121,6 +121,9 @@ func jarsFromMaven(ctx context.Context, version string, progress func(string), o
 	if jars := listed(); len(jars) > 0 && !slices.ContainsFunc(jars, missing) {
 		return jars, nil
 	}
+	if err := CheckJDK(); err != nil { // Maven needs it too
+		return nil, err
+	}
 	maven, err := exec.LookPath("mvn")
 	if err != nil {
 		return nil, fmt.Errorf("this run needs Apache Kafka %s: install Maven (mvn) so that simrun can fetch it, "+
@@ -168,6 +171,12 @@ func (in *Installation) formatClass() string {
 	return "Format"
 }
 
+// CheckJDK returns an error unless there is a JDK. A runtime alone cannot compile the driver.
+func CheckJDK() error {
+	_, err := jdkTool("javac")
+	return err
+}
+
 // jdkTool looks in JAVA_HOME and then on the PATH, as Kafka's scripts do.
 func jdkTool(name string) (string, error) {
 	if home := os.Getenv("JAVA_HOME"); home != "" {
@@ -177,7 +186,8 @@ func jdkTool(name string) (string, error) {
 	}
 	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", fmt.Errorf("the brokers and Java clients of Kafka need a JDK 17 or later, and %s is neither in JAVA_HOME nor on the PATH", name)
+		return "", fmt.Errorf("the brokers and Java clients of Kafka need a JDK 17 or later, and %s is neither in JAVA_HOME nor on the "+
+			"PATH; install a JDK and Maven, for example with apt install default-jdk-headless maven, or brew install openjdk maven", name)
 	}
 	return path, nil
 }

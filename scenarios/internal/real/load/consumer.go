@@ -31,9 +31,9 @@ const forever = 10 * 365 * 24 * time.Hour
 func (w *Workload) runUntil(ctx context.Context, spec ConsumerSpec, c Consumer, from, to time.Duration) {
 	for from < to && wait.Sleep(ctx, from-w.Journal.Now()) {
 		life := w.lives.begin(ctx, spec.Name)
-		from = w.runProcess(spec, c, Session{Life: life, Run: ctx, Until: to})
+		from = w.runProcess(spec, c, Session{Life: life, Stop: life.stopping, Run: ctx, Until: to})
 		w.lives.leave(spec.Name)
-		if life.Err() != nil {
+		if life.stopping.Err() != nil {
 			from = w.Journal.Now() // another process takes its place
 		}
 	}
@@ -42,7 +42,7 @@ func (w *Workload) runUntil(ctx context.Context, spec ConsumerSpec, c Consumer, 
 // runProcess is one process of a consumer, and returns when the next process is to start. A process that has left its group
 // to join again still runs in between, so a fault can kill it then.
 func (w *Workload) runProcess(spec ConsumerSpec, c Consumer, s Session) (next time.Duration) {
-	running, stop := context.WithCancel(s.Life)
+	running, stop := context.WithCancel(s.Stop)
 	defer stop()
 	defer context.AfterFunc(s.Run, stop)()
 	for {

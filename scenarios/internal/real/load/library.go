@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -20,10 +21,17 @@ type Library interface {
 	NewConsumer(spec ConsumerSpec) Consumer
 	// Kill ends the process of a client, if it has one of its own. The client's life is over by then.
 	Kill(name string)
+	// Pause stops the process of a client. It returns nil if the client has no process of its own.
+	Pause(name string) (resume func())
 }
 
 // Client is a party of the network.
 type Client struct{ Name, Zone string }
+
+// IsCalled reports whether a name is that of the client, or of its entry.
+func (c Client) IsCalled(name string) bool {
+	return c.Name == name || strings.TrimRight(c.Name, "0123456789") == name+"-"
+}
 
 // ProducerSpec is one of the producers of an entry.
 type ProducerSpec struct {
@@ -84,5 +92,6 @@ type Departure struct {
 type Session struct {
 	Life  context.Context // a kill ends it; the consumer then says nothing more to its group
 	Run   context.Context // ends when the run needs no consumers any more
+	Stop  context.Context // ends when a restart asks the consumer to finish its work and to leave
 	Until time.Duration   // when the scenario stops the consumer
 }

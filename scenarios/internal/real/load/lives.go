@@ -5,38 +5,50 @@ import (
 	"sync"
 )
 
-// lives stand for the processes that clients would be, by their names: when one is killed it says nothing
-// more to anybody, and its connections end. It takes no leave of its group.
+// lives stand for the processes that clients would be, by their names.
 type lives struct {
-	run  context.Context // which ends them all, with what they wait for
-	mu   sync.Mutex
-	ends map[string]context.CancelFunc // of those that live
-	down map[string]chan struct{}      // closed when another process is started
+	run    context.Context // which ends them all, with what they wait for
+	mu     sync.Mutex
+	living map[string]*life
+	down   map[string]chan struct{} // closed when another process is started
+}
+
+// life is one process. Its context ends with a kill: it then says nothing more to anybody, and takes no leave of its group.
+type life struct {
+	context.Context
+	// stopping ends with a kill too, and when a restart asks the process to shut down.
+	stopping        context.Context
+	kill, askToStop context.CancelFunc
+	exited          chan struct{}
+}
+
+func newLife(parent context.Context) *life {
+	one := &life{exited: make(chan struct{})}
+	one.Context, one.kill = context.WithCancel(parent)
+	one.stopping, one.askToStop = context.WithCancel(one.Context)
+	return one
 }
 
 func newLives(run context.Context) *lives {
-	return &lives{run: run, ends: map[string]context.CancelFunc{}, down: map[string]chan struct{}{}}
+	return &lives{run: run, living: map[string]*life{}, down: map[string]chan struct{}{}}
 }
 
-// begin is a life, which a kill ends. It waits until there may be one, or until the given context
-// is over, which does not end it.
-func (l *lives) begin(ctx context.Context, name string) context.Context {
+// begin waits until a client may have a process. If the context ends first, it returns a life that is over.
+func (l *lives) begin(ctx context.Context, name string) *life {
 	for {
 		l.mu.Lock()
-		started, dead := l.down[name]
-		if !dead {
-			life, end := context.WithCancel(l.run)
-			l.ends[name] = end
+		started, isDown := l.down[name]
+		if !isDown {
+			one := newLife(l.run)
+			l.living[name] = one
 			l.mu.Unlock()
-			return life
+			return one
 		}
 		l.mu.Unlock()
 		select {
 		case <-started:
 		case <-ctx.Done():
-			life, end := context.WithCancel(ctx)
-			end()
-			return life
+			return newLife(ctx)
 		}
 	}
 }
@@ -45,20 +57,38 @@ func (l *lives) begin(ctx context.Context, name string) context.Context {
 func (l *lives) leave(name string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.ends, name)
+	if one := l.living[name]; one != nil {
+		close(one.exited)
+	}
+	delete(l.living, name)
+}
+
+// of returns nil if a client does not run.
+func (l *lives) of(name string) *life {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.living[name]
 }
 
 // kill ends lives, and returns what lets others begin; met is how many there were.
 func (l *lives) kill(names []string) (start func(), met int) {
+	start = l.keepDown(names...)
+	for _, name := range names {
+		if one := l.of(name); one != nil {
+			one.kill()
+			l.leave(name)
+			met++
+		}
+	}
+	return start, met
+}
+
+// keepDown lets no further process of some clients begin until start is called.
+func (l *lives) keepDown(names ...string) (start func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	started := make(chan struct{})
 	for _, name := range names {
-		if end := l.ends[name]; end != nil {
-			end()
-			met++
-		}
-		delete(l.ends, name)
 		l.down[name] = started
 	}
 	return func() {
@@ -70,5 +100,5 @@ func (l *lives) kill(names []string) (start func(), met int) {
 			}
 		}
 		close(started)
-	}, met
+	}
 }

@@ -14,8 +14,8 @@ type producer struct {
 	*Sender
 	*Workload
 	spec   ProducerSpec
-	index  int             // within its group
-	life   context.Context // of its process
+	index  int // within its group
+	life   *life
 	client Producer
 	txn    *Transaction // nil: there is none
 	done   atomic.Bool  // its load is over, and every record has its outcome
@@ -56,12 +56,15 @@ func (p *producer) run(ctx context.Context) {
 	}
 	for since := from; since < to && ctx.Err() == nil; since = p.Journal.Now() {
 		life, end := context.WithCancel(ctx)
-		stop := context.AfterFunc(p.life, end)
+		stop := context.AfterFunc(p.life.stopping, end)
 		p.load(life, from, since, to)
 		end()
-		if stop() { // it was not killed
+		if stop() { // it was neither killed nor restarted
 			p.end()
 			return
+		}
+		if p.life.Err() == nil {
+			p.shutDown()
 		}
 		p.txn = nil
 		waiting, end := context.WithTimeout(ctx, to-p.Journal.Now()) // there may be no other
@@ -71,6 +74,14 @@ func (p *producer) run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// shutDown ends the process once every record has its outcome.
+func (p *producer) shutDown() {
+	p.end()
+	p.Wait()
+	p.client.Close()
+	p.lives.leave(p.spec.Name)
 }
 
 // connect gives the producer a process, once there may be one, with a client that ends with it.

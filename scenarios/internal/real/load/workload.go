@@ -4,12 +4,14 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/journal"
 )
@@ -105,6 +107,55 @@ func (w *Workload) Kill(names []string) (start func(), met int) {
 		}
 	}
 	return start, met
+}
+
+// Stop shuts the process of a client down, and kills it after its grace period. It returns what lets the next process start, or nil
+// if the client was not running.
+func (w *Workload) Stop(name string) (start func()) {
+	const usualGrace = 30 * time.Second
+	one := w.lives.of(name)
+	if one == nil {
+		return nil
+	}
+	start = w.lives.keepDown(name)
+	one.askToStop()
+	producer, consumer := w.entriesOf(name)
+	select {
+	case <-one.exited:
+	case <-one.Done():
+	case <-time.After(cmp.Or(producer.GracePeriod, consumer.GracePeriod, usualGrace)):
+		one.kill()
+		w.library.Kill(name)
+	}
+	return start
+}
+
+// Pause stops the process of a client. It returns nil unless the client runs, in a process of its own.
+func (w *Workload) Pause(name string) (resume func()) {
+	if w.lives.of(name) == nil {
+		return nil
+	}
+	return w.library.Pause(name)
+}
+
+// SeedsOf returns those of the brokers' addresses that a client has in bootstrap.servers.
+func (w *Workload) SeedsOf(name string, all []string) []string {
+	if producer, consumer := w.entriesOf(name); producer.OneBootstrap || consumer.OneBootstrap {
+		return all[:1]
+	}
+	return all
+}
+
+// entriesOf returns the entry of a client, and a zero entry of the other kind.
+func (w *Workload) entriesOf(name string) (producer scenarios.Producer, consumer scenarios.Consumer) {
+	isNamed := func(c plan.Client) bool { return c.Name == name }
+	if i := slices.IndexFunc(w.Plan.Producers, isNamed); i >= 0 {
+		producer = w.Plan.Workload.Producers[w.Plan.Producers[i].Entry]
+	}
+	if i := slices.IndexFunc(w.Plan.Consumers, isNamed); i >= 0 {
+		consumer = w.Plan.Workload.Consumers[w.Plan.Consumers[i].Entry]
+	}
+	return producer, consumer
 }
 
 // StayDown records that killed clients will not start again.

@@ -14,7 +14,10 @@ import (
 )
 
 // Kafka runs the nodes of a cluster as JVMs.
-type Kafka struct{ Installation *kafkajvm.Installation }
+type Kafka struct {
+	Installation *kafkajvm.Installation
+	Program      bool // the user's program runs
+}
 
 func (k Kafka) properties(s *plan.Cluster, one *Node) (lines []string) {
 	if one.Controller && !k.Installation.Before("3.9") {
@@ -23,6 +26,9 @@ func (k Kafka) properties(s *plan.Cluster, one *Node) (lines []string) {
 	}
 	if flush := s.Disks.Flush; flush.Mode != scenarios.FlushOS {
 		lines = append(lines, fmt.Sprintf("log.flush.interval.messages=%d", max(1, flush.Every)))
+	}
+	if k.Program {
+		lines = append(lines, internalTopicDefaults(s, one)...)
 	}
 	return lines
 }

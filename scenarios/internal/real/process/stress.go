@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"os"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/wait"
@@ -35,4 +36,10 @@ func Stress(nodes []*Node, taken scenarios.PPM) (heal func() error) {
 		<-ended
 		return nil
 	}
+}
+
+// Pause stops a process that is no node, and returns what lets it go on.
+func Pause(p *os.Process) (resume func()) {
+	_ = p.Signal(pauseSignal) // if it has ended there is nothing to stop
+	return func() { _ = p.Signal(resumeSignal) }
 }

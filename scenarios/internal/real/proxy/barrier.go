@@ -50,6 +50,9 @@ type heldRequest struct {
 	key int16
 }
 
+// AnyAPI is the key with which Hold holds every request.
+const AnyAPI int16 = -1
+
 // Hold holds the requests with an API key, and everything behind them on their connections. The heal returns how many
 // it has held.
 func (n *Network) Hold(key int16, directions []Direction) (heal func() int) {

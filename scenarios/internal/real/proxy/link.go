@@ -28,6 +28,8 @@ type Link struct {
 	// connecting is set for a link that was opened into a cut, until the node's first response has passed.
 	connecting           bool
 	callerGone, nodeGone bool // that end has lost power
+	// unackedSince has, for a direction whose way back is cut, when its first bytes since the cut were sent.
+	unackedSince map[Direction]time.Time
 }
 
 // Connect connects a client to its node, or resets it and returns nil. open is called once the node has accepted, and
@@ -44,7 +46,7 @@ func (n *Network) Connect(client net.Conn, route Route, open func() (onReset fun
 		Reset(client)       // too late to refuse this one
 		return nil
 	}
-	k := &Link{Route: route, Client: client, Back: back, network: n}
+	k := &Link{Route: route, Client: client, Back: back, network: n, unackedSince: map[Direction]time.Time{}}
 	if open != nil {
 		k.onReset = open()
 	}
@@ -61,9 +63,10 @@ func (k *Link) AwaitRequest(key int16) bool {
 	n := k.network
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	h := heldRequest{k.Requests(), key}
-	for closed := n.holds.stops(h); closed && n.life.Err() == nil; closed = n.holds.closed[h] > 0 {
-		n.changed.Wait()
+	for _, h := range []heldRequest{{k.Requests(), AnyAPI}, {k.Requests(), key}} {
+		for closed := n.holds.stops(h); closed && n.life.Err() == nil; closed = n.holds.closed[h] > 0 {
+			n.changed.Wait()
+		}
 	}
 	return n.life.Err() == nil
 }
@@ -75,7 +78,10 @@ func (k *Link) Await(d Direction) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.cuts.stops(d) // counts what a cut has met
-	for k.drops(d) && !k.isGone(d.From) && n.life.Err() == nil {
+	if k.lacksAcknowledgements(d) {
+		sent = k.unackedSince[d]
+	}
+	for (k.drops(d) || k.lacksAcknowledgements(d)) && !k.isGone(d.From) && n.life.Err() == nil {
 		// A connection that was opened into the cut stands for a series of attempts to connect,
 		// each with a short back-off of its own, and so goes on at the heal.
 		if k.connecting {
@@ -96,6 +102,19 @@ func (k *Link) Await(d Direction) bool {
 // drops reports whether packets vanish in a direction now. The caller holds the network's lock.
 func (k *Link) drops(d Direction) bool {
 	return k.deaf || k.network.cuts.closed[d] > 0 || k.isGone(d.To) && k.network.off[d.To] > 0
+}
+
+// lacksAcknowledgements reports whether TCP sends no new bytes in a direction, because a cut of the way back has made it time out.
+// The caller holds the network's lock.
+func (k *Link) lacksAcknowledgements(d Direction) bool {
+	if k.network.cuts.closed[Direction{d.To, d.From}] == 0 {
+		delete(k.unackedSince, d)
+		return false
+	}
+	if k.unackedSince[d].IsZero() {
+		k.unackedSince[d] = time.Now()
+	}
+	return k.connecting || time.Since(k.unackedSince[d]) > retransmission
 }
 
 // retransmissionMax is Linux's TCP_RTO_MAX.

@@ -79,7 +79,33 @@ func (a *Admin) Prepare(ctx context.Context, c *process.Cluster) error {
 	if err := a.awaitTopics(ctx, c.Brokers()); err != nil {
 		return err
 	}
+	if err := a.commitStarts(ctx); err != nil {
+		return err
+	}
 	return a.AwaitInSync(ctx, topicsTime)
+}
+
+// commitStarts gives each group that has run before an offset in each of its partitions, which are still empty.
+func (a *Admin) commitStarts(ctx context.Context) error {
+	for _, c := range a.scenario.Workload.Consumers {
+		if !c.Committed || c.Share {
+			continue
+		}
+		var starts kadm.Offsets
+		for _, topic := range c.Topics {
+			for index := range int32(a.scenario.Topic(topic).Partitions) {
+				starts.AddOffset(topic, index, 0, -1)
+			}
+		}
+		err := a.Until(ctx, "the first commit of "+c.Group, func(ctx context.Context, _ *kadm.Metadata) (bool, error) {
+			err := kadm.NewClient(a.Client).CommitAllOffsets(ctx, c.Group, starts)
+			return err == nil, err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // awaitTopics returns when every broker knows the scenario's topics, since the first event may ask any broker for a leader.

@@ -30,6 +30,7 @@ type ReplicaWatch struct {
 	newest map[partitionName]kmsg.MetadataResponseTopicPartition // the latest response of the highest leader epoch
 	// factors are the replicas that each partition had when it was last in sync. Those that a reassignment adds do not count.
 	factors map[partitionID]int
+	minISR  func(topic string) int
 }
 
 type partitionName struct {
@@ -43,14 +44,16 @@ type partitionID struct {
 }
 
 type replicaView struct {
-	at              time.Duration
-	underReplicated int
+	at                          time.Duration
+	underReplicated             int
+	blocksWrites, blocksCommits bool
 }
 
 // NewReplicaWatch returns a watch that knows nothing yet.
-func NewReplicaWatch() *ReplicaWatch {
+func NewReplicaWatch(minISR func(topic string) int) *ReplicaWatch {
 	return &ReplicaWatch{
-		views: map[int32]replicaView{}, newest: map[partitionName]kmsg.MetadataResponseTopicPartition{}, factors: map[partitionID]int{},
+		minISR: minISR,
+		views:  map[int32]replicaView{}, newest: map[partitionName]kmsg.MetadataResponseTopicPartition{}, factors: map[partitionID]int{},
 	}
 }
 
@@ -77,6 +80,7 @@ func (w *ReplicaWatch) observe(broker int32, m *kmsg.MetadataResponse, now time.
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	view := replicaView{at: now}
+	view.blocksWrites, view.blocksCommits = w.blockedIn(m)
 	for _, t := range m.Topics {
 		for _, p := range t.Partitions {
 			if name := (partitionName{*cmp.Or(t.Topic, new(string)), p.Partition}); p.LeaderEpoch >= w.newest[name].LeaderEpoch {
@@ -92,13 +96,12 @@ func (w *ReplicaWatch) observe(broker int32, m *kmsg.MetadataResponse, now time.
 		}
 	}
 	w.views[broker] = view
-	worst := 0
 	for _, v := range w.views {
 		if now-v.at <= replicasFresh {
-			worst = max(worst, v.underReplicated)
+			view.underReplicated = max(view.underReplicated, v.underReplicated)
 		}
 	}
-	report(worst)
+	report(view.underReplicated)
 }
 
 // Leader returns the newest leader of a partition that any broker knows, or -1.
@@ -115,7 +118,9 @@ func (w *ReplicaWatch) Leader(topic string, partition int32) int32 {
 // whether a broker's process does: its peers name it as a leader until its session is over.
 func (w *ReplicaWatch) reportPartitions(ctx context.Context, a *Admin, j *journal.Journal, runs func(broker int32) bool) {
 	reported := map[lin.Partition]journal.PartitionState{}
+	session := time.Duration(a.scenario.Brokers.Settings.SessionTimeoutMillis) * time.Millisecond
 	for wait.Sleep(ctx, replicasEvery) {
+		j.Blocked(w.blocked(j.Now(), session))
 		w.mu.Lock()
 		newest := maps.Clone(w.newest)
 		w.mu.Unlock()

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/windtunnel/windtunnel/internal/wait"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/supervisor"
 )
 
@@ -29,6 +33,54 @@ func (f *Injector) killClients(e *plan.Event) action {
 	})
 }
 
+func (f *Injector) pauseClients(e *plan.Event) action {
+	return f.onParties(e, func(names []string, target string) (func() error, error) {
+		var resumes []func()
+		for _, name := range names {
+			if resume := f.Workload.Pause(name); resume != nil {
+				resumes = append(resumes, resume)
+			}
+		}
+		if len(resumes) == 0 {
+			return nil, noEffect(target + " had no running process")
+		}
+		return func() error {
+			for _, resume := range resumes {
+				resume()
+			}
+			return nil
+		}, nil
+	})
+}
+
+// clientStartTime is how long a rolling restart gives a new client, which does not say when it is ready.
+const clientStartTime = time.Second
+
+// restartClients shuts clients down and starts them again, all together or one after the other.
+func (f *Injector) restartClients(e *plan.Event) action {
+	return f.onParties(e, func(names []string, target string) (func() error, error) {
+		var all sync.WaitGroup
+		var met atomic.Bool
+		for i, name := range names {
+			if i > 0 && e.Has(spec.OneAtATime) {
+				all.Wait()
+				wait.Sleep(f.Loading, clientStartTime+e.Gap)
+			}
+			all.Go(func() {
+				if start := f.Workload.Stop(name); start != nil {
+					met.Store(true)
+					wait.Sleep(f.Loading, e.DownFor)
+					start()
+				}
+			})
+		}
+		if all.Wait(); !met.Load() {
+			return nil, noEffect(target + " was not running")
+		}
+		return nil, nil
+	})
+}
+
 // hitProgram kills, pauses or restarts instances of the user's program.
 func (f *Injector) hitProgram(e *plan.Event) action {
 	return func(ctx context.Context) (string, func() error, error) {
@@ -41,13 +93,8 @@ func (f *Injector) hitProgram(e *plan.Event) action {
 }
 
 // poison makes the next record of a partition a poison pill.
-func (f *Injector) poison(e *plan.Event) (action, error) {
+func (f *Injector) poison(e *plan.Event) action {
 	topic, index, _ := scenarios.ParsePartition(e.Partition)
-	for i := range f.Plan.Workload.Consumers {
-		if c := &f.Plan.Workload.Consumers[i]; c.CopyTo != "" && slices.Contains(c.Topics, topic) {
-			return nil, errors.New("franz-go's transactions commit all that a poll has returned")
-		}
-	}
 	return func(ctx context.Context) (string, func() error, error) {
 		ends, err := kadm.NewClient(f.Admin.Client).ListEndOffsets(ctx, topic)
 		if err != nil {
@@ -56,5 +103,5 @@ func (f *Injector) poison(e *plan.Event) (action, error) {
 		end, _ := ends.Lookup(topic, index)
 		f.Poison(f.Workload.Partition(topic, index), end.Offset)
 		return e.Partition, nil, nil
-	}, nil
+	}
 }

@@ -2,7 +2,6 @@ package realfault
 
 import (
 	"context"
-	"errors"
 
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
@@ -29,9 +28,6 @@ func init() {
 		return f.slowLink(e)
 	})
 	effects.Define(&spec.DiskFault{}, func(f *Injector, e *plan.Event, _ int) (action, error) {
-		if e.Full == e.Lose || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 || e.Has(spec.DamagesData) {
-			return nil, errors.New("a real run supports only a full disk or a lost one, because the nodes write to this machine's file system")
-		}
 		if e.Lose {
 			return f.onNodes(e, loseDisks), nil
 		}
@@ -39,7 +35,7 @@ func init() {
 		return f.onNodes(e, f.fill), nil
 	})
 	effects.Define(&spec.PoisonPill{}, func(f *Injector, e *plan.Event, _ int) (action, error) {
-		return f.poison(e)
+		return f.poison(e), nil
 	})
 	effects.Define(&spec.ResetConnections{}, func(f *Injector, e *plan.Event, _ int) (action, error) {
 		return f.resetConnections(e), nil
@@ -107,10 +103,7 @@ func init() {
 	effects.Define(&spec.MoveLeader{}, func(f *Injector, e *plan.Event, _ int) (action, error) {
 		return f.moveLeader(e), nil
 	})
-	effects.Define(&spec.RecreateTopic{}, func(_ *Injector, _ *plan.Event, _ int) (action, error) {
-		return nil, ErrRecreated
-	})
-	effects.Define(&spec.ClockFault{}, func(_ *Injector, _ *plan.Event, _ int) (action, error) {
-		return nil, errors.New("a real run cannot change clocks: all processes use this machine's")
+	effects.Define(&spec.Hang{}, func(f *Injector, e *plan.Event, _ int) (action, error) {
+		return f.hang(e), nil
 	})
 }

@@ -3,6 +3,7 @@
 package realfault
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -19,6 +20,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/journal"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
@@ -30,6 +32,7 @@ import (
 // Config is the run that an Injector acts on.
 type Config struct {
 	Plan     *plan.Cluster
+	Engine   support.Engines
 	Seed     uint64
 	Cluster  *process.Cluster
 	Network  *proxy.Network
@@ -50,6 +53,7 @@ type Injector struct {
 	Config
 	pending   atomic.Int64 // the timeline's events that are not over
 	requested requestedEvents
+	unsynced  pageCache
 
 	rolls sync.Mutex // held while the software of nodes changes
 
@@ -87,6 +91,9 @@ func (f *Injector) Report() Report {
 type action func(ctx context.Context) (target string, heal func() error, err error)
 
 func (f *Injector) actionOf(e *plan.Event, index int) (action, error) {
+	if err := support.CheckEvent(f.Plan, e, f.Engine); err != nil { // a program can post any event
+		return nil, err
+	}
 	if f.Plan.IsProgram(&e.Target) && e.Has(spec.TakesDown|spec.Freezes|spec.Restarts) {
 		return f.hitProgram(e), nil
 	}
@@ -95,13 +102,10 @@ func (f *Injector) actionOf(e *plan.Event, index int) (action, error) {
 		case e.Has(spec.TakesDown):
 			return f.killClients(e), nil
 		case e.Has(spec.Restarts):
-			return nil, errors.New("only the simulator deploys the built-in clients; use pauses, or kill")
+			return f.restartClients(e), nil
 		case e.Has(spec.Freezes):
-			return nil, errors.New("the built-in clients run inside simrun and cannot be paused; use stalls")
+			return f.pauseClients(e), nil
 		}
-	}
-	if e.ChangeIP && e.Has(spec.Restarts) {
-		return nil, errors.New("a real node restarts on the same loopback address; leave out change_ip")
 	}
 	if e.Has(spec.LosesPower) {
 		return f.onNodes(e, f.cutPower), nil
@@ -114,10 +118,6 @@ func (f *Injector) actionOf(e *plan.Event, index int) (action, error) {
 	}
 	return nil, errors.New("only the simulator supports it")
 }
-
-// ErrRecreated: clients name topics, and do not say which of two they mean.
-var ErrRecreated = errors.New("recreate_topic is for the simulator: " +
-	"real clients do not report whether they used the old or the new topic; use delete_records to empty a partition")
 
 func (f *Injector) note(text string) {
 	f.mu.Lock()
@@ -199,6 +199,9 @@ func (f *Injector) cutPower(ctx context.Context, nodes []*process.Node) (func() 
 	}
 	powerOn := f.Network.PowerOff(parties)
 	start, err := f.kill(ctx, nodes)
+	for _, n := range nodes {
+		err = cmp.Or(err, f.unsynced.drop(n.Disk))
+	}
 	if err != nil {
 		powerOn()
 		return nil, err

@@ -9,6 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/proxy"
 )
 
@@ -21,7 +23,7 @@ func (f *Injector) parties(set []string) (out []string) {
 			}
 		}
 		for _, client := range f.Clients {
-			if client.Name == name || client.Zone == name {
+			if client.IsCalled(name) || client.Zone == name {
 				out = append(out, client.Name)
 			}
 		}
@@ -83,9 +85,6 @@ func (f *Injector) partition(e *plan.Event) (action, error) {
 }
 
 func (f *Injector) slowLink(e *plan.Event) (action, error) {
-	if e.Duplicate > 0 || e.Reorder > 0 {
-		return nil, errors.New("a TCP proxy cannot duplicate or reorder packets")
-	}
 	sets := e.Between
 	if len(e.Zones) == 2 {
 		sets = [][]string{{e.Zones[0]}, {e.Zones[1]}}
@@ -104,4 +103,23 @@ func (f *Injector) slowLink(e *plan.Event) (action, error) {
 		}
 		return fmt.Sprint(sets), heals(func() int { return ends[0]() + ends[1]() }, errNoPacket), nil
 	}, nil
+}
+
+// hang holds every request of the clients to some brokers, and those of the other brokers if the event says so.
+func (f *Injector) hang(e *plan.Event) action {
+	return f.onNodes(e, func(_ context.Context, nodes []*process.Node) (func() error, error) {
+		var callers, hung []string
+		for _, c := range f.Clients {
+			callers = append(callers, c.Name)
+		}
+		for _, n := range f.Cluster.Brokers() {
+			if slices.Contains(nodes, n) {
+				hung = append(hung, n.Party())
+			}
+			if e.Action.(*spec.Hang).Followers {
+				callers = append(callers, n.Party())
+			}
+		}
+		return heals(f.Network.Hold(proxy.AnyAPI, proxy.Between(callers, hung, "from")), errNoPacket), nil
+	})
 }

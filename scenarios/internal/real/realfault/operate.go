@@ -24,7 +24,7 @@ func (f *Injector) hit(ctx context.Context, t *scenarios.Target) (out []string, 
 	case scenarios.TargetClients:
 		for _, want := range t.Clients {
 			for _, client := range f.Clients {
-				if client.Name == want || strings.TrimRight(client.Name, "0123456789") == want+"-" {
+				if client.IsCalled(want) {
 					out = append(out, client.Name)
 				}
 			}

@@ -2,7 +2,6 @@ package realfault
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"time"
 
@@ -17,8 +16,6 @@ func init() {
 	effects.Define(&spec.Expel{}, (*Injector).expel)
 }
 
-var errSeveralClusters = errors.New("it does not work with several clusters")
-
 func (f *Injector) failDependency(e *plan.Event, index int) (action, error) {
 	keys := e.Action.(*spec.DependencyFault)
 	posted := index >= len(f.Plan.Timeline)
@@ -27,6 +24,9 @@ func (f *Injector) failDependency(e *plan.Event, index int) (action, error) {
 		return keys.Name + " " + keys.Effect, func() error {
 			if !posted {
 				outage.Outlast(e.For)
+			}
+			if keys.EachExchange {
+				outage.ReachEachExchange()
 			}
 			met, err := outage.End()
 			if err == nil && !met {
@@ -38,9 +38,6 @@ func (f *Injector) failDependency(e *plan.Event, index int) (action, error) {
 }
 
 func (f *Injector) refuseWrite(e *plan.Event, _ int) (action, error) {
-	if f.Plan.ClusterName != "" {
-		return nil, errSeveralClusters
-	}
 	return func(ctx context.Context) (string, func() error, error) {
 		refusal, err := f.Program.RefuseWrite(ctx, e.Topic)
 		return e.Topic, func() error {
@@ -56,9 +53,6 @@ func (f *Injector) refuseWrite(e *plan.Event, _ int) (action, error) {
 const memberEvery = 100 * time.Millisecond
 
 func (f *Injector) expel(e *plan.Event, index int) (action, error) {
-	if f.Plan.ClusterName != "" {
-		return nil, errSeveralClusters
-	}
 	return func(ctx context.Context) (string, func() error, error) {
 		names, err := f.Program.Expel(ctx, &e.Target)
 		mayWait := func() bool { return index < len(f.Plan.Timeline) && e.When == "" && f.Journal.Now() < f.Plan.Duration }

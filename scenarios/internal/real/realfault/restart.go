@@ -73,6 +73,7 @@ func (f *Injector) startAfterExit(ctx context.Context, n *process.Node, downFor 
 	if err := n.Wait(stop); err != nil {
 		return err
 	}
+	f.unsynced.sync(n.Disk)
 	if !wait.Sleep(ctx, downFor) {
 		return ctx.Err()
 	}

@@ -20,6 +20,9 @@ import (
 // Start runs every event at its time. The wait group is done when the last one has healed.
 func (f *Injector) Start(ctx context.Context) *sync.WaitGroup {
 	var all sync.WaitGroup
+	if DropsUnsynced(f.Plan, f.Engine) {
+		go f.watchSegments()
+	}
 	for i := range f.Plan.Timeline {
 		// Each event has its own random numbers, so that a seed's schedule does not depend on which goroutine runs first.
 		e, random := f.Plan.Timeline[i], rand.New(rand.NewPCG(f.Seed, uint64(i)+2))

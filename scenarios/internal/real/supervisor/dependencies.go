@@ -58,6 +58,7 @@ type Outage struct {
 	*dependency.Fault
 	supervisor *Supervisor
 	keys       *spec.DependencyFault
+	proxy      *dependency.Proxy
 	healedAt   time.Duration
 }
 
@@ -65,6 +66,7 @@ type Outage struct {
 func (s *Supervisor) FailDependency(keys *spec.DependencyFault) *Outage {
 	i := slices.IndexFunc(s.dependencies, func(d *proxiedDependency) bool { return d.name == keys.Name })
 	o := &Outage{Fault: s.dependencies[i].Inject(dependency.Effect(keys.Effect)), supervisor: s, keys: keys}
+	o.proxy = s.dependencies[i].Proxy
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.outages, s.provoked = append(s.outages, o), true

@@ -16,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
 )
 
@@ -250,8 +251,8 @@ func (c *Cluster) parseEvent(text string) (*plan.Event, error) {
 	}
 	outline := outlineOf(text)
 	switch v := spec.FindVerb(scalarOf(cmp.Or(outline.Get("fault"), outline.Get("operator")))); {
-	case v.NotLive != "":
-		return nil, fmt.Errorf("%s is not available here: %s", v.Name, v.NotLive)
+	case support.InsteadOf(v.Name, support.Kafkatest) != "":
+		return nil, fmt.Errorf("%s is not available here: %s", v.Name, support.InsteadOf(v.Name, support.Kafkatest))
 	case v.Operator && v.NeedsEnd() && scalarOf(outline.Get("for")) == "":
 		return nil, fmt.Errorf(`%s cannot be healed: give it the key "for"`, v.Name)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -65,8 +66,8 @@ type ExternalOptions struct {
 
 // Start builds the world. Its hosts boot with its first step.
 func (x *External) Start(o ExternalOptions) error {
-	if x.Plan.Brokers.LimitsConnections() {
-		return errors.New("a cluster for outside clients does not apply max.connections or max.connections.per.ip; remove them")
+	if reasons := support.Refusals(x.Plan, support.Kafkatest); len(reasons) > 0 {
+		return errors.New("a cluster for outside clients does not apply " + reasons[0])
 	}
 	cfg := sim.Config{Seed: o.Seed, Topology: x.Topology(x.Plan), Start: o.Start, TraceTo: o.TraceTo, Timelines: o.Timelines}
 	for i := range x.Hosts {

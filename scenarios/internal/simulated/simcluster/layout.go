@@ -248,6 +248,9 @@ func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostCo
 			cfg := c.node(h)
 			cfg.Listeners = listener.Plain(c.advertisedHost(h), clientPort)
 			cfg.Seed, cfg.LongRunning = info.Seed, info.Number == 1 && h.AddedBy == 0
+			if !c.Plan.NeedsIdleWrites() {
+				cfg.Broker.MetadataMaxIdleIntervalMillis = 0
+			}
 			cfg.Conditions = conditions{cluster: c, host: h, boot: info.Number}
 			n := broker.New(cfg)
 			if scale := int64(c.Plan.Modelled.Scale); scale > 1 && n.Logs() != nil {

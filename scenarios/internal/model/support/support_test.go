@@ -1,0 +1,156 @@
+package support
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+)
+
+var update = flag.Bool("update", false, "write docs/support.md again")
+
+const pageStart = `# Where each event and key works
+
+<!-- make docs writes this page from the table in scenarios/internal/model/support. -->
+
+A scenario runs in the simulator, or [on real processes](real.md) of brokerd or Apache Kafka. A test can inject its events into
+[kafkatest](kafkatest.md). simrun refuses what has "no" in these tables before it starts anything, and names the place.
+[Real client libraries](real.md#client-libraries) have a few limits of their own.
+
+## Events
+
+| event | simulator | brokerd | Apache Kafka | kafkatest | why not, and what to do instead |
+|---|---|---|---|---|---|
+`
+
+const keysStart = `
+## Keys
+
+Real processes use this machine's hardware, so they ignore the keys that describe other hardware.
+The report names those keys as not checked. Real processes also ignore the speed of the disks and the DNS cache.
+kafkatest has no built-in clients, and takes only a scenario's cluster and topics.
+
+| section | key | simulator | brokerd | Apache Kafka | kafkatest | why not, and what to do instead |
+|---|---|---|---|---|---|---|
+`
+
+func cells(lacking Engines, word string) (text string) {
+	for engine := Simulator; engine <= Kafkatest; engine <<= 1 {
+		text += map[bool]string{true: " yes |", false: " " + word + " |"}[lacking&engine == 0]
+	}
+	return text
+}
+
+func rowsOf(verb string) string {
+	var lacking Engines
+	var advice []string
+	own := slices.DeleteFunc(slices.Clone(eventLimits), func(l eventLimit) bool { return !l.hasVerb(verb) })
+	for _, l := range own {
+		if l.form == "" {
+			lacking, advice = lacking|l.lacking, append(advice, map[Engines]string{Kafkatest: "in kafkatest, "}[l.lacking]+l.advice)
+		}
+	}
+	rows := fmt.Sprintf("| `%s` |%s %s |\n", verb, cells(lacking, "no"), strings.Join(advice, "; "))
+	for _, l := range own {
+		if strings.Contains(l.form, "clients") || strings.Contains(l.form, "consumers") {
+			l.lacking |= Kafkatest
+		}
+		if l.form != "" {
+			rows += fmt.Sprintf("| `%s` %s |%s %s |\n", verb, l.form, cells(lacking|l.lacking, "no"), l.advice)
+		}
+	}
+	return rows
+}
+
+func TestPage(t *testing.T) {
+	const path = "../../../../docs/support.md"
+	page := pageStart
+	for _, verb := range slices.Sorted(slices.Values(spec.Verbs())) {
+		page += rowsOf(verb)
+	}
+	page += keysStart
+	for _, l := range keyLimits {
+		row := cells(l.lacking, map[bool]string{true: "ignored", false: "no"}[l.advice == ""])
+		if !strings.HasPrefix(l.section, "cluster") || strings.Contains(l.key, "history") {
+			row = strings.TrimSuffix(row, "yes |") + "– |"
+		}
+		page += fmt.Sprintf("| `%s` | %s |%s %s |\n", l.section, l.key, row, l.advice)
+	}
+	if *update {
+		if err := os.WriteFile(path, []byte(page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if written, _ := os.ReadFile(path); string(written) != page {
+		t.Error("docs/support.md is stale; make docs writes it again")
+	}
+}
+
+// Goal: the rows name verbs that exist, and the simulator lacks exactly the verbs that its loader leaves to simrun exec.
+func TestVerbs(t *testing.T) {
+	for _, l := range eventLimits {
+		for verb := range strings.FieldsSeq(l.verbs) {
+			if spec.FindVerb(verb).Name == "" {
+				t.Error(verb)
+			}
+		}
+	}
+	for _, v := range spec.VerbTable() {
+		if (InsteadOf(v.Name, Simulator) != "") != v.Traits().Has(spec.NeedsOwnProgram) {
+			t.Error(v.Name)
+		}
+	}
+}
+
+// Goal: a form is refused on the engines that lack it, and on no other.
+func TestRefusals(t *testing.T) {
+	const text = `
+name: a
+duration: 20s
+cluster: { zones: 2, controllers: 1, brokers: { count: 4, cores: 2 } }
+topics: { t: { partitions: 1, replication.factor: 3 } }
+workload:
+  producers: [{ name: p, topic: t, rate: 1/s }]
+  consumers: [{ name: c, group: g, topic: t, %s }]
+timeline: [{ at: 1s, %s }]`
+	const pause, disk = "for: 1s, fault: pause, target: { clients: ", "for: 1s, fault: disk, target: one, "
+	for _, c := range []struct {
+		consumer, event string
+		lacking         Engines
+	}{
+		{"client: java", pause + "c }", 0},
+		{"client: java", pause + "p }", Brokerd},
+		{"", pause + "c-1 }", Brokerd},
+		{"share: true", pause + "c }", Real},
+		{"", disk + "full: true", Kafka},
+		{"", disk + "full: true, latency: 1s", Real},
+		{"", "for: 1s, fault: partition, shape: halves", 0},
+		{"", "for: 1s, fault: link, zones: [a, b], reorder: 1%", Real},
+		{"", "fault: poison_pill, partition: t/0", Kafka},
+		{"client: java", "fault: poison_pill, partition: t/0", Real},
+		{"", "operator: rolling_restart, target: { clients: c }", 0},
+		{"", "operator: rolling_restart, target: { clients: c }, surge: 1", Real},
+		{"", "operator: restart, target: one, change_ip: true", Real},
+		{"on_error: exit", "operator: restart, target: one", Real},
+	} {
+		loaded, err := spec.Load(fmt.Appendf(nil, text, cmp.Or(c.consumer, "count: 1"), c.event), "a.yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := plan.Compile(loaded).Only()
+		for _, engine := range []Engines{Simulator, Brokerd, Kafka} {
+			if got := Refusals(s, engine); (got != nil) != (c.lacking&engine != 0) {
+				t.Errorf("%+v on %d: %v", c, engine, got)
+			}
+		}
+		if got := fmt.Sprint(Ignored(s, Kafka), Ignored(s, Simulator)); got != "[cores] []" {
+			t.Error(got)
+		}
+	}
+}

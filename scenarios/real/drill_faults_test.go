@@ -1,0 +1,29 @@
+package real
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/internal/testtier"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+// Goal: the faults of the standard drills stall real clients for as long as they last, and lose nothing.
+func TestFaultsOfTheDrills(t *testing.T) {
+	testtier.Long(t)
+	t.Parallel()
+	for name, event := range map[string]string{
+		"hang":                "for: 4s, fault: hang, target: { node: broker-1 }",
+		"one-way cut":         "for: 4s, fault: partition, between: [[broker-1], [shop]], direction: from",
+		"restart of a client": "operator: restart, target: { clients: billing }, down_for: 4s",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := runOnBrokerd(t, scenariotest.Parse(t, fmt.Sprintf(lossScenario, "", "all", billing, "{ at: 2s, "+event+" }")))
+			if r.Verdict != reports.Pass || r.Records.Lost > 0 || r.Latency.E2E.Whole.Max < 3000 {
+				t.Errorf("%s %q: the longest delay is %.0f ms", r.Verdict, r.Reasons, r.Latency.E2E.Whole.Max)
+			}
+		})
+	}
+}
