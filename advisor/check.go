@@ -13,6 +13,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
+	"github.com/windtunnel/windtunnel/advisor/internal/confirm"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
@@ -56,6 +57,8 @@ type CheckOptions struct {
 	Variables map[string]string
 	// Today is the day from which the date of a full disk counts. If it is zero, a report has the time until then, and no date.
 	Today time.Time
+	// Kafka may be nil. Otherwise it runs the drill behind each risk, without and with the cure. That changes no verdict.
+	Kafka Kafka
 	// Drilled may be nil. It receives the report as soon as the rows are final, before the search for cures.
 	Drilled func(*CheckReport)
 	// Cured may be nil. It receives the report as soon as the risks and their cures are final, before the search for improvements.
@@ -63,6 +66,9 @@ type CheckOptions struct {
 	// Checked may be nil. [Check.RunEach] gives it the complete report of each cluster.
 	Checked func(*CheckReport)
 }
+
+// Kafka runs scenarios on Apache Kafka, as package real does.
+type Kafka = confirm.Kafka
 
 // Check is the drills and the baseline with which to check scenarios.
 type Check struct {
@@ -195,6 +201,10 @@ func (c *Check) run(ctx context.Context, t *target) (*CheckReport, error) {
 	}
 	questions := t.questionsOf(steps)
 	notify(c.options.Cured, nil)
+	if c.options.Kafka != nil {
+		stage = "reducing the cluster for Apache Kafka"
+		steps.ConfirmRisks(c.options.Kafka)
+	}
 	makePatch := func() *importer.Patch {
 		runs, _ := steps.Spent()
 		w.report("verifying the patch", runs)

@@ -46,7 +46,7 @@ func Fix(ctx context.Context, text []byte, file string, o FixOptions) (*FixRepor
 	src := w.patchSource(nil)
 	src.Stopped = func() bool { return errors.Is(ctx.Err(), context.Canceled) } // a deadline ends only the search
 	r.Patch = importer.MakePatch(src)
-	for _, found := range slices.Backward(r.Fixes) {
+	for _, found := range slices.Backward(r.Offers()) {
 		r.Patch = guard.Stage(today, &src, found.Changes)
 		found.Instructions = r.Patch.Cures[0]
 	}

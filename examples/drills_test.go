@@ -116,15 +116,14 @@ func drillCommand(simrun, flags string, program []string) []string {
 	if *drillJobs != "" {
 		flags += " --jobs " + *drillJobs
 	}
-	return slices.Concat([]string{simrun, "exec"}, strings.Fields(flags), []string{"--"}, program)
+	return slices.Concat([]string{simrun, "exec", "--against", *against}, strings.Fields(flags), []string{"--"}, program)
 }
 
 // Goal: a drill finds the id of a service's results by itself, and then the service's bug.
 func TestOneDrill(t *testing.T) {
 	t.Parallel()
 	x := drilled[0]
-	flags := strings.Fields(x.flags + " --drill output-leader --")
-	drill(t, x.dir, slices.Concat([]string{buildSimrun(t), "exec"}, flags, x.command(t, x.dir)), 1, x.says)
+	drill(t, x.dir, drillCommand(buildSimrun(t), x.flags+" --drill output-leader", x.command(t, x.dir)), 1, x.says)
 }
 
 func drill(t *testing.T, dir string, command []string, status int, says string) {

@@ -18,6 +18,7 @@ var (
 	python    = flag.String("python", "", "a Python that has confluent-kafka; without it the Python examples are skipped")
 	classpath = flag.String("classpath", "", "the jars of Kafka's Java client; without them the Java example is skipped")
 	jobs      = flag.Int("jobs", 1, "how many seeds of one program run at a time")
+	against   = flag.String("against", "brokerd", "the brokers of simrun exec: brokerd or kafka")
 
 	builtSimrun = flag.String("simrun", "", "the absolute path of a simrun to test; by default, each test builds this tree's")
 
@@ -106,7 +107,8 @@ type finding struct{ Kind, Severity, Text string }
 // count runs a command with each seed, and fails unless enough results are as expected.
 func count(t *testing.T, simrun, dir string, command []string, runs, want int, expected func(result) bool) {
 	out := t.TempDir()
-	args := []string{"exec", "--runs", fmt.Sprint(runs), "--jobs", fmt.Sprint(*jobs), "--out", out, "scenario.yaml", "--"}
+	args := []string{"exec", "--against", *against, "--runs", fmt.Sprint(runs), "--jobs", fmt.Sprint(*jobs)}
+	args = append(args, "--out", out, "scenario.yaml", "--")
 	cmd := exec.CommandContext(t.Context(), simrun, append(args, command...)...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "PYTHON="+*python)
 	output, _ := cmd.CombinedOutput() // result.json has the verdict

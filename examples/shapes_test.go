@@ -50,7 +50,7 @@ func TestShapes(t *testing.T) {
 			if *drillJobs != "" && x.dir != "outbox" { // the drills of an outbox must take turns
 				flags = append(flags, "--jobs", *drillJobs)
 			}
-			command := slices.Concat([]string{simrun, "exec"}, flags, []string{"--"}, program)
+			command := slices.Concat([]string{simrun, "exec", "--against", *against}, flags, []string{"--"}, program)
 			for range *drillRuns {
 				t.Run("bug", func(t *testing.T) { drill(t, x.dir, command, 1, x.says) })
 				t.Run("fixed", func(t *testing.T) { drill(t, x.dir, append(slices.Clip(command), "--fixed"), 0, "PASS") })
@@ -79,4 +79,31 @@ func TestQueuedCalls(t *testing.T) {
 	}, program...)
 	drill(t, dir, command, 1, "commits before processing")
 	drill(t, dir, append(command, "--fixed"), 0, "PASS")
+}
+
+// Goal: the cuts reach the response to COMMIT, however long the service pauses between its retries.
+func TestBlindRetryOfATransaction(t *testing.T) {
+	if *drillRuns == 0 {
+		t.Skip("needs -drill-runs: run make examples")
+	}
+	const dir = "testdata/blind-retry"
+	simrun, program := buildSimrun(t), pythonService(t, dir)
+	for _, x := range []struct {
+		arguments string
+		status    int
+		says      string
+	}{{"0.1", 1, "more than once"}, {"2", 1, "more than once"}, {"0.1 --fixed", 0, "PASS"}} {
+		t.Run(x.arguments, func(t *testing.T) {
+			t.Parallel()
+			url := startPostgres(t)
+			command := []string{
+				simrun, "exec", "--from", "orders", "--exactly-once", "--dependency", "DATABASE_URL=" + url,
+				"--results-from", "psql " + url + " -c 'select id from charges'", "--drill", "dependency-cut", "--",
+			}
+			build(t, dir, "psql", url, "-c", "create table charges (id bigint)")
+			for range *drillRuns {
+				drill(t, dir, slices.Concat(command, program, strings.Fields(x.arguments)), x.status, x.says)
+			}
+		})
+	}
 }

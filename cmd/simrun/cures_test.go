@@ -17,9 +17,13 @@ func TestCuresAreFitForProduction(t *testing.T) {
 		{"hasty-roll", `wait_for=in_sync.*replication.factor=3`, `Retry.Backoff=|session.timeout.ms=`, false},
 		{"sarama-duplicates", `one request in flight.*Idempotent=true.*MaxOpenRequests=1`, `waits for the followers`, false},
 		{"full-disk", `FIXED.*retention.bytes=.*segment.bytes=`, `session`, false},
+		{"unowned-topic", `FIXED.*different topics.*group=importer-`, `heartbeat`, true},
+		{"other-assignor", `cannot be rolled out.*Stop all old processes`, `NO FIX`, true},
+		{"small-price", `^TRADE.*transaction.timeout.ms=.*fail to deliver`, `FIXED`, true},
+		{"still-skips", `^FIXED.*retention.*auto.offset.reset=earliest`, `not advised`, true},
 		{"two-zones", `three replicas are in one zone.*replication.factor=4`, `min.insync.replicas=1`, true},
 		// sarama and kafkajs spend no retry while a metadata request waits behind a Produce with acks=all, so few retries outlast
-		// a failover. simrun --real --against kafka shows the same.
+		// a failover. simrun --against kafka shows the same.
 		{"sarama-loses-a-zone", `NOTHING TO FIX`, `--set`, true},
 		{"sarama-one-retry", `FIXED.*Retry.Max=10\b`, `session.timeout.ms=|Without idempotence`, true},
 		{"kafkajs-few-retries", `FIXED.*reordered records.*retries=5\b`, `retries=1000`, true},

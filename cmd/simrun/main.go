@@ -39,6 +39,8 @@ func (world) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
 	return real.Shorten(s, real.DefaultLimits())
 }
 
+func (world) CheckJava() error { return real.CheckJava() }
+
 func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) error {
 	if !o.Kafka {
 		return real.InstallClients(ctx, s, nil, o.Progress)
@@ -54,17 +56,6 @@ func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOption
 }
 
 func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) (*reports.Result, error) {
-	if o.Kafka {
-		kafka, err := real.FindKafkaFor(ctx, s, o.KafkaHome, o.Progress)
-		if err != nil {
-			return nil, err
-		}
-		return real.Run(ctx, s, real.Options{Kafka: kafka, Dir: o.Dir, Seed: o.Seed, Progress: o.Progress})
-	}
-	brokerd, args, err := findBrokerd(o.Brokerd)
-	if err != nil {
-		return nil, err
-	}
 	var guest *real.Guest
 	if o.Guest != nil {
 		guest = &real.Guest{Zone: o.Guest.Zone, Run: func(ctx context.Context, v *real.Visit) error { return o.Guest.Run(ctx, v) }}
@@ -77,9 +68,21 @@ func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions)
 			return err
 		}
 	}
-	return real.Run(ctx, s, real.Options{
-		Brokerd: brokerd, BrokerdArgs: args, Dir: o.Dir, Seed: o.Seed, SeedsPlacement: args != nil, Progress: o.Progress, Guest: guest,
-	})
+	options := real.Options{Dir: o.Dir, Seed: o.Seed, Progress: o.Progress, Guest: guest}
+	if o.Progress == nil {
+		options.Progress = func(string) {}
+	}
+	var err error
+	if o.Kafka {
+		options.Kafka, err = real.FindKafkaFor(ctx, s, o.KafkaHome, options.Progress)
+	} else {
+		options.Brokerd, options.BrokerdArgs, err = findBrokerd(o.Brokerd)
+		options.SeedsPlacement = options.BrokerdArgs != nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return real.Run(ctx, s, options)
 }
 
 // findBrokerd returns the brokerd that the user has named, or this program with the arguments that make it one.

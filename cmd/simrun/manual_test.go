@@ -63,6 +63,7 @@ var manualPages = []manualPage{
 		},
 	},
 	{path: "docs/gate.md"},
+	{path: "docs/confirm.md", slow: true},
 	{path: "docs/patches.md", slow: true},
 	{path: "docs/ci.md", slow: true},
 	{path: "docs/sweep.md", slow: true},

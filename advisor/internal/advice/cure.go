@@ -24,11 +24,12 @@ type Cure struct {
 	HidesErrors bool
 	// NarrowsWindow is set if it avoids a loss by timing alone.
 	NarrowsWindow bool
+	// StillDropped is the most records that a run loses or skips, for a change that has only made those fewer, or has added some.
+	StillDropped int64
 
 	waitsOut                bool    // see waitsOutOutage
 	endsCause               bool    // see endsCauseOfLoss
 	stallBefore, stallAfter float64 // of writes, in seconds
-	skipped                 Figure  // see compareSkipped
 }
 
 func worst(outcomes ...*probe.Outcome) *probe.Figures {
@@ -46,18 +47,24 @@ func (c *Cure) compareOutage(before []*probe.Outcome) {
 	c.HidesErrors, c.waitsOut = hidesErrors(was, is), waitsOutOutage(was, is)
 }
 
-// compareSkipped counts the records that groups never receive under the scenario's own timeline. Unread records can still be read,
-// so a cure that turns them into skipped records needs a caution.
-func (c *Cure) compareSkipped(before []*probe.Outcome) {
-	skipped := counting("skipped records", "", 1, func(r *reports.Result) (records int64) {
-		for _, s := range r.Shortfalls {
-			if s.Kind == reports.ShortfallSkipped {
-				records += s.Records
+// compareDropped counts the records that groups never receive under the scenario's own timeline. A loss that the scenario accepts,
+// and that the cure leaves as it is, does not count.
+func (c *Cure) compareDropped(before []*probe.Outcome) {
+	most := func(outcomes []*probe.Outcome) (records int64) {
+		for _, o := range probe.OfDrill(outcomes, nil) {
+			dropped := int64(0)
+			for _, s := range o.Trial.Shortfalls {
+				if s.Kind == reports.ShortfallSkipped || s.Kind == reports.ShortfallLost {
+					dropped += s.Records
+				}
 			}
+			records = max(records, dropped)
 		}
 		return records
-	})
-	c.skipped = skipped.compare(probe.OfDrill(before, nil), paired(before, probe.OfDrill(c.After, nil)))
+	}
+	if was, is := most(before), most(paired(before, c.After)); math.Abs(float64(is-was)) > margin*float64(was) {
+		c.StillDropped = most(c.After)
+	}
 }
 
 // Backlog is the most records that stay unread in a run of the scenario's own timeline whose lag never recovers.
@@ -100,7 +107,9 @@ func narrowsWindow(plan Plan, before []*probe.Outcome) bool {
 	return slices.ContainsFunc(before, loses) && !slices.ContainsFunc(plan.Treatments, protects)
 }
 
-func (c *Cure) isMakeshift() bool { return c.HidesErrors || c.waitsOut || c.NarrowsWindow }
+func (c *Cure) isMakeshift() bool {
+	return c.HidesErrors || c.waitsOut || c.NarrowsWindow || c.StillDropped > 0
+}
 
 // outageClass is equal for stalls that a user would not tell apart.
 func outageClass(seconds float64) int {
@@ -112,16 +121,18 @@ func outageClass(seconds float64) int {
 func compareCures(a, b *Cure) int {
 	last := map[bool]int{true: 1}
 	return cmp.Or(last[a.isMakeshift()]-last[b.isMakeshift()], last[!a.endsCause]-last[!b.endsCause],
-		last[a.Backlog() > 0]-last[b.Backlog() > 0],
+		last[a.Backlog() > 0]-last[b.Backlog() > 0], last[a.Rollout != ""]-last[b.Rollout != ""],
 		outageClass(longestStall(a.After...))-outageClass(longestStall(b.After...)),
 		last[!a.HasMargin]-last[!b.HasMargin], a.size()-b.size())
 }
 
 // Cautions are sentences on what a user should know before the change, apart from Worse.
 func (c *Cure) Cautions() (sentences []string) {
-	if f := c.skipped; f.After > f.Before {
-		sentences = append(sentences, fmt.Sprintf("The change makes consumers skip records: up to %s instead of %s.",
-			f.Unit.Text(f.After), f.Unit.Text(f.Before)))
+	if c.Rollout != "" {
+		sentences = append(sentences, c.Rollout)
+	}
+	if c.StillDropped > 0 {
+		sentences = append(sentences, "The change only helps: a run with it loses or skips up to "+plural.Of(c.StillDropped, "record")+".")
 	}
 	if unread := c.Backlog(); unread > 0 {
 		sentences = append(sentences, "The lag never recovers: the run ends with up to "+plural.Of(unread, "unread record")+".")

@@ -63,6 +63,8 @@ type Review struct {
 	Unfinished bool
 	// Worse and WorseInDrills have a sentence for each figure that gets worse: under the scenario's own timeline, and in the drills.
 	Worse, WorseInDrills []string
+	// Rollout is a sentence if old and new clients cannot run side by side.
+	Rollout string
 }
 
 // permits refuses, without a run, a change that gives up a guarantee, leaves the documented range, or that the platform refuses.
@@ -99,7 +101,9 @@ func (g *Guard) Review(plan Plan, before, after []*probe.Outcome, suspects ...pr
 	if !ok || len(cases) > 0 && probe.WorstFigures(is) == nil {
 		return Review{Unfinished: true}
 	}
-	return Review{Worse: worseFigures(before, paired(before, after)), WorseInDrills: g.worseInDrills(plan, was, is)}
+	return Review{
+		Worse: worseFigures(before, paired(before, after)), WorseInDrills: g.worseInDrills(plan, was, is), Rollout: g.reviewRollout(plan),
+	}
 }
 
 // evidentHarm returns a sentence on the harm that takes no run to see, or "".
@@ -163,6 +167,9 @@ func (g *Guard) compareWithBase(plan Plan, after *probe.Outcome) Review {
 		if gained(before, after, avoidable...) == "" {
 			return Review{}
 		}
+	}
+	if g.isHopeless(plan, before, after) {
+		return Review{}
 	}
 	return Review{Harm: fmt.Sprintf("%s The change causes this in the drill %q.",
 		gained(before, after, avoidable...), after.Drill.Title), Harmed: after.Case}

@@ -289,7 +289,7 @@ func (s *search) review(cure *Cure) error {
 	}
 	cure.endsCause = s.endsCauseOfLoss(cure.Plan)
 	cure.compareOutage(s.Before)
-	cure.compareSkipped(s.Before)
+	cure.compareDropped(s.Before)
 	cure.NarrowsWindow = narrowsWindow(cure.Plan, s.Before)
 	if cure.Harm != "" || cure.Unfinished {
 		s.result.Rejected = append(s.result.Rejected, cure)

@@ -199,8 +199,8 @@ func TestCautionsOfACure(t *testing.T) {
 		return []*probe.Outcome{{Figures: new(probe.Figures), Trial: &lab.Trial{Result: r}}}
 	}
 	c := &Cure{After: leaving(reports.ShortfallSkipped), NarrowsWindow: true}
-	c.compareSkipped(leaving(reports.ShortfallUnread))
-	if got := c.Cautions(); len(got) != 3 || !strings.Contains(got[0], "30 instead of 0") || !c.isMakeshift() {
+	c.compareDropped(leaving(reports.ShortfallUnread))
+	if got := c.Cautions(); len(got) != 3 || !strings.Contains(got[0], "loses or skips up to 30") || !c.isMakeshift() {
 		t.Errorf("%q", got)
 	}
 }

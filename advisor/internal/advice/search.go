@@ -159,7 +159,26 @@ func (a *Advisor) Search(p Problem) Result {
 	if cures := s.result.Cures; len(cures) > 0 && !cures[0].NarrowsWindow {
 		s.result.Cures = lists.Filter(cures, func(c *Cure) bool { return !c.NarrowsWindow })
 	}
+	s.joinHelpers()
 	return s.result
+}
+
+// joinHelpers offers each change that only helps together with the best cure, if the two work together.
+func (s *search) joinHelpers() {
+	cures := s.result.Cures
+	for i, helper := range cures {
+		if helper.StillDropped == 0 || cures[0].isMakeshift() {
+			continue
+		}
+		both := &Cure{Plan: s.Apply(s.Base, slices.Concat(cures[0].Treatments, helper.Treatments)...), HasMargin: cures[0].HasMargin}
+		if failed, err := s.verify(both); failed != nil || err != nil || both.Variant.IsLike(cures[0].Variant) {
+			continue
+		}
+		both.Review = s.Guard.Review(both.Plan, s.Before, both.After)
+		if both.compareDropped(s.Before); both.Harm == "" && !both.Unfinished {
+			cures[i] = both
+		}
+	}
 }
 
 func (s *search) explore() error {
@@ -305,7 +324,7 @@ func (s *search) ladders(r round) (all []ladder, err error) {
 // isSettled reports whether a plan contains a cure that is known already, or that was rejected.
 func (s *search) isSettled(plan Plan) bool {
 	isKnown := func(c *Cure) bool {
-		return c.isPartOf(plan) && (!c.waitsOut || plan.Variant == c.Variant)
+		return c.isPartOf(plan) && (!c.waitsOut && c.StillDropped == 0 || plan.Variant == c.Variant)
 	}
 	isRejected := func(c *Cure) bool { return c.isPartOf(plan) && !plan.retreatsFrom(c) }
 	return slices.ContainsFunc(s.result.Cures, isKnown) || slices.ContainsFunc(s.result.Rejected, isRejected)

@@ -87,7 +87,7 @@ func (s *Screen) Risks(r *Report) string {
 	var known []string
 	for _, f := range lists.Filter(r.Findings, func(f Finding) bool { return f.Severity == Risk }) {
 		sentences := f.Brief()
-		cause := fmt.Sprint(f.Rule, f.DependsOn, sentences[1:])
+		cause := f.cause()
 		if number := s.risks[cause]; number > 0 {
 			known = append(known, fmt.Sprint(number))
 			continue
@@ -107,6 +107,9 @@ func (s *Screen) Risks(r *Report) string {
 	return s.Verdict(r.Verdict, r.Heading()) + b.String()
 }
 
+// cause is the same for the findings of several clusters that share a number on the screen.
+func (f *Finding) cause() string { return fmt.Sprint(f.Rule, f.DependsOn, f.Brief()[1:]) }
+
 // Rest returns what follows Risks: a line for each improvement, what keeps drills from passing, and what no drill covers.
 func (s *Screen) Rest(r *Report) string {
 	var b strings.Builder
@@ -119,6 +122,9 @@ func (s *Screen) Rest(r *Report) string {
 		if isNew(text) {
 			writeUnwrapped(&b, label, text)
 		}
+	}
+	for _, f := range lists.Filter(r.Findings, func(f Finding) bool { return f.Kafka != nil }) {
+		WriteLabelled(&b, fmt.Sprint("Risk ", s.risks[f.cause()]), f.Kafka.Details())
 	}
 	if order := r.order(); order != "" {
 		line("Stages", order)

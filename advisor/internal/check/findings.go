@@ -130,6 +130,9 @@ func (c *Check) reportTreatment(f Finding, cure *advice.Cure, t advice.Treatment
 			f.Weakness += " The value comes from the brokers' default.replication.factor."
 			text = strings.Replace(text, "Set replication.factor=", "Set default.replication.factor=", 1)
 		}
+		if cure.Rollout != "" && settings[0].Kind == string(scenarios.OfConsumer) {
+			text += " Stop all old consumers first."
+		}
 		if cure.Harm != "" {
 			f.Weakness += " Changing only this setting is unsafe. " + cure.Harm
 		} else {
@@ -302,7 +305,10 @@ func (c *Check) reportUncured(outcomes []*probe.Outcome, why string) {
 
 // riskOf begins the finding of a symptom that the first of some drills shows.
 func (c *Check) riskOf(symptom probe.Symptom, drills []*drill.Drill) Finding {
-	return Finding{Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom), rank: rankOf(symptom, drills[0])}
+	return Finding{
+		Rule: string(symptom.Kind), Severity: Risk, Effect: c.row(drills[0]).textOf(symptom),
+		rank: rankOf(symptom, drills[0]), symptom: symptom,
+	}
 }
 
 // rank orders the risks. The zero rank is that of a risk without a loss or an outage.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
+	"github.com/windtunnel/windtunnel/advisor/internal/confirm"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
@@ -122,6 +123,8 @@ type Finding struct {
 	DependsOn []string `json:"depends_on,omitempty"`
 	// Cure is nil if no change that was tried removes the effect.
 	Cure *Cure `json:"cure,omitempty"`
+	// Kafka is what Apache Kafka has shown of a risk. It is nil unless the user has asked for that, and is not the same in every check.
+	Kafka *confirm.Confirmation `json:"kafka,omitempty"`
 
 	// firstDrill is the title of the first of Drills, and whyAssumed the end of Weakness that the short list leaves out.
 	firstDrill, whyAssumed string
@@ -137,6 +140,7 @@ type Finding struct {
 	// isInherent is set for what no setting of a library prevents, and isUnfinished if the limit of work has ended the search.
 	isInherent, isUnfinished bool
 	rank                     rank
+	symptom                  probe.Symptom
 }
 
 // Site is one place of a finding.

@@ -221,6 +221,7 @@ func (r *Report) Summary() string {
 			parts = append(parts, plural.Of(count(label), label))
 		}
 	}
+	parts = append(parts, r.confirmations()...)
 	if len(r.Accepted) > 0 {
 		parts = append(parts, plural.Of(len(r.Accepted), "accepted risk"))
 	}
@@ -255,6 +256,9 @@ func (t Terminal) writeFinding(b *strings.Builder, number int, f *Finding) {
 		t.writeInstructions(b, f)
 		WriteLabelled(b, "  Tested", f.Cure.Result)
 		WriteLabelled(b, "  Cost", f.Cure.Cost)
+	}
+	if f.Kafka != nil {
+		WriteLabelled(b, "  Kafka", f.Kafka.Details())
 	}
 }
 

@@ -23,6 +23,8 @@ type Report struct {
 	Reasons  []string    `json:"reasons,omitempty"`
 	Fixes    []*Fix      `json:"fixes"`
 	Rejected []Rejection `json:"rejected,omitempty"`
+	// Trade may be set if there is no fix. It is a change of Rejected whose price is small.
+	Trade *Fix `json:"trade,omitempty"`
 	// BestAttempt is set if there is no fix.
 	BestAttempt *Attempt `json:"best_attempt,omitempty"`
 	Runs        int      `json:"runs"`
@@ -47,6 +49,10 @@ type Fix struct {
 	Weakness string `json:"weakness,omitempty"`
 	// Cautions are sentences on what it makes worse, or leaves without a margin.
 	Cautions []string `json:"cautions,omitempty"`
+	// OnlyHelps is set if the scenario passes, but still loses or skips records.
+	OnlyHelps bool `json:"only_helps,omitempty"`
+	// Price has a sentence for each drill to which a trade adds a risk.
+	Price []string `json:"price,omitempty"`
 }
 
 // Attempt is the change that came closest. Without changes, nothing made the scenario better.
@@ -74,21 +80,30 @@ type Rejection struct {
 	Why     string           `json:"why"`
 }
 
-func (r *Report) describe(p *advice.Problem, found advice.Result) {
+func (r *Report) describe(p *advice.Problem, found advice.Result, guard *advice.Guard) {
 	failed := lists.Filter(p.Before, func(o *probe.Outcome) bool { return !advice.Passes(o.Trial) })
 	r.Reasons = failed[0].Trial.PlainReasons()
 	r.Stopped = found.Stopped
-	for _, cure := range found.Cures[:min(len(found.Cures), FixesMax)] {
+	fixOf := func(cure *advice.Cure) *Fix {
 		f := &Fix{
 			Changes: cure.Changes(), Weakness: cure.Weaknesses(), Figures: figures(p.Before, cure.After),
-			Costs: cure.Costs(cure.Treatments...), Cautions: cure.Cautions(),
+			Costs: cure.Costs(cure.Treatments...), Cautions: cure.Cautions(), OnlyHelps: cure.StillDropped > 0,
 			Properties: importer.Snippets(p.Base.Scenario, cure.Changes()),
 		}
 		if len(f.Figures) == 0 {
 			share := 100 * float64(len(failed)) / float64(len(p.Before))
 			f.Figures = []advice.Figure{{Name: "runs that do not pass", Unit: reports.UnitPercent, Before: share}}
 		}
-		r.Fixes = append(r.Fixes, f)
+		return f
+	}
+	for _, cure := range found.Cures[:min(len(found.Cures), FixesMax)] {
+		r.Fixes = append(r.Fixes, fixOf(cure))
+	}
+	for i := 0; i < len(found.Rejected) && len(r.Fixes) == 0 && r.Trade == nil; i++ {
+		if price := guard.PriceOf(found.Rejected[i]); len(price) > 0 {
+			r.Trade = fixOf(found.Rejected[i])
+			r.Trade.Price = price
+		}
 	}
 	for _, cure := range found.Rejected {
 		if cure.Unfinished {
@@ -173,4 +188,12 @@ func worst(f *lab.Figure, outcomes []*probe.Outcome) float64 {
 		}
 	}
 	return reading.Reported()
+}
+
+// Offers returns the fixes, or else the trade.
+func (r *Report) Offers() []*Fix {
+	if r.Trade != nil {
+		return []*Fix{r.Trade}
+	}
+	return r.Fixes
 }

@@ -89,7 +89,7 @@ func TestFixThatSkipsRecords(t *testing.T) {
 			r.Shortfalls = []reports.Shortfall{{Kind: reports.ShortfallSkipped, Records: 30}}
 		}
 	}}
-	if got := strings.Join(y.expect(t, "a1").Fixes[0].Cautions, " "); !strings.Contains(got, "skip records: up to 30 instead of 0") {
+	if got := strings.Join(y.expect(t, "a1").Fixes[0].Cautions, " "); !strings.Contains(got, "loses or skips up to 30 records") {
 		t.Error(got)
 	}
 }

@@ -51,7 +51,7 @@ func Search(l *lab.Lab, o Options) (*Report, error) {
 	}
 	if problem != nil {
 		problem.Budget = advice.Budget{Cures: FixesMax, Depth: depthMax, Reach: advice.Consulted, Capacity: o.Capacity}
-		r.describe(problem, advisor.Search(*problem))
+		r.describe(problem, advisor.Search(*problem), o.Guard)
 	}
 	r.Runs, _ = l.Spent()
 	return r, nil

@@ -122,6 +122,9 @@ func (l *Lab) Vary(changes ...reports.Change) (*Variant, error) {
 	return l.variants[name], err
 }
 
+// Of returns a scenario as a variant that no list of changes describes, or why the loader refuses it.
+func (l *Lab) Of(s *scenarios.Scenario) (*Variant, error) { return l.load(scenarios.Marshal(s), nil) }
+
 // IsLike reports whether two variants are the same scenario, by whatever changes.
 func (v *Variant) IsLike(other *Variant) bool { return v.text == other.text }
 

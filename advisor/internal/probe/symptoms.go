@@ -46,6 +46,9 @@ func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
 	if slices.ContainsFunc(s.Workload.Consumers, isKafkaJS) {
 		x.AcceptGaps = lists.AppendNew(x.AcceptGaps, "kafkajs-codecs") // no fault bears on a missing codec
 	}
+	if slices.ContainsFunc(s.Libraries(), func(l clientconfig.Library) bool { return l.OtherVersion != "" }) {
+		x.AcceptGaps = lists.AppendNew(x.AcceptGaps, "library-version") // the drills test the settings, and a check names this gap
+	}
 	if b.AcceptsLoss() {
 		x.Loss = "predicted"
 	}
@@ -246,7 +249,7 @@ func (o *Outcome) assessAvailability(limits []scenarios.Assertion) {
 	if o.Figures.Failed > 0 {
 		o.add(FailedSends, "The producers fail to deliver %s.", plural.Of(o.Figures.Failed, "record"))
 	}
-	if missed(r, none(leaderMoves)) != nil {
+	if missed(r, none(leaderMoves)) != nil || r.Real && o.Drill.Kind == drill.Noise && r.Elections > 0 {
 		o.add(Unstable, "A minor, everyday disturbance makes the controller elect new leaders.")
 	}
 	if rebalanced := missed(r, none(rebalances)) != nil; rebalanced && o.Drill.Slowdown != nil {

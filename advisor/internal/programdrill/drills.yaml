@@ -166,12 +166,12 @@ drills:
       - { at: $turn, for: $hang_time, fault: dependency, name: $each_dependency, effect: hang }
       - { at: $kill_in_hang, fault: kill, target: program, restart_after: 1500ms }
 
-  # The drill finds: swallowed errors, retries that give up.
+  # The drill finds: swallowed errors, retries that give up, and blind retries of a transaction that has been committed.
   - name: dependency-cut
     title: a dependency's responses are cut off
     duration: 8s
     timeline:
-      - { at: $turn, for: 3s, fault: dependency, name: $each_dependency, effect: cut }
+      - { at: $turn, for: 3s, fault: dependency, name: $each_dependency, effect: cut, each_exchange: true }
 
   # The drill finds: swallowed errors, retries that give up.
   - name: dependency-503

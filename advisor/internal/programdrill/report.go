@@ -52,6 +52,9 @@ func (p *Program) Report(outcomes []Outcome) *Report {
 	hasStore := storesRecords(outcomes)
 	for i := range outcomes {
 		o := &outcomes[i]
+		if len(o.Results) > 0 && o.Results[0].Against != "" {
+			r.Cluster = "your program on 3 brokers of " + o.Results[0].Against
+		}
 		r.figures[o.Name] = new(figures)
 		row := check.Row{Drill: o.Name, Title: o.Title, Status: check.Skipped, Why: p.WhySkipped(o.Drill)}
 		if row.Why == "" && len(o.Results) == 0 {

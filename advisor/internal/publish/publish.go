@@ -101,6 +101,9 @@ func (d *Document) Parts(f *check.Finding) []Part {
 		}
 		parts = append(parts, Part{Label: "Tested", Text: f.Cure.Result}, Part{Label: "Cost", Text: f.Cure.Cost})
 	}
+	if f.Kafka != nil {
+		parts = append(parts, Part{Label: "Apache Kafka", Text: f.Kafka.Details()})
+	}
 	return slices.DeleteFunc(parts, func(p Part) bool { return p.Text == "" })
 }
 

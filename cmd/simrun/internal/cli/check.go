@@ -38,6 +38,7 @@ const checkSeedsMax = 1000
 
 type checkFlags struct {
 	outputFlags
+	againstFlags
 	input     importFlags
 	drills    []string
 	drafts    bool
@@ -73,6 +74,7 @@ func (a *App) checkCommand() *cobra.Command {
 	set.Var((*quantity.DurationFlag)(&f.maxStall), "max-stall", "report a risk if writes or reads stop for longer than this")
 	set.StringSliceVar(&f.drills, "drill", nil, "run only the drill with this `name`; a file name adds that file's drills (repeatable)")
 	set.StringVar(&f.show, "show", "", "print a scenario that replays the worst run of the drill with this `name`")
+	f.addAgainst(set, "with `kafka`: run the drill behind each risk on Apache Kafka, without and with its cure")
 	set.BoolVar(&f.risksOnly, "risks-only", false, "do not search for improvements")
 	set.BoolVar(&f.improve, "improve", false, "search thoroughly for improvements, and put them into the patch too")
 	set.BoolVar(&f.all, "all", false, "lift the limit of work: check and cure every cluster, however long that takes")
@@ -92,7 +94,7 @@ func (a *App) checkCommand() *cobra.Command {
 }
 
 func (a *App) runCheck(cmd *cobra.Command, f *checkFlags, paths []string) error {
-	if err := f.validate(); err != nil {
+	if err := cmp.Or(f.validate(), a.checkAgainst(&f.againstFlags)); err != nil {
 		return err
 	}
 	memory.ExpectShortRuns()
@@ -121,6 +123,10 @@ func (a *App) checkOnce(cmd *cobra.Command, f *checkFlags, paths []string) (*adv
 	}
 	printer := &checkPrinter{app: a, flags: f, status: status}
 	printer.listenTo(&options)
+	onKafka := &checkOnKafka{app: a, flags: f, status: status}
+	if f.against == againstKafka {
+		options.Kafka = onKafka
+	}
 	check, err := advisor.NewCheck(options)
 	if err != nil {
 		return nil, err
@@ -131,6 +137,7 @@ func (a *App) checkOnce(cmd *cobra.Command, f *checkFlags, paths []string) (*adv
 	}
 	ctx, done := a.watchSearch()
 	defer done()
+	onKafka.ctx = ctx
 	if f.show != "" {
 		if len(tree.Deployments) == 0 {
 			return nil, errors.New("--show needs a cluster, and the files have only one for development; select it with --cluster")
@@ -162,6 +169,10 @@ func (f *checkFlags) validate() error {
 		return errors.New("--show does not search for cures, so there is no patch to write; leave out --show or --patch")
 	case f.drafts && (f.show+f.out != "" || f.patch+f.baseline != "" || f.format != "text" || f.input.ignoresRepository):
 		return errors.New("--init only writes .windtunnel.yaml; leave out --show, --out, --patch, --baseline, --format and --no-config")
+	case f.against != "" && f.against != againstKafka:
+		return errors.New("check confirms risks only on Apache Kafka; write --against kafka")
+	case f.against != "" && (f.drafts || f.show != ""):
+		return errors.New("--init and --show confirm no risk; leave out --against")
 	case f.improve && f.risksOnly:
 		return errors.New("--risks-only finds no improvement for --improve; leave out one of them")
 	case f.maxStall < 0:

@@ -22,11 +22,12 @@ import (
 
 // execFlags are those of exec; each of its paths may be left out.
 type execFlags struct {
-	zone, brokerd, out string
-	seed               seedFlag
-	runs               runsFlag
-	jobs               jobsFlag // 0: as the machine allows
-	drills             drillFlags
+	againstFlags
+	zone, out string
+	seed      seedFlag
+	runs      runsFlag
+	jobs      jobsFlag // 0: as the machine allows
+	drills    drillFlags
 }
 
 const execHelp = `exec starts the scenario's cluster as real brokers, runs your program against it, and injects the timeline's faults.
@@ -96,6 +97,7 @@ func (a *App) execCommand() *cobra.Command {
 	set.Var(&f.jobs, "jobs",
 		"the number of runs at a time (default: as many as the cores allow, or 1 if the runs would share a port or a database)")
 	set.StringVar(&f.zone, "zone", "", "the `zone` in which your program runs (default: the scenario's first)")
+	f.addAgainst(set, "the brokers to start: brokerd (the default), or kafka for Apache Kafka")
 	set.Var((*pathFlag)(&f.brokerd), "brokerd", "the path of the broker binary, `brokerd` (default: the broker built into simrun)")
 	set.VarP((*pathFlag)(&f.out), "out", "o", "write the report and the brokers' data and logs into this `directory`, with a subdirectory for each of several runs")
 	return cmd
@@ -106,13 +108,13 @@ func (a *App) newExecution(one loaded, command []string, f *execFlags) (*executi
 	if f.zone != "" && !slices.Contains(s.Cluster.Zones, f.zone) {
 		return nil, fmt.Errorf("--zone %s: the zones of %s are %s", f.zone, one.name, strings.Join(s.Cluster.Zones, ", "))
 	}
-	if err := checkClusterVariables(s); err != nil {
+	if err := cmp.Or(checkClusterVariables(s), a.checkAgainst(&f.againstFlags)); err != nil {
 		return nil, err
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return nil, err
 	}
-	x := &execution{app: a, one: one, command: command, flags: f, schedule: scheduleOf(s, f.jobs)}
+	x := &execution{app: a, one: one, command: command, flags: f, schedule: f.scheduleFor(s)}
 	x.first, x.runs = uint64(s.Seed), f.runs.count
 	if f.seed.given {
 		x.first = f.seed.value
@@ -211,10 +213,9 @@ func (x *execution) runProgram(ctx context.Context, run programRun) (*reports.Re
 	if s.Program != nil {
 		program.settings = *s.Program
 	}
-	o := WorldOptions{
-		Brokerd: x.flags.brokerd, Seed: run.seed, Progress: run.progress,
-		Guest: &Guest{Zone: cmp.Or(x.flags.zone, s.Cluster.Zones[0]), Run: program.run, Verify: program.verify, Shell: program.shell},
-	}
+	o := x.flags.worldOptions(run.progress)
+	o.Seed = run.seed
+	o.Guest = &Guest{Zone: cmp.Or(x.flags.zone, s.Cluster.Zones[0]), Run: program.run, Verify: program.verify, Shell: program.shell}
 	if run.dir != "" {
 		o.Dir = filepath.Join(run.dir, "cluster")
 	}
@@ -232,7 +233,7 @@ func (x *execution) runProgram(ctx context.Context, run programRun) (*reports.Re
 
 // replay is the command that runs a seed again.
 func (x *execution) replay(arguments string, seed uint64) string {
-	text := "simrun exec " + arguments
+	text := "simrun exec " + arguments + x.flags.againstText()
 	if x.flags.zone != "" {
 		text += " --zone " + shellQuote(x.flags.zone)
 	}

@@ -149,7 +149,7 @@ func (d *drilling) runDrills(ctx context.Context, planned []advisor.ProgramScena
 			return err
 		}
 		files = append(files, one)
-		d.schedule = scheduleOf(one.scenario, d.flags.jobs)
+		d.schedule = d.flags.scheduleFor(one.scenario)
 	}
 	done, total := 0, uint64(len(files))*d.runs
 	d.app.warn("simrun: running %s\n", plural.Of(len(files), "drill"))

@@ -28,6 +28,16 @@ type execSchedule struct {
 	spare func(context.Context) bool
 }
 
+// scheduleFor allows fewer runs on Apache Kafka, whose restarts take whole cores.
+func (f *execFlags) scheduleFor(s *scenarios.Scenario) execSchedule {
+	const coresPerCluster = 2
+	schedule := scheduleOf(s, f.jobs)
+	if f.against == againstKafka && f.jobs == 0 {
+		schedule.most = min(schedule.most, max(1, runtime.GOMAXPROCS(0)/coresPerCluster))
+	}
+	return schedule
+}
+
 // scheduleOf runs one at a time, unless --jobs says otherwise, where the scenario shows that runs would share something.
 func scheduleOf(s *scenarios.Scenario, jobs jobsFlag) execSchedule {
 	switch {

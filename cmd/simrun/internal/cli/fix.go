@@ -19,8 +19,8 @@ const fixTime = 2 * time.Minute
 
 const fixHelp = `fix searches for the smallest change of settings with which a scenario passes on ten seeds, and confirms it on
 ten others. It may change Kafka properties, replication, placement, the clients' options and how an operator
-works. It never changes the faults, the load or expect. It offers no change that gives up a guarantee, or that adds a
-risk to one of the standard drills.
+works. It never changes the faults, the load or expect. No fix gives up a guarantee, or adds a risk to one of the
+standard drills. Without a fix, it offers a change as a trade if only a few sends fail with it in a drill.
 
 It prints up to three alternatives. Exit status: 0 with a fix or if the scenario needs none, 1 without, 2 bad input,
 3 if the time ran out before a fix was found.`
@@ -122,6 +122,10 @@ func fixText(r *advisor.FixReport, one loaded, f *fixFlags) string {
 	switch {
 	case r.Passes:
 		return fmt.Sprintf("NOTHING TO FIX  %s passes on %d seeds, starting with seed %s\n", name, advisor.FixSeeds, reports.SeedText(r.Seed))
+	case r.Trade != nil:
+		fmt.Fprintf(&b, "TRADE  %s · a change passes on %d seeds, but has a price in the drills\n", name, advisor.FixSeeds)
+	case len(r.Fixes) > 0 && r.Fixes[0].OnlyHelps:
+		fmt.Fprintf(&b, "HELPS  %s · a change passes on %d seeds, but records are still lost or skipped\n", name, advisor.FixSeeds)
 	case len(r.Fixes) == 0 && r.Stopped:
 		fmt.Fprintf(&b, "OUT OF TIME  %s · the search ended after %s, before it had tried every change\n", name, plural.Of(r.Runs, "run"))
 	case len(r.Fixes) == 0:
@@ -137,8 +141,11 @@ func fixText(r *advisor.FixReport, one loaded, f *fixFlags) string {
 	for _, reason := range r.Reasons[:min(len(r.Reasons), 3)] {
 		fmt.Fprintf(&b, "→ %s\n", shrink.OneLine(reason))
 	}
-	for i := range r.Fixes {
+	for i := range r.Offers() {
 		writeFix(&b, r, i, one)
+	}
+	if r.Trade != nil {
+		return b.String()
 	}
 	for _, rejected := range r.Rejected {
 		fmt.Fprintf(&b, "\nThis change makes the scenario pass, but is not advised:\n   %s\n   %s\n",
@@ -151,7 +158,7 @@ func fixText(r *advisor.FixReport, one loaded, f *fixFlags) string {
 }
 
 func writeFix(b *strings.Builder, r *advisor.FixReport, index int, one loaded) {
-	f := r.Fixes[index]
+	f := r.Offers()[index]
 	fmt.Fprintf(b, "\n%d. %s\n", index+1, shrink.OneLine(f.Weakness))
 	for _, line := range f.Lines() {
 		fmt.Fprintf(b, "   %s\n", line)
@@ -161,6 +168,9 @@ func writeFix(b *strings.Builder, r *advisor.FixReport, index int, one loaded) {
 	}
 	for _, figure := range f.Figures {
 		fmt.Fprintf(b, "   %s: %s → %s\n", shrink.OneLine(figure.Name), figure.Unit.Text(figure.Before), figure.Unit.Text(figure.After))
+	}
+	for _, price := range f.Price {
+		fmt.Fprintf(b, "   Price: %s\n", shrink.OneLine(price))
 	}
 	for _, caution := range f.Cautions {
 		fmt.Fprintf(b, "   %s\n", shrink.OneLine(caution))

@@ -40,9 +40,7 @@ type runFlags struct {
 	shard     pool.Shard
 	verify    bool
 	real      bool
-	brokerd   string
-	against   againstFlag
-	kafkaHome string
+	againstFlags
 
 	experiments experimentsFlag
 }
@@ -89,8 +87,7 @@ func (f *runFlags) addTo(set *pflag.FlagSet) {
 	f.experiments.addTo(set)
 	set.BoolVar(&f.verify, "verify", false, "run each seed in two processes, and fail if their simulated events differ")
 	set.BoolVar(&f.real, "real", false, "also run the scenario on real processes, and compare the results")
-	set.Var(&f.against, "against", "the brokers that --real starts: brokerd (the default), or kafka for Apache Kafka")
-	set.Var((*pathFlag)(&f.kafkaHome), "kafka-home", "the `directory` of an unpacked Kafka release for --against kafka (default: fetch one with Maven)")
+	f.addAgainst(set, "run on real processes too, as --real does: brokerd, or kafka for Apache Kafka")
 	set.Var((*pathFlag)(&f.brokerd), "brokerd",
 		"the path of the `brokerd` binary that --real starts (default: the broker built into simrun)")
 	f.outputFlags.addTo(set)

@@ -50,6 +50,8 @@ func TestMain(m *testing.M) {
 // toyWorld is a real world in which all goes well, in half of the time.
 type toyWorld struct{}
 
+func (toyWorld) CheckJava() error { return nil }
+
 func (toyWorld) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
 	short := *s
 	short.Duration /= 2

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,12 +26,8 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 	case f.trace != "" || f.cpuProfile != "" || f.memProfile != "":
 		return errors.New("--real cannot be used with --trace, --cpuprofile or --memprofile; " +
 			"leave out --real to trace or profile the simulation")
-	case f.against == againstKafka && f.brokerd != "":
-		return errors.New("--brokerd cannot be used with --against kafka, which starts no brokerd; leave out one of the two flags")
-	case f.against != againstKafka && f.kafkaHome != "":
-		return errors.New("--kafka-home needs --against kafka")
 	}
-	if err := probeDirectory(f.out); err != nil {
+	if err := cmp.Or(a.checkAgainst(&f.againstFlags), probeDirectory(f.out)); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
@@ -53,23 +50,11 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 }
 
 func (a *App) worldOptions(one loaded, f *runFlags) WorldOptions {
-	return WorldOptions{Brokerd: f.brokerd, Kafka: f.against == againstKafka, KafkaHome: f.kafkaHome, Progress: func(text string) {
+	return f.worldOptions(func(text string) {
 		if !f.quiet {
 			a.warn("%s: %s\n", one.scenario.Name, text)
 		}
-	}}
-}
-
-// realText is the flags that choose the real world, for the command that repeats a run.
-func (f *runFlags) realText() string {
-	text := "--real"
-	if f.against == againstKafka {
-		text += " --against kafka"
-	}
-	if f.kafkaHome != "" {
-		text += " --kafka-home " + shellQuote(f.kafkaHome)
-	}
-	return text
+	})
 }
 
 func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
@@ -99,7 +84,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	real.File, real.Seed = one.name, seed
 	real.Build, simulated.Result.Build = build.ID(), build.ID()
-	real.Replay = fmt.Sprintf("simrun %s %s --seed %s", f.realText(), one.args(), reports.SeedText(seed))
+	real.Replay = fmt.Sprintf("simrun --real%s %s --seed %s", f.againstText(), one.args(), reports.SeedText(seed))
 	a.printWorlds(simulated.Result, real, note, f)
 	both.Add(simulated.Result)
 	both.Add(real)
@@ -136,12 +121,13 @@ const fileWorlds = "worlds.txt"
 
 func (a *App) printWorlds(simulated, real *reports.Result, note string, f *runFlags) {
 	if f.format == "json" {
+		line, lineErr := reports.JSONLine(real)
 		text, err := json.Marshal(struct {
 			Note      string          `json:"note"`
 			Simulated *reports.Result `json:"simulated"`
-			Real      *reports.Result `json:"real"`
-		}{note, simulated, real})
-		if err != nil {
+			Real      json.RawMessage `json:"real"`
+		}{note, simulated, line})
+		if err = cmp.Or(lineErr, err); err != nil {
 			a.warn("simrun: encode the results: %v\n", err)
 			return
 		}

@@ -18,13 +18,11 @@ func (a *App) run(files []string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	switch {
+	switch f.real = f.real || f.against != "" || f.kafkaHome != ""; {
 	case f.real && f.shard.Count > 0:
 		return errors.New("--shard cannot be used with --real; give each machine its own scenario files instead")
 	case f.real:
 		return a.runReal(all, f)
-	case f.against != "" || f.kafkaHome != "":
-		return errors.New("--against and --kafka-home work only with --real, so add --real")
 	case f.brokerd != "":
 		return errors.New("--brokerd needs --real")
 	}

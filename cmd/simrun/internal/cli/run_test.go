@@ -86,7 +86,7 @@ func TestBadInput(t *testing.T) {
 		{[]string{"--out", "", file}, `simrun: invalid argument "" for "-o, --out" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--trace=", file}, `simrun: invalid argument "" for "--trace" flag: the path is empty; give one, or leave the flag out; simrun --help lists the flags`},
 		{[]string{"--brokerd", "brokerd", file}, "simrun: --brokerd needs --real"},
-		{[]string{"--against", "kafka", file}, "simrun: --against and --kafka-home work only with --real, so add --real"},
+		{[]string{"--kafka-home", "k", file}, "simrun: --kafka-home needs --against kafka"},
 		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home needs --against kafka"},
 		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file},
 			"simrun: --brokerd cannot be used with --against kafka, which starts no brokerd; leave out one of the two flags"},
@@ -251,7 +251,7 @@ func TestReportsOfBothWorlds(t *testing.T) {
 // A run against Kafka says so, and no scenario runs if one of them cannot.
 func TestAgainstKafka(t *testing.T) {
 	file, out := scenarioFile(t, "good", "pass"), t.TempDir()
-	flags := []string{"--real", "--against", "kafka", "--kafka-home", "k", "--quiet"}
+	flags := []string{"--against", "kafka", "--kafka-home", "k", "--quiet"}
 	simrun(t, append(flags, "--out", out, file)...).want(t, exitPass, "simulated and Toy Kafka in k")
 	if res, err := reports.Read(filepath.Join(out, "good-real")); err != nil || !strings.Contains(res.Replay, "--real --against kafka --kafka-home k ") {
 		t.Errorf("%+v, %v", res, err)

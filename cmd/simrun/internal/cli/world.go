@@ -12,6 +12,8 @@ import (
 // Run carries it out on real processes.
 type World interface {
 	Shorten(s *scenarios.Scenario) (short *scenarios.Scenario, note string)
+	// CheckJava says what to install on a machine that cannot run Apache Kafka.
+	CheckJava() error
 	// Check returns what prevents a run, before any process starts.
 	Check(ctx context.Context, s *scenarios.Scenario, o WorldOptions) error
 	Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error)

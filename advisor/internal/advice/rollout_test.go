@@ -1,0 +1,97 @@
+package advice
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+)
+
+// Goal: a change of the assignor needs a full stop only if old and new members share no assignor.
+func TestRollout(t *testing.T) {
+	const ofConsumer = "workload.consumers.billing.config."
+	const strategy, ofKafka = ofConsumer + "partition.assignment.strategy=", "org.apache.kafka.clients.consumer."
+	for _, c := range []struct {
+		before, change string
+		needsStop      bool
+	}{
+		{strategy + ofKafka + "RangeAssignor", strategy + ofKafka + "CooperativeStickyAssignor", true},
+		{"", strategy + ofKafka + "CooperativeStickyAssignor", false},
+		{"", ofConsumer + "session.timeout.ms=20000", false},
+	} {
+		f := newFixture(t, `workload.consumers=[{"name":"billing","group":"billing","topic":"orders"}] `+c.before)
+		got := f.Guard.reviewRollout(f.plan(c.change))
+		if (got != "") != c.needsStop || strings.Contains(got, "INCONSISTENT_GROUP_PROTOCOL") != c.needsStop {
+			t.Errorf("%+v: %q", c, got)
+		}
+		if troubles := f.Guard.troublesOf(rollout(f.base.Scenario, f.base.Scenario)); troubles != nil {
+			t.Errorf("%+v: a deploy without a change has %q", c, troubles)
+		}
+	}
+}
+
+// Goal: a change that leaves fewer records lost, or newly skips some, only helps. An accepted loss that stays as it is does not count.
+func TestStillDropped(t *testing.T) {
+	dropping := func(kind reports.ShortfallKind, records int64) []*probe.Outcome {
+		return []*probe.Outcome{{Trial: &lab.Trial{Result: &reports.Result{Shortfalls: []reports.Shortfall{{Kind: kind, Records: records}}}}}}
+	}
+	for _, c := range []struct {
+		kind          reports.ShortfallKind
+		was, is, want int64
+	}{
+		{reports.ShortfallSkipped, 0, 5, 5}, {reports.ShortfallLost, 100, 50, 50}, {reports.ShortfallLost, 100, 95, 0},
+		{reports.ShortfallLost, 100, 0, 0}, {reports.ShortfallUnread, 100, 50, 0},
+	} {
+		cure := &Cure{After: dropping(c.kind, c.is)}
+		if cure.compareDropped(dropping(c.kind, c.was)); cure.StillDropped != c.want || cure.isMakeshift() != (c.want > 0) {
+			t.Errorf("%+v: got %d", c, cure.StillDropped)
+		}
+	}
+}
+
+// Goal: only a few failed sends in a fault are a price, and only a drill whose loss no safeguard ends is hopeless.
+func TestWhichHarmIsExcused(t *testing.T) {
+	const change = "workload.producers.shop.config.linger.ms=7"
+	for name, c := range map[string]struct {
+		drill           string
+		always, changed func(*scenarios.Scenario, *reports.Result)
+		want            string
+	}{
+		"a few sends":    {"deploy", fails(0), fails(5), "trade"},
+		"many sends":     {"deploy", fails(0), fails(6), "harm"},
+		"sends in noise": {"noise-link", fails(0), fails(1), "harm"},
+		"sends and a loss": {"deploy", fails(0), func(_ *scenarios.Scenario, r *reports.Result) {
+			r.ProduceErrors, r.Records.Lost = 1, 1
+		}, "harm"},
+		"hopeless": {"deploy", func(_ *scenarios.Scenario, r *reports.Result) { r.Records.Lost = 1 }, fails(50), "none"},
+		"a curable loss": {"deploy", func(s *scenarios.Scenario, r *reports.Result) {
+			r.Records.Lost = 3 - s.Topics[0].ReplicationFactor
+		}, fails(50), "harm"},
+	} {
+		f := newFixture(t, "topics.orders.replication.factor=2", c.drill)
+		f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+			r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Offered: 100}}
+			if c.always(s, r); s.Workload.Producers[0].Settings.LingerMillis == 7 {
+				c.changed(s, r)
+			}
+			return &runner.Outcome{Result: r}, nil
+		}
+		cure, got := &Cure{Plan: f.plan(change)}, "none"
+		if cure.Review = f.Guard.Review(cure.Plan, nil, nil); len(f.Guard.PriceOf(cure)) > 0 {
+			got = "trade"
+		} else if cure.Harm != "" {
+			got = "harm"
+		}
+		if got != c.want {
+			t.Errorf("%s: got %s: %+v", name, got, cure.Review)
+		}
+	}
+}
+
+func fails(sends int64) func(*scenarios.Scenario, *reports.Result) {
+	return func(_ *scenarios.Scenario, r *reports.Result) { r.ProduceErrors = sends }
+}

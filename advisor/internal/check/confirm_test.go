@@ -1,0 +1,40 @@
+package check
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+)
+
+// simulatedKafka stands in for Apache Kafka, and notes the settings of each run. It can hide a loss.
+type simulatedKafka struct {
+	hidesLoss bool
+	ran       []string
+}
+
+func (*simulatedKafka) Check(*scenarios.Scenario) error { return nil }
+
+func (k *simulatedKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+	k.ran = append(k.ran, fmt.Sprint(s.Topics[0].ReplicationFactor, " ", s.Workload.Producers[0].Settings.Acks))
+	if k.hidesLoss {
+		return &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}, nil
+	}
+	return must(runner.Run(s, runner.Options{Seed: uint64(s.Seed)})).Result, nil
+}
+
+// Goal: each of two weaknesses with one symptom runs without the other, and a risk that Kafka does not show still fails the check.
+func TestConfirmRisks(t *testing.T) {
+	c := findRisks(small(acksOne, "topics.orders.replication.factor=1"), optionsFor(1, "broker-replaced"))
+	for kafka, want := range map[*simulatedKafka]string{{}: "2 of 2 risks confirmed", {hidesLoss: true}: "0 of 2 risks confirmed"} {
+		c.ConfirmRisks(kafka)
+		wantReport(t, c, reports.Fail, "replication-factor:orders", "acks:shop")
+		got, ran := strings.Join(c.Report.confirmations(), ", "), strings.Join(kafka.ran, ", ")
+		if got != want+" on Apache Kafka" || !strings.HasPrefix(ran, "1 all") || !strings.Contains(ran, "3 1") {
+			t.Errorf("%s, after the runs %s", got, ran)
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package confirm
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+)
+
+const large = `
+name: large
+duration: 1m
+cluster: { release: 3.9, metadata: zookeeper, zones: 3, controllers: 3, brokers: { count: 12, stop_time: 5s } }
+topics:
+  audit: { partitions: 3, replication.factor: 3 }
+  orders: { partitions: 48, replication.factor: 1 }
+workload:
+  producers: [{ name: shop, client: kafka-go, topic: [audit, orders], rate: 9000/s, count: 5, on_error: exit }]
+  consumers: [{ name: billing, group: billing, topic: orders }]
+`
+
+type effect = func(*reports.Result)
+
+func resultWith(effects ...effect) *reports.Result {
+	r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}
+	for _, apply := range effects {
+		apply(r)
+	}
+	return r
+}
+
+func loses(r *reports.Result)   { r.Records.Lost = 7 }
+func fails(r *reports.Result)   { r.ProduceErrors = 7 }
+func repeats(r *reports.Result) { r.Records.Duplicated = 7 }
+
+func doubted(kind reports.ReasonKind) effect {
+	return func(r *reports.Result) { r.TypedReasons = []reports.Reason{{Kind: kind, Text: "a doubt"}} }
+}
+
+func isWeak(s *scenarios.Scenario) bool {
+	return s.Topic("orders") != nil && s.Topic("orders").ReplicationFactor == 1
+}
+
+// toyKafka has one result without the cure, and one with it.
+type toyKafka struct {
+	before, after []effect
+	refusal       error
+	ran           []*scenarios.Scenario
+}
+
+func (k *toyKafka) Check(*scenarios.Scenario) error { return k.refusal }
+
+func (k *toyKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+	if k.ran = append(k.ran, s); isWeak(s) {
+		return resultWith(k.before...), nil
+	}
+	return resultWith(k.after...), nil
+}
+
+// riskIn takes the scenarios in which the toy simulator loses records and fails sends.
+func riskIn(t *testing.T, shows func(*scenarios.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
+	engine := func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+		if shows(s) {
+			return &runner.Outcome{Result: resultWith(loses, fails)}, nil
+		}
+		return &runner.Outcome{Result: resultWith()}, nil
+	}
+	l := lab.New(lab.Options{Engine: engine, File: "large.yaml", Source: []byte(large), Parallel: 1, Stopped: func() bool { return false }})
+	weak, err := l.Vary()
+	cured, cureErr := l.Vary(reports.Change{Path: "topics.orders.replication.factor", Value: "3"})
+	if err := errors.Join(err, cureErr); err != nil {
+		t.Fatal(err)
+	}
+	risk := Risk{Symptom: probe.Symptom{Kind: probe.Loss}, Cases: []probe.Case{{Drill: drill.Standard()[0]}}, Weak: weak, Cured: cured}
+	return &Confirmer{Bench: probe.NewBench(l), Kafka: kafka}, risk
+}
+
+// Goal: only Kafka's own result confirms a risk or a cure, a run in doubt never shows that a symptom is absent, and none is repeated.
+func TestStatus(t *testing.T) {
+	starved, idle := doubted(reports.MachineStarved), doubted(reports.NoEffect)
+	for _, c := range []struct {
+		kind  probe.SymptomKind
+		kafka toyKafka
+		want  string
+	}{
+		{probe.Loss, toyKafka{before: []effect{loses}}, "confirmed confirmed 2"},
+		{probe.Loss, toyKafka{before: []effect{loses}, after: []effect{loses}}, "confirmed not-reproduced 2"},
+		{probe.Loss, toyKafka{before: []effect{loses, starved}, after: []effect{repeats, idle}}, "confirmed not-runnable 2"},
+		{probe.Loss, toyKafka{before: []effect{repeats}}, "not-reproduced  1"},
+		{probe.Loss, toyKafka{before: []effect{idle}}, "not-runnable  1"},
+		{probe.Loss, toyKafka{refusal: errors.New("no")}, "not-runnable  0"},
+		{probe.FailedSends, toyKafka{before: []effect{fails}}, "confirmed confirmed 2"},
+		{probe.FailedSends, toyKafka{before: []effect{fails, starved}}, "not-runnable  1"},
+		{probe.Duplicates, toyKafka{before: []effect{repeats}}, "not-runnable  0"},
+	} {
+		confirmer, risk := riskIn(t, isWeak, &c.kafka)
+		risk.Symptom.Kind = c.kind
+		confirmer.Confirm(risk)
+		if r := confirmer.Confirm(risk); fmt.Sprintf("%s %s %d", r.Status, r.CureStatus, len(c.kafka.ran)) != c.want {
+			t.Errorf("want %s, got %+v after %d runs", c.want, r, len(c.kafka.ran))
+		}
+	}
+}
+
+// Goal: the cluster shrinks as far as the risk stays and the cure works, and a client's own risk keeps its library.
+func TestShrinking(t *testing.T) {
+	needsFive := func(s *scenarios.Scenario) bool { return isWeak(s) && len(setting.BrokerZones(s)) >= 5 }
+	needsQuorum := func(s *scenarios.Scenario) bool { return isWeak(s) || len(setting.ControllerZones(s)) == 1 }
+	for _, c := range []struct {
+		shows      func(*scenarios.Scenario) bool
+		isOfClient bool
+		want       string
+	}{{isWeak, false, "4 java@3.9"}, {needsFive, false, "6 java@3.9"}, {needsQuorum, true, "6 kafka-go"}} {
+		kafka := &toyKafka{}
+		confirmer, risk := riskIn(t, c.shows, kafka)
+		risk.IsOfClient = c.isOfClient
+		text := confirmer.Confirm(risk).Details()
+		s := kafka.ran[0]
+		p := s.Workload.Producers[0]
+		isPlain := len(s.Topics) == 1 && s.Topics[0].Partitions == partitionsMax && p.OnError == "" && s.Cluster.Brokers.StopTime == 0
+		if got := fmt.Sprint(len(s.Cluster.Nodes()), p.Settings.Library); got != c.want || !isPlain {
+			t.Errorf("got %s, want %s: %s", got, c.want, text)
+		}
+		if !strings.Contains(text, "KRaft in place of ZooKeeper") || strings.Contains(text, "tiered") {
+			t.Error(text)
+		}
+	}
+}

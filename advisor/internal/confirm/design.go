@@ -1,0 +1,104 @@
+package confirm
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/scenarios"
+)
+
+// experiment is a drill, and two clusters that differ in a cure. cured is nil without a cure.
+type experiment struct {
+	probe.Case
+	weak, cured *lab.Variant
+	reductions  []string
+}
+
+var (
+	errUnseen = errors.New("only the simulator can see this symptom")
+	errNoCase = errors.New("under a load that fits one machine, no drill shows this risk apart from the others")
+)
+
+// design returns the first experiment that Apache Kafka can run.
+func (c *Confirmer) design(r Risk) (experiment, error) {
+	var refusal error
+	for _, in := range r.Cases {
+		x, err := c.shrink(r, experiment{Case: in, weak: r.Weak, cured: r.Cured})
+		if err == nil {
+			return x, nil
+		}
+		if !errors.Is(err, errNoCase) {
+			refusal = cmp.Or(refusal, err)
+		}
+	}
+	if !r.Symptom.IsSeenInRealRuns() {
+		return experiment{}, errUnseen
+	}
+	return experiment{}, cmp.Or(refusal, errNoCase)
+}
+
+// shrink keeps each reduction after which the cure still decides the symptom.
+func (c *Confirmer) shrink(r Risk, x experiment) (experiment, error) {
+	if x.Drill.Kind == drill.Region {
+		return x, errors.New("only the simulator runs several clusters and their mirrors")
+	}
+	x, decides := c.reduce(r, x, lightLoad)
+	if !decides {
+		return x, errNoCase
+	}
+	for _, step := range steps {
+		for _, one := range step(r, x.weak.Scenario) {
+			if smaller, decides := c.reduce(r, x, one); decides {
+				x = smaller
+				break
+			}
+		}
+	}
+	for _, v := range []*lab.Variant{x.weak, cmp.Or(x.cured, x.weak)} {
+		s, err := c.Bench.ForRealRun(v, x.Case)
+		if err == nil {
+			err = c.Kafka.Check(s)
+		}
+		if err != nil {
+			return x, err
+		}
+	}
+	return x, nil
+}
+
+func (c *Confirmer) reduce(r Risk, x experiment, by reduction) (smaller experiment, decides bool) {
+	apply := func(v *lab.Variant) (*lab.Variant, error) {
+		s := drill.InProduction(v.Scenario)
+		by.apply(s)
+		return c.Bench.Lab.Of(s)
+	}
+	smaller = x
+	var err error
+	if smaller.weak, err = apply(x.weak); err != nil {
+		return x, false
+	}
+	if by.text != "" && !bytes.Equal(scenarios.Marshal(smaller.weak.Scenario), scenarios.Marshal(x.weak.Scenario)) {
+		smaller.reductions = append(slices.Clip(x.reductions), by.text)
+	}
+	if shown := ofKind(symptomsOf(c.simulate(smaller.weak, x.Case)), r.Symptom.Kind); shown == nil || !shown.IsSeenInRealRuns() {
+		return x, false
+	}
+	if x.cured == nil {
+		return smaller, true
+	}
+	if smaller.cured, err = apply(x.cured); err != nil {
+		return x, false
+	}
+	after := c.simulate(smaller.cured, x.Case)
+	return smaller, after.Doubt+after.Skipped == "" && ofKind(symptomsOf(after), r.Symptom.Kind) == nil
+}
+
+// simulate takes a stall that lasts as long as the fault for an outage, as the one real run must.
+func (c *Confirmer) simulate(v *lab.Variant, in probe.Case) *probe.Outcome {
+	return c.Bench.RunJobs([]probe.Job{{Variant: v, Case: in, ExpectsOutage: true}})[0]
+}

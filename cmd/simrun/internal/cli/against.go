@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/pool"
+	"github.com/windtunnel/windtunnel/scenarios/real"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
+)
+
+// againstFlags choose the brokers of a real run.
+type againstFlags struct {
+	against            againstFlag
+	kafkaHome, brokerd string
+}
+
+func (f *againstFlags) addAgainst(set *pflag.FlagSet, usage string) {
+	set.Var(&f.against, "against", usage)
+	set.Var((*pathFlag)(&f.kafkaHome), "kafka-home",
+		"the `directory` of an unpacked Kafka release for --against kafka (default: fetch one with Maven)")
+}
+
+// checkAgainst refuses flags that contradict each other, and a machine without Java.
+func (a *App) checkAgainst(f *againstFlags) error {
+	switch {
+	case f.against != againstKafka && f.kafkaHome != "":
+		return errors.New("--kafka-home needs --against kafka")
+	case f.against != againstKafka:
+		return nil
+	case f.brokerd != "":
+		return errors.New("--brokerd cannot be used with --against kafka, which starts no brokerd; leave out one of the two flags")
+	}
+	return a.World.CheckJava()
+}
+
+func (f *againstFlags) worldOptions(progress func(string)) WorldOptions {
+	return WorldOptions{Brokerd: f.brokerd, Kafka: f.against == againstKafka, KafkaHome: f.kafkaHome, Progress: progress}
+}
+
+// againstText is for the command that repeats a run. Each flag has a leading space.
+func (f *againstFlags) againstText() (text string) {
+	if f.against == againstKafka {
+		text += " --against kafka"
+	}
+	if f.kafkaHome != "" {
+		text += " --kafka-home " + shellQuote(f.kafkaHome)
+	}
+	return text
+}
+
+// checkOnKafka makes the real runs of simrun check. It keeps their reports and logs only with --out.
+type checkOnKafka struct {
+	ctx    context.Context
+	app    *App
+	flags  *checkFlags
+	status *statusLine
+}
+
+func (*checkOnKafka) Check(s *scenarios.Scenario) error { return real.CheckForKafka(s) }
+
+func (k *checkOnKafka) Run(s *scenarios.Scenario, title string) (*reports.Result, error) {
+	k.status.say("")
+	defer k.status.say("")
+	if !k.flags.quiet {
+		k.app.warn("simrun: running the drill %s on Apache Kafka\n", reports.CleanText(title))
+	}
+	dir, err := k.newDirectory(title)
+	if err != nil {
+		return nil, err
+	}
+	if k.flags.out == "" {
+		defer func() { _ = os.RemoveAll(dir) }() // what is left lies in the temporary directory
+	}
+	o := k.flags.worldOptions(func(text string) { k.status.update("%s", text) })
+	o.Seed, o.Dir = uint64(s.Seed), filepath.Join(dir, "cluster")
+	result, err := k.app.World.Run(k.ctx, s, o)
+	if err != nil {
+		reason, _, _ := strings.Cut(err.Error(), "\nlogs and data are in ")
+		return nil, errors.New(reason)
+	}
+	result.Seed, result.Replay = o.Seed, "simrun"+k.flags.againstText()+" "+shellQuote(filepath.Join(dir, pool.FileScenario))
+	return result, pool.WriteReport(dir, &pool.Job{Source: scenarios.Marshal(s)}, &runner.Outcome{Result: result})
+}
+
+// newDirectory leaves the runs of an earlier check in their place.
+func (k *checkOnKafka) newDirectory(title string) (string, error) {
+	if k.flags.out == "" {
+		return os.MkdirTemp("", "windtunnel-real-")
+	}
+	parent := filepath.Join(k.flags.out, "kafka")
+	earlier, _ := os.ReadDir(parent) // the first run finds no such directory
+	dir := filepath.Join(parent, fmt.Sprint(len(earlier)+1, "-", strings.ReplaceAll(title, " ", "-")))
+	return dir, os.MkdirAll(dir, 0o755)
+}
