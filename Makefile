@@ -45,7 +45,7 @@ docs: ## write the generated pages of docs/ and scenarios/schema.json again
 	$(GO) test ./scenarios/internal/model/spec -run Docs -update
 	$(GO) test ./advisor/internal/repofile -run Schema -update
 	$(GO) test ./scenarios/museum -run Page -update
-	$(GO) test ./scenarios/internal/check/fidelity -run Page -update
+	$(GO) test ./scenarios/internal/check/fidelity ./scenarios/internal/model/support -run Page -update
 	$(GO) test ./cmd/brokerctl -run Walk -update
 	$(GO) test ./cmd/brokerctl/internal/cli -run Docs -update
 	$(GO) test ./cmd/simrun/internal/cli ./internal/doctest -run Appendix -update
@@ -253,8 +253,8 @@ examples: ## run each example and each service of examples/testdata EXAMPLE_RUNS
 real-cases: ## real runs on brokerd with Kafka's default timeouts, each compared with its simulation
 	$(GO) test -tags long -count=1 -timeout 30m -run 'CasesOnBrokerd' ./scenarios/real
 
-against-kafka: ## the tests of simrun --real --against kafka; needs a JDK 17 and Maven
-	$(GO) test -tags jvm -count=1 -timeout 1h -run 'OnKafka' ./scenarios/real
+against-kafka: ## the tests of simrun --against kafka; needs a JDK 17 and Maven
+	$(GO) test -tags jvm -count=1 -timeout 1h -p 1 -run 'OnKafka' ./scenarios/real ./cmd/simrun
 
 client-diff: N = 40
 client-diff: build ## N random scenarios, simulated and with the real client libraries; AGAINST=kafka runs Apache Kafka; needs a quiet machine
@@ -312,6 +312,10 @@ calibrate: RUNS ?= 3
 calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: none), then the table of docs/fidelity.md; needs a quiet machine
 	$(GO) run ./scenarios/internal/tools/calibrate -runs $(RUNS) $(CALIBRATE_FLAGS); status=$$?; \
 	  $(GO) test ./scenarios/internal/check/fidelity -run Page -update && exit $$status
+
+calibrate-anomalies: RUNS ?= 1
+calibrate-anomalies: ## RUNS more runs on Apache Kafka (0: none) of the random scenarios that lose, duplicate or reorder records, then their table
+	$(GO) run ./scenarios/internal/tools/calibrate -anomalies -dir scenarios/calibration/anomalies -runs $(RUNS) $(CALIBRATE_FLAGS)
 
 calibrate-mirror: RUNS ?= 3
 calibrate-mirror: ## RUNS more failovers of each set-up with the real MirrorMaker 2 (0: none), then the comparison; needs a quiet machine

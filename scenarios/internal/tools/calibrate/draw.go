@@ -91,6 +91,9 @@ expect:
 func drawScenarios(o *options) error {
 	for i := range o.draw {
 		name, text := drawScenario(o.drawSeed, i)
+		if o.anomalies {
+			name, text = drawAnomaly(o.drawSeed, i)
+		}
 		if err := errors.Join(os.MkdirAll(o.dir, 0o755), os.WriteFile(filepath.Join(o.dir, name+".yaml"), []byte(text), 0o644)); err != nil {
 			return fmt.Errorf("write a random scenario: %w", err)
 		}

@@ -25,6 +25,7 @@ type options struct {
 	print     bool
 	brokerd   string
 	diff      bool
+	anomalies bool
 	draw      int
 	drawSeed  uint64
 }
@@ -38,7 +39,8 @@ func main() {
 		"the `file` from which reports take the rows that are out of tolerance")
 	flag.BoolVar(&o.print, "print", false, "print each run of the named scenarios beside the simulated range, and write no table")
 	flag.BoolVar(&o.diff, "diff", false, "compare the client models with the real libraries, run by run, and write no table")
-	flag.IntVar(&o.draw, "draw", 0, "with -diff: first write so many random scenarios into -dir")
+	flag.BoolVar(&o.anomalies, "anomalies", false, "compare only lost, duplicated and reordered records, for the random scenarios in -dir")
+	flag.IntVar(&o.draw, "draw", 0, "with -diff or -anomalies: first write so many random scenarios into -dir")
 	flag.Uint64Var(&o.drawSeed, "seed", 1, "the seed of -draw")
 	flag.StringVar(&o.brokerd, "brokerd", "", "with -diff: run on this `program`, and not on Apache Kafka")
 	harness.Main("calibrate", o.calibrate)
@@ -49,8 +51,8 @@ func (o *options) calibrate(ctx context.Context, names []string) error {
 	if err := o.Check(); err != nil {
 		return err
 	}
-	if !o.diff && (o.draw > 0 || o.brokerd != "") {
-		return errors.New("-draw and -brokerd need -diff")
+	if !o.diff && (o.draw > 0 && !o.anomalies || o.brokerd != "") {
+		return errors.New("-brokerd needs -diff, and -draw needs -diff or -anomalies")
 	}
 	if err := drawScenarios(o); err != nil {
 		return err
@@ -73,6 +75,9 @@ func (o *options) calibrate(ctx context.Context, names []string) error {
 	}
 	if o.Seeds == 0 {
 		return nil
+	}
+	if o.anomalies {
+		return compareAnomalies(ctx, o, all)
 	}
 	if o.diff {
 		return diffClients(ctx, o, chosen)

@@ -25,6 +25,7 @@ func table(rows []row, seeds int) string {
 	} else if len(misses(rows)) == 0 {
 		b.WriteString("\nEvery figure is within tolerance, and no scenario passes in simulation and fails on Kafka.\n")
 	}
+	b.WriteString("\n" + evidenceTable(metrics, rows, comparison.agrees))
 	b.WriteString("\n" + census(rows) + "\n\n### Scenarios\n\n| scenario | what happens |\n|---|---|\n")
 	return b.String() + descriptions(rows)
 }

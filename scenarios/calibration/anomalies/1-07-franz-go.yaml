@@ -1,0 +1,15 @@
+name: 1-07-franz-go
+description: "A leader cannot reach its followers for 6s, and is then killed. acks=1"
+duration: 33s
+cluster: { zones: [a, b, c], controllers: 1, brokers: { per_zone: 1 } }
+topics:
+  orders: { partitions: 2, replication.factor: 2, replicas: [[2, 3], [1, 2]], config: { unclean.leader.election.enable: true } }
+workload:
+  producers:
+    - { name: shop, client: franz-go, zone: a, topic: orders, rate: 100/s, message_size: 200B, keys: uniform,
+        config: { DisableIdempotentWrite: true, ProduceRequestTimeout: 1s, acks: 1, RequestTimeoutOverhead: 2000ms } }
+timeline:
+  - { at: 5s, for: 6s, fault: partition, between: [[broker-2], [broker-1, broker-3]] }
+  - { at: 10800ms, for: 14s, fault: kill, target: { node: broker-2 } }
+expect:
+  thresholds: { lost_records: "==0", broker_duplicates: "==0", reordered_records: "==0" }

@@ -1,0 +1,14 @@
+name: 1-17-kafkajs
+description: "A leader's followers cannot fetch for 6s. acks=all"
+duration: 33s
+cluster: { zones: [a, b, c], controllers: 1, brokers: { per_zone: 1 } }
+topics:
+  orders: { partitions: 2, replication.factor: 2, replicas: [[2, 3], [1, 2]], config: { unclean.leader.election.enable: true } }
+workload:
+  producers:
+    - { name: shop, client: kafkajs, zone: a, topic: orders, rate: 100/s, message_size: 200B, keys: uniform,
+        config: { retry.retries: 8, acks: all, requestTimeout: 2000 } }
+timeline:
+  - { at: 5s, for: 6s, fault: hold_rpc, api: Fetch, from: { node: broker-3 }, to: { node: broker-2 } }
+expect:
+  thresholds: { lost_records: "==0", broker_duplicates: "==0", reordered_records: "==0" }

@@ -1,0 +1,14 @@
+name: 1-22-sarama
+description: "A leader is paused for 10s. acks=all"
+duration: 37s
+cluster: { zones: [a, b, c], controllers: 1, brokers: { per_zone: 1 } }
+topics:
+  orders: { partitions: 2, replication.factor: 2, replicas: [[2, 3], [1, 2]], config: { unclean.leader.election.enable: true } }
+workload:
+  producers:
+    - { name: shop, client: sarama, zone: a, topic: orders, rate: 10/s, message_size: 200B, keys: uniform,
+        config: { Producer.Retry.Max: 10, Producer.Retry.Backoff: 1s, acks: all, Net.ReadTimeout: 4000ms } }
+timeline:
+  - { at: 5s, for: 10s, fault: pause, target: { node: broker-2 } }
+expect:
+  thresholds: { lost_records: "==0", broker_duplicates: "==0", reordered_records: "==0" }

@@ -1,0 +1,14 @@
+name: 2-02-java
+description: "Only the clients can reach a leader for 18s. acks=1"
+duration: 45s
+cluster: { zones: [a, b, c], controllers: 1, brokers: { per_zone: 1 } }
+topics:
+  orders: { partitions: 2, replication.factor: 2, replicas: [[2, 3], [2, 3]], config: { unclean.leader.election.enable: true } }
+workload:
+  producers:
+    - { name: shop, client: java, zone: a, topic: orders, rate: 10/s, message_size: 200B, keys: uniform,
+        config: { enable.idempotence: false, acks: 1, request.timeout.ms: 2000 } }
+timeline:
+  - { at: 5s, for: 18s, fault: partition, between: [[broker-2], [broker-1, broker-3, controller-1]] }
+expect:
+  thresholds: { lost_records: "==0", broker_duplicates: "==0", reordered_records: "==0" }
