@@ -13,8 +13,8 @@ func TestStandardClusterHidesNoDeclaredCluster(t *testing.T) {
 	testtier.Long(t)
 	dir := t.TempDir()
 	for _, step := range []struct{ file, text, want string }{
-		{"producer.properties", "bootstrap.servers=kafka:9092\nacks=all\nenable.idempotence=true\n", "\nPASS"},
-		{".windtunnel.yaml", "production: standard", "\nPASS"},
+		{"producer.properties", "bootstrap.servers=kafka:9092\nacks=all\nenable.idempotence=true\n", "\nINCONCLUSIVE"},
+		{".windtunnel.yaml", "production: standard\nfacts: [{ cluster: standard, replication.factor: 3 }]", "\nPASS"},
 		{"kafka.yaml", strimziCluster, "production is only the standard cluster"},
 	} {
 		if err := os.WriteFile(dir+"/"+step.file, []byte(step.text), 0o600); err != nil {

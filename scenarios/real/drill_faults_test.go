@@ -2,6 +2,7 @@ package real
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/testtier"
@@ -20,7 +21,8 @@ func TestFaultsOfTheDrills(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := runOnBrokerd(t, scenariotest.Parse(t, fmt.Sprintf(lossScenario, "", "all", billing, "{ at: 2s, "+event+" }")))
+			text := fmt.Sprintf(lossScenario, "", "all", billing, "{ at: 2s, "+event+" }")
+			r := runOnBrokerd(t, scenariotest.Parse(t, strings.TrimSuffix(text, "expect: { loss: some }\n")))
 			if r.Verdict != reports.Pass || r.Records.Lost > 0 || r.Latency.E2E.Whole.Max < 3000 {
 				t.Errorf("%s %q: the longest delay is %.0f ms", r.Verdict, r.Reasons, r.Latency.E2E.Whole.Max)
 			}
