@@ -1,8 +1,9 @@
-# The network holds the producer's requests for a little longer than delivery.timeout.ms. A batch expires while the next one
-# is in flight, the producer sends that one again in a new epoch, and then the held requests arrive.
+# A network partition outlasts delivery.timeout.ms of the first of two batches in flight. The leader rejects the second batch
+# as out of order, and TCP then retransmits both batches on the closed connection, before the producer sends the second batch
+# in a new epoch. Only two batches are in flight, because a broker reads no more requests from a closed connection.
 name: expired-predecessor
-seed: 8998
-duration: 40s
+seed: 1
+duration: 100s
 settle: 90s
 
 cluster:
@@ -12,17 +13,16 @@ cluster:
   network: { same_zone: { latency: 250us }, cross_zone: { latency: 1ms } }
 
 topics:
-  orders: { partitions: 6, replication.factor: 2 }
+  orders: { partitions: 1, replication.factor: 2 }
 
 workload:
   producers:
     - name: app
       topic: orders
       executor: constant-arrival-rate
-      rate: 30/s
+      rate: 6/m
       message_size: 32B
-      keys: { distribution: uniform }
-      config: { delivery.timeout.ms: 30000, request.timeout.ms: 10000 }
+      config: { delivery.timeout.ms: 45000, request.timeout.ms: 15000, retry.backoff.ms: 5000, retry.backoff.max.ms: 5000 }
 
 timeline:
-  - { at: 7200ms, for: 31600ms, fault: hold_rpc, api: Produce, from: { clients: app-1 }, to: brokers }
+  - { at: 9s, for: 46500ms, fault: partition, between: [[app-1], [broker-1, broker-2, broker-3]] }
