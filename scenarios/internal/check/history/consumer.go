@@ -204,6 +204,7 @@ func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why Po
 	}
 	if g := h.GroupOf(reader); g != nil && why == FromReset {
 		g.Partition(p).skips.to = offset
+		g.Partition(p).Uncommitted.noteReset(offset)
 		h.endWaitIfCaughtUp(g, p)
 	}
 	h.Checkers.Log.ReaderReset(reader, p, max(offset, h.Partition(p).Preloaded.End), h.Event())

@@ -172,7 +172,10 @@ func (h *History) GroupKilled(g *Group) {
 type Uncommitted struct {
 	Since, Last clock.Instant // the first and the last delivery
 	// Rounds counts those since the last heal that came RoundMin or more after the one counted before.
-	Rounds  int32
+	Rounds int32
+	// IsAbandoned is set once auto.offset.reset has moved the group past all of this work.
+	IsAbandoned bool
+
 	roundAt clock.Instant
 	end     int64
 }
@@ -193,7 +196,10 @@ func (u *Uncommitted) delivered(end int64, now clock.Instant, f *Faults) {
 	}
 	u.Last = now
 	u.end = end
+	u.IsAbandoned = false
 }
+
+func (u *Uncommitted) noteReset(offset int64) { u.IsAbandoned = offset >= u.end }
 
 func (u *Uncommitted) restart(now clock.Instant) { u.Since, u.roundAt, u.Rounds = now, now, 1 }
 

@@ -107,3 +107,38 @@ func TestRejectedOutput(t *testing.T) {
 		}
 	}
 }
+
+// Goal: deleted records explain a missing commit only for a group that copies, and only once a reset has taken it past them.
+// The group is stuck in every case.
+func TestInputThatExpiresBeforeItsCopy(t *testing.T) {
+	const noReset = -1
+	for _, c := range []struct {
+		copies, readsAgain bool
+		logStart, resetTo  int64
+		want               reports.Obstacle
+	}{
+		{copies: true, logStart: 2, resetTo: 2, want: reports.ObstacleOffsetDeleted},
+		{copies: false, logStart: 2, resetTo: 2},
+		{copies: true, logStart: 1, resetTo: 2},
+		{copies: true, logStart: 2, resetTo: 1},
+		{copies: true, logStart: 2, resetTo: noReset},
+		{copies: true, logStart: 3, resetTo: 2, readsAgain: true},
+	} {
+		s, at := historytest.New(t), history.At(0, 0)
+		s.At(1).Write(0)
+		s.Write(0)
+		s.Read(0, 0)
+		if c.resetTo != noReset {
+			s.At(50).Positioned(0, at, c.resetTo, history.FromReset)
+		}
+		if c.readsAgain {
+			s.Write(0)
+			s.Read(0, 2)
+		}
+		s.Groups[0].Copies, s.Partition(at).LogStart = c.copies, c.logStart
+		checker := Checker{History: s.At(300).History, Cluster: Outside{s.History}, Settled: s.Now()}
+		if r := checker.Check(); len(r.Stuck) != 1 || r.Stuck[0].Obstacle != c.want {
+			t.Errorf("%+v: %+v", c, r.Stuck)
+		}
+	}
+}

@@ -129,6 +129,14 @@ func (c *Checker) repeatsCommits(g *history.Group) bool {
 	return g.Copies || slices.ContainsFunc(c.members(g), func(m *scenarios.Consumer) bool { return m.Settings.EnableAutoCommit && !g.Share })
 }
 
+// hasLostItsInput reports whether a group that copies has come back to its uncommitted records after their deletion. Such a group
+// commits only together with copies, so it cannot make up for that commit. Any other group can commit its new position.
+func (c *Checker) hasLostItsInput(g *history.Group, at lin.Partition) bool {
+	progress := g.Partition(at)
+	isDeleted := c.History.Partition(at).LogStart >= progress.Frontier
+	return g.Copies && isDeleted && progress.Uncommitted.IsAbandoned
+}
+
 // stuckGroup describes a group that has work, and has committed none of it or read nothing new for its patience.
 func (c *Checker) stuckGroup(g *history.Group) (Stuck, bool) {
 	h, patience, span := c.History, c.Patience(g), c.undisturbed(g)
@@ -148,6 +156,10 @@ func (c *Checker) stuckGroup(g *history.Group) (Stuck, bool) {
 		return Stuck{}, false
 	}
 	stuck := c.explainGroup(g, c.uncommittedGroup(g, at))
+	if mark.If(stuck.Obstacle == "" && c.hasLostItsInput(g, at), "input-expires-before-its-copy") {
+		why := "the leader has deleted those records, so the group can no longer copy them"
+		return explained(stuck, Obstacle{reports.ObstacleOffsetDeleted, why}), true
+	}
 	if mark.If(stuck.Obstacle == "" && u.Rounds < roundsMin && !g.Share && !c.repeatsCommits(g), "last-commit-without-a-later-poll") {
 		why := "it commits only after a poll with records, and received the last ones at " + clockText(u.Last)
 		stuck = explained(stuck, Obstacle{reports.ObstacleNoLaterPoll, why})
