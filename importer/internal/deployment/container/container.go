@@ -112,7 +112,16 @@ func (c Container) isNode() bool {
 		_, mountsID := fact.Last(c.Mounted, "broker.id", "node.id", "process.roles", "zookeeper.connect")
 		return hasIdentity && hasID || mountsID || c.isOwnBroker()
 	}
-	return hasIdentity || len(c.script) == 0 || len(c.Mounted) > 0
+	return hasIdentity || len(c.script) == 0 || len(c.Mounted) > 0 && !c.onlyWaits()
+}
+
+// waitingScript matches a line that has only the shell's words for doing nothing.
+var waitingScript = regexp.MustCompile(`^(((/usr)?(/bin/)?(ba)?sh|-[cf]|exec|trap|TERM|INT|while|true|do|done|wait|tail|/dev/null|` +
+	`sleep|inf(inity)?|\d+[smhd]?)\b|[\s:;&'"])*$`)
+
+// onlyWaits reports whether a container's command starts no program, as in a pod from which an operator runs Kafka's tools.
+func (c Container) onlyWaits() bool {
+	return !slices.ContainsFunc(c.script, func(line fact.Property) bool { return !waitingScript.MatchString(line.Value) })
 }
 
 var (
