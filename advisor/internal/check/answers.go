@@ -164,7 +164,7 @@ func (a *answering) apply(u *unknown, answers []answer) error {
 			if u.key == "brokers" {
 				changes = append(changes, withFewerReplicas(&s, value)...)
 			}
-		} else if value != one.Value {
+		} else if value != one.Value && a.isAbout(one) {
 			s.Notes = lists.AppendNew(a.contradiction(one, chosen), s.Notes...) // the first screen has only the first warnings
 		}
 		if a.IsAssumed(one.Path) {
@@ -295,6 +295,11 @@ func (a *answering) mayReplace(u *unknown, one setting.Setting, with answer) boo
 	}
 	isUnset := one.Address.Property != "" && setting.ValueIn(a.Source, one.Address) == ""
 	return isUnset || !slices.ContainsFunc(origins, func(o scenarios.Origin) bool { return o.FollowsFromGap() })
+}
+
+// isAbout is false for the stated replicas of __consumer_offsets. An answer about replication.factor only fills in for that property.
+func (a *answering) isAbout(one setting.Setting) bool {
+	return a.IsAssumed(one.Path) || one.Path != setting.OffsetsTopicFactor(a.Source).Path
 }
 
 // contradiction returns a warning with both places, or nothing for a value of simrun's own clients.

@@ -16,6 +16,7 @@ const (
 	shopConfig = "workload.producers.shop.config"
 	shopAcks   = shopConfig + ".acks"
 	ordersRF   = "topics.orders.replication.factor"
+	offsetsRF  = "cluster.brokers.config.offsets.topic.replication.factor"
 	gapReason  = "a.j2:4 was not applied, and may set other values."
 )
 
@@ -90,6 +91,8 @@ func TestWhatAnAnswerReplaces(t *testing.T) {
 		{ordersRF, "3", scenarios.Origin{Default: "the standard cluster"}, "replication.factor: 2", "2"},
 		{ordersRF, "2", scenarios.Origin{Measured: "the running cluster"}, "replication.factor: 3", "2!"},
 		{ordersRF, "2", scenarios.Origin{File: "a.py", Default: "Kafka"}, "topic: orders, replication.factor: 3", "2!"},
+		{offsetsRF, "3", stated, "replication.factor: 2", "3"},
+		{offsetsRF, "2", fallback, "replication.factor: 3", "2!"},
 		{ownMinISR, "3", fallback, "topic: orders, min.insync.replicas: 2", "3!"},
 	} {
 		s := from(small(shopConfig+"={}", c.path+"="+c.value), c.path, c.origin)
