@@ -52,9 +52,9 @@ var (
 	skippedDirectories = strings.Fields("node_modules vendor target build dist venv site-packages testdata")
 	deploymentName     = regexp.MustCompile(`helm|deploy|k8s|kube|docker|infra|nais|openshift|cicd|chart|terraform`)
 	testName           = regexp.MustCompile(`(_test|Tests?|IT|[.-]test|[._]spec|Spec|\.d)\.\w+$|^test_`)
-	// A file of data without any of these words neither describes Kafka nor configures one of its clients.
+	// A file of data without any of these words neither describes Kafka, nor configures one of its clients, nor installs a chart.
 	telltaleWords = strings.Fields(`kafka insync msk topic partition broker rack: acks bootstrap zookeeper confluent strimzi connector spring
-		messaging configmap containers services terraform_version .ms .id retries idempot`)
+		messaging configmap containers services terraform_version .ms .id retries idempot argoproj helmrelease helmchart releases:`)
 )
 
 // isSkipped reports whether a directory holds builds, dependencies, a tool's own state, unit tests or a report of simrun.

@@ -36,7 +36,17 @@ func (r *Set) directoriesOf(path string) (root string, names []string) {
 			}
 		}
 	}
-	return root, names
+	return root, withoutPackages(names)
+}
+
+// withoutPackages cuts a path after src/main. Maven and Gradle ship all that is below, where org/example is the name of a package.
+func withoutPackages(names []string) []string {
+	for i := 1; i < len(names); i++ {
+		if names[i-1] == "src" && names[i] == "main" {
+			return names[:i+1]
+		}
+	}
+	return names
 }
 
 // IsInDocs reports whether a file was found in a directory of documentation.

@@ -39,6 +39,20 @@ func TestChosenFiles(t *testing.T) {
 	}
 }
 
+// Goal: the name of a package below src/main makes a file neither a sample nor documentation.
+func TestPackageIsNoSample(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for path, want := range map[string]bool{
+		"shop/src/main/java/org/example/App.java": false, "src/main/kotlin/acme/doc/App.kt": false,
+		"examples/src/main/java/App.java": true, "src/examples/App.java": true, "main/docs/App.java": true,
+	} {
+		r := userfile.NewSet([]string{"."}, userfile.Options{})
+		if got := r.SampleDirectoryOf(path) != "" || r.IsInDocs(path); got != want {
+			t.Errorf("%s is left out: %t", path, got)
+		}
+	}
+}
+
 // Goal: a directory gives every file that can concern Kafka, and no other. Each file that must be read has "yes" in its path.
 func TestFilesOfADirectory(t *testing.T) {
 	const setting = "kafka acks=1"

@@ -1,14 +1,12 @@
 package helm
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"go.yaml.in/yaml/v3"
@@ -124,38 +122,4 @@ func valueInScript(script userfile.File, word string) string {
 		return withoutQuotes.Replace(all[0][1])
 	}
 	return "${" + variable[1] + "}"
-}
-
-// noteScripts names each script or pipeline that gives Helm a value which a template uses, or a further file of the chart's values.
-// Which of its commands deploys production, and with which variables, only the user knows.
-func (r *Reader) noteScripts(template userfile.File) {
-	chart, uses := r.placeOf(template).absoluteChart, usedValue.FindAllStringSubmatch(template.Text, -1)
-	givesValue := func(flag []string) bool {
-		argument := withoutQuotes.Replace(flag[2])
-		return slices.ContainsFunc(uses, func(use []string) bool {
-			return strings.HasPrefix(flag[1], "--set") && strings.Contains("."+strings.ReplaceAll(argument, ",", "."), use[1])
-		}) || slices.ContainsFunc(r.valueFiles, func(v valueFile) bool {
-			isNamed := strings.HasSuffix(filepath.ToSlash(v.absolute), "/"+unknownStart.ReplaceAllString(argument, ""))
-			return isNamed && v.absoluteChart == chart && !v.isDefaultOf(chart)
-		})
-	}
-	type scripts []userfile.File
-	for _, f := range userfile.Derive(r.Set, userfile.File{Name: chart}, func() scripts { return r.scriptsWithHelm(template) }) {
-		for i, line := range strings.Split(f.Text, "\n") {
-			if slices.ContainsFunc(helmFlag.FindAllStringSubmatch(line, -1), givesValue) && !userfile.CommentLine.MatchString(line) {
-				r.gapOnce(fact.Note{At: f.At(i + 1), Within: filepath.Join(chart, "values.yaml"), Text: "Helm gets further values from " + f.Name +
-					", which is not run. If those are not the values that were read, add them to: " + r.helmCommand(r.placeOf(template).chart)})
-			}
-		}
-	}
-}
-
-func (r *Reader) scriptsWithHelm(template userfile.File) (scripts []userfile.File) {
-	for _, path := range append(slices.Sorted(maps.Keys(r.Loaded)), scriptsAbove(template.Name)...) {
-		f, _ := r.loadIfThere(path)
-		if strings.Contains(strings.ToLower(f.Text), "helm") && filepath.Ext(path) != ".md" && !IsNotes(f) && !r.IsInDocs(f.Name) {
-			scripts = append(scripts, f)
-		}
-	}
-	return scripts
 }

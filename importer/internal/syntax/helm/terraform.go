@@ -31,9 +31,7 @@ func (s *stackReader) Add(c cloud.Resource) bool {
 	}
 	i := install{chart: c.Word("chart").Value, source: c.Word("repository").Value}
 	isPublished := filepath.Base(i.chart) == chartName && r.publisherIn(i.source+i.chart) != nil
-	if i.At = c.At; !isPublished && r.copyOf(i) == nil {
-		return false
-	}
+	i.At = c.At
 	i.Home, i.Version = s.stack.Path, c.Word("version").Value
 	i.Command = r.RenderCommand(cloud.ManifestCommand(c.Word("name").Value, c.Word("namespace").Value), c.At.String())
 	values := c.Get("values")
@@ -45,6 +43,10 @@ func (s *stackReader) Add(c cloud.Resource) bool {
 	for _, block := range c.Blocks("set") {
 		i.set(block.Get("name").String(), block.Get("value"))
 		i.isPartial = i.isPartial || block.At.InDoubt() || block.Get("value").IsUnresolved()
+	}
+	if !isPublished && r.copyOf(i) == nil {
+		r.otherInstalls = append(r.otherInstalls, i)
+		return false
 	}
 	s.installs = append(s.installs, i)
 	return true

@@ -163,16 +163,13 @@ func (r *Reader) readHelmfile(f userfile.File) {
 		root = tree.Merge(root, d)
 	}
 	for _, release := range tree.Listed(root, "releases") {
-		i := install{Release: Release{At: release.At, Version: release.Get("version").String(), Command: command}}
-		i.chart, i.layers = release.Get("chart").String(), tree.Listed(release, "values")
+		i := installInHelmfile(release)
+		i.Command = command
 		for _, repository := range tree.Listed(root, "repositories") {
 			if strings.HasPrefix(i.chart, repository.Get("name").String()+"/") {
 				i.source = repository.Get("url").String()
 			}
 		}
-		i.setEach(release.Get("set"))
-		hasUnreadKey := slices.ContainsFunc(unreadHelmfileKeys, func(key string) bool { return release.Get(key) != nil })
-		i.isPartial = i.isPartial || hasUnreadKey || hasTemplate(release.Get("values"))
 		switch {
 		case release.Get("installed").String() == "false":
 		case r.readInstall(i):
@@ -181,6 +178,15 @@ func (r *Reader) readHelmfile(f userfile.File) {
 			needsHelm(i.At)
 		}
 	}
+}
+
+func installInHelmfile(release *tree.Node) install {
+	i := install{Release: Release{At: release.At, Version: release.Get("version").String()}}
+	i.chart, i.layers = release.Get("chart").String(), tree.Listed(release, "values")
+	i.setEach(release.Get("set"))
+	hasUnreadKey := slices.ContainsFunc(unreadHelmfileKeys, func(key string) bool { return release.Get(key) != nil })
+	i.isPartial = i.isPartial || hasUnreadKey || hasTemplate(release.Get("values"))
+	return i
 }
 
 // changesManifests matches the keys with which helmfile changes what a chart has rendered.

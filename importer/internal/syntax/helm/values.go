@@ -21,6 +21,9 @@ type Reader struct {
 	helmfiles  []userfile.File
 	// installs are those of Terraform and Kustomize, which run before all files of values are known.
 	installs []install
+	// otherInstalls are Terraform's releases of charts that are not published ones.
+	otherInstalls []install
+	templates     []ownTemplate
 	// copies has what copyIn has found, by absolute path.
 	copies map[string]*chartCopy
 }
@@ -215,6 +218,7 @@ func (r *Reader) ReadReleases() {
 	for _, i := range r.installs {
 		r.readInstall(i)
 	}
+	r.noteReleasesOfOwnCharts()
 	for _, f := range r.helmfiles {
 		r.readHelmfile(f)
 	}
