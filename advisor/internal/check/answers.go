@@ -276,7 +276,18 @@ func ownerOf(files *setting.Files, one setting.Setting) (o owner) {
 func showsValue(files *setting.Files, one setting.Setting) bool {
 	isPlacement := one.Address.Key == setting.Brokers.At("nodes").Key || one.Address.Key == setting.Controllers.At("nodes").Key
 	isSpreadByImport := isPlacement && setting.Number(one.Value) >= setting.Usual
-	return files.PlaceOf(one.Path).File != "" && !files.IsUnknown(one.Path) && one.Value != "" && !isSpreadByImport
+	isWritten := files.PlaceOf(one.Path).File != "" && !files.IsUnknown(one.Path)
+	return (isWritten || inheritsKnownValue(files, one)) && one.Value != "" && !isSpreadByImport
+}
+
+// inheritsKnownValue reports whether a topic has the brokers' value, unless its unread properties replace that value.
+// A fact about the topic would otherwise hide a later change of the brokers.
+func inheritsKnownValue(files *setting.Files, one setting.Setting) bool {
+	if one.Address.Kind != scenarios.OfTopic || one.Address.Property == "" || setting.ValueIn(files.Source, one.Address) != "" {
+		return false
+	}
+	ofBrokers := setting.Brokers.Config(one.Address.Property).String()
+	return files.PlaceOf(ofBrokers).File != "" && !files.IsAssumed(ofBrokers)
 }
 
 // mayReplace keeps an answer from hiding a later change of the files. If the files show a value, a fact that differs must name that

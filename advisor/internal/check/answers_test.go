@@ -236,3 +236,22 @@ func TestEveryKeyIsAnUnknown(t *testing.T) {
 		t.Error("repofile.Keys and unknowns differ")
 	}
 }
+
+// Goal: a fact about a topic whose properties are unread does not hide the value that the topic may inherit from the brokers' file.
+func TestFactAboutAnInheritedValue(t *testing.T) {
+	const ofBrokers, ofTopic = "cluster.brokers.config." + setting.Unclean, "topics.orders.config." + setting.Unclean
+	for _, c := range []struct {
+		brokers      scenarios.Origin
+		answer, want string
+	}{
+		{stated, "false", "!"},
+		{stated, "false instead of true", "false"},
+		{fallback, "false", "false"},
+	} {
+		s := from(from(small(ofBrokers+"=true"), ofBrokers, c.brokers), ofTopic, computed)
+		s = must(WithEntries(s, entriesOf("facts: [{ topic: orders, "+setting.Unclean+": "+c.answer+" }]"), nil))
+		if got := state(s, ofTopic); got != c.want {
+			t.Errorf("%+v: got %s, with %v", c, got, s.Notes)
+		}
+	}
+}
