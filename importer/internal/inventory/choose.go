@@ -233,7 +233,19 @@ func (r *Reader) takeTopics(chosen *Candidate, isForeign func(path string) bool)
 	}
 	r.dropUnmodelled(onlyOmitted)
 	r.Declared = nil
-	return topics
+	return withoutSpareFallbacks(topics)
+}
+
+// withoutSpareFallbacks keeps a fallback only if no file of this cluster declares its topic. Of several, it keeps the fewest replicas.
+func withoutSpareFallbacks(topics []*Topic) []*Topic {
+	kept := map[string]*Topic{}
+	for _, t := range topics {
+		other := kept[t.Name]
+		if other == nil || other.IsFallback && (!t.IsFallback || t.Factor.Value < other.Factor.Value) {
+			kept[t.Name] = t
+		}
+	}
+	return slices.DeleteFunc(topics, func(t *Topic) bool { return t.IsFallback && kept[t.Name] != t })
 }
 
 // leavesOutAsAnothers takes a topic that no declared cluster owns, and notes it if the chosen cluster cannot have it.

@@ -130,6 +130,8 @@ type Topic struct {
 	Owner *Owner
 	// IsOfPlatform is set if an operator or a cloud service creates the topic in its own cluster, which Compose never runs.
 	IsOfPlatform bool
+	// IsFallback is set for a program's topic that another file declares too. It counts if that file is of another cluster or environment.
+	IsFallback bool
 	// Replicas has the broker ids of the partitions that a tool has listed, the preferred leader first.
 	Replicas map[int][]int32
 	Config   []fact.Property

@@ -24,9 +24,9 @@ var settingPatterns = []struct {
 	{fact.OfTopics, regexp.MustCompile(`(?i)replication[._-]?factor|TopicBuilder\b|\bNewTopic\(|` +
 		topicCommand.String() + `|\bKafkaTopic["']?\s*$`)},
 	{fact.OfProducers, regexp.MustCompile(`(?i)(\b|_|required)acks\b["']?\s*[:=,(]|ACKS_CONFIG|enable[._-]?idempotence|` +
-		`SPRING_KAFKA_PRODUCER_(RETRIES|PROPERTIES|TRANSACTION)`)},
+		`SPRING[._]KAFKA[._]PRODUCER[._](RETRIES|PROPERTIES|TRANSACTION)`)},
 	{fact.OfConsumers, regexp.MustCompile(`(?i)auto[._-]?offset[._-]?reset|enable[._-]?auto[._-]?commit|max[._-]?poll[._-]?interval|` +
-		`SPRING_KAFKA_CONSUMER_(ISOLATION|PROPERTIES)`)},
+		`SPRING[._]KAFKA[._]CONSUMER[._](ISOLATION|PROPERTIES)`)},
 }
 
 // topicCommand matches a command that creates or changes topics.

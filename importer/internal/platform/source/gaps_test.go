@@ -256,3 +256,26 @@ func TestModulesWithoutSettings(t *testing.T) {
 		template+outgoing, here,
 	)
 }
+
+// Goal: properties in a listener's annotation are a gap, unless they only concern the decoding of records.
+func TestPropertiesOfAListener(t *testing.T) {
+	const listener = "-- A.java --\nimport org.springframework.kafka.annotation.KafkaListener;\n" +
+		"class A { @KafkaListener(topics = \"a\"%s) void on() {} }"
+	checkOutcomes(t, gapsOf, "-- application.properties --\nspring.kafka.consumer.group-id=g\nCODE",
+		fmt.Sprintf(listener, ""), "none",
+		fmt.Sprintf(listener, `, properties = "auto.offset.reset=latest"`), "A.java:2",
+		fmt.Sprintf(listener, `, properties = { "spring.json.trusted.packages=*", "auto.offset.reset:latest" }`), "A.java:2",
+		fmt.Sprintf(listener, `, properties = RESET + "=latest"`), "A.java:2",
+		fmt.Sprintf(listener, `, properties = { "spring.json.trusted.packages=*", "value.deserializer=A" }`), "none",
+	)
+}
+
+// Goal: a setting of Spring among the arguments of an image's command is a gap.
+func TestSettingInAnEntryPoint(t *testing.T) {
+	const image = "-- Dockerfile --\nENTRYPOINT [\"java\", \"--%s\"]"
+	checkOutcomes(t, gapsOf, besideProducer,
+		fmt.Sprintf(image, "spring.kafka.producer.retries=0"), "Dockerfile:1",
+		fmt.Sprintf(image, "spring.kafka.consumer.isolation-level=read_uncommitted"), "Dockerfile:1",
+		fmt.Sprintf(image, "spring.kafka.bootstrap-servers=kafka:9092"), "none",
+	)
+}

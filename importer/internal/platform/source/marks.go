@@ -2,6 +2,7 @@ package source
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -47,6 +49,30 @@ func namesItsFactory(f *program.File, annotation int) bool {
 	})
 }
 
+// ofPayload matches the properties of a consumer that only say how it decodes a record.
+var ofPayload = regexp.MustCompile(`^(spring\.(json|deserializer)\.|(key|value)\.deserializer\b)`)
+
+// nameListenerProperties names each annotation whose properties replace those of its listener's consumer factory.
+func (x *index) nameListenerProperties(f *program.File) {
+	for _, i := range lists.Filter(f.Find("KafkaListener"), func(i int) bool { return f.Is(i+1, "(") }) {
+		attribute := lists.First(f.Inside(i+1).Items(), func(item program.Expr) bool { return item.Begins("properties") })
+		if !attribute.Exists() {
+			continue
+		}
+		_, value, _ := attribute.Cut("=")
+		values := []program.Expr{value}
+		if f.Is(value.From, "{", "[") {
+			values = f.Inside(value.From).Items()
+		}
+		maySetConsumer := func(e program.Expr) bool {
+			return e.First().Kind != program.String || !ofPayload.MatchString(e.First().Content())
+		}
+		if slices.ContainsFunc(values, maySetConsumer) {
+			x.notes.Gap(f.Start(attribute.From).WholeLine(), 0, "the properties of this listener are not read. %s", cureIn(f.Language))
+		}
+	}
+}
+
 func (x *index) findMarks(f *program.File) {
 	for _, i := range slices.Concat(f.Find("seekToEnd"), f.Find("seek_to_end")) {
 		x.notes.Gap(f.Start(i).WholeLine(), fact.InRestarts, "this skips a consumer's waiting records. Test the service itself with simrun exec.")
@@ -54,6 +80,7 @@ func (x *index) findMarks(f *program.File) {
 	if family(f.Language) != program.Java {
 		return
 	}
+	x.nameListenerProperties(f)
 	first := func(module, name string, m mark) {
 		isMarked := map[string]bool{} // by profile
 		for _, i := range f.Find(name) {

@@ -258,6 +258,8 @@ func (r *Reader) addTopic(made creation, a *application.Application) {
 			r.Gap(made.at, 0, "if this program creates the topic %s before %s does, the topic has a replication factor of %d. "+
 				"Give both places the same factor.", t.Name, declared.At, t.Factor.Value)
 		}
+		t.IsFallback = true
+		r.AddTopic(t)
 		return
 	}
 	if !isNamed {

@@ -235,15 +235,18 @@ func (a springApplication) provision(b streamBinding, provisioned map[string]*in
 			t.Partitions = largerCount(t.Partitions, partitions)
 			t.Factor = a.Prefer(t.Factor, factor, "the replication factor of "+name)
 			t.Config = a.Override(t.Config, config)
-		} else if a.DeclaredTopics[name] {
+			continue
+		}
+		t := &inventory.Topic{Name: name, At: b.At, Partitions: partitions, Factor: factor, Config: config}
+		t.Keys, t.Home = b.topicKeys, inventory.Home{Path: a.Sources[0].Name}
+		t.IsFallback = a.DeclaredTopics[name]
+		if t.IsFallback {
 			a.Warn(b.At, "another file has the topic %s, so the binder does not create it.", name)
 		} else {
-			provisioned[name] = &inventory.Topic{Name: name, At: b.At, Partitions: partitions, Factor: factor, Config: config}
-			provisioned[name].Keys = b.topicKeys
-			provisioned[name].Home = inventory.Home{Path: a.Sources[0].Name}
 			a.DeclaredTopics[name] = a.EnvironmentOf(a.Sources[0].Name) == ""
-			a.AddTopic(provisioned[name])
 		}
+		provisioned[name] = t
+		a.AddTopic(t)
 	}
 }
 
