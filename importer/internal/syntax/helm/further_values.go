@@ -111,7 +111,9 @@ func (r *Reader) noteReleasesOfOwnCharts() {
 func (r *Reader) noteRelease(i install) {
 	source := "the release at " + i.At.String()
 	for _, t := range lists.Filter(r.templates, func(t ownTemplate) bool { return t.mayBeIn(i.chart) }) {
-		read := lists.Filter(r.valueFiles, func(v valueFile) bool { return v.used && v.absoluteChart == t.absoluteChart })
+		read := lists.Filter(r.valueFiles, func(v valueFile) bool {
+			return v.absoluteChart == t.absoluteChart && slices.Contains(r.Files, v.Name)
+		})
 		for _, layer := range i.layers {
 			if differs(layer, t, read) {
 				r.noteFurtherValues(t, source, layer.At)
