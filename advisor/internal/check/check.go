@@ -250,7 +250,9 @@ func (c *Check) describe() {
 		commitsInCode := !one.Settings.EnableAutoCommit && !one.Settings.Library.Spring && len(c.Source.Origins) > 0
 		return commitsInCode || one.CommitsEarly() && !s.FinishesLater(&one)
 	}
-	if slices.ContainsFunc(s.Workload.Consumers, mayCommitEarly) {
+	// Accepting a gap about commits does not make the drills test the code that commits.
+	isAboutCommits := func(n scenarios.Note) bool { return n.Affects == string(reports.AffectsRestarts) }
+	if slices.ContainsFunc(s.Workload.Consumers, mayCommitEarly) || slices.ContainsFunc(c.Source.Notes, isAboutCommits) {
 		r.uncovered = append(r.uncovered, "whether a consumer commits before its work is done, which simrun exec tests")
 	}
 	if len(idle) > 0 {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a gap keeps exactly the drills that it affects from passing, until its own --given states that it is harmless.
@@ -57,6 +58,18 @@ func TestPartialMetricsDecideCapacity(t *testing.T) {
 		check.markCapacityGaps(&row)
 		if err != nil || row.Status != want {
 			t.Errorf("with %s the drill is %s (%v)", given, row.Status, err)
+		}
+	}
+}
+
+// Goal: a report says that the commits of a program are unchecked, also after a team has accepted the gap about them.
+func TestAcceptedGapAboutCommitsStaysUnchecked(t *testing.T) {
+	for scope, want := range map[reports.NoteScope]bool{reports.AffectsRestarts: true, reports.AffectsAll: false} {
+		s := small()
+		s.Notes = []scenarios.Note{{Severity: string(reports.NoteInfo), Text: "Accepted.", Affects: string(scope)}}
+		uncovered := strings.Join(must(New(s, Options{})).Report.uncovered, "; ")
+		if strings.Contains(uncovered, "commits before its work") != want {
+			t.Errorf("a note that affects %s: unchecked are %q", scope, uncovered)
 		}
 	}
 }
