@@ -129,6 +129,9 @@ func (ed *editor) replacement(l clientconfig.Library, kv clientconfig.KV, old wr
 		kv.Value = "-1"
 	}
 	text := ed.spell(l, kv, old.entry, old.literal)
+	if text == "0" && strings.Contains(old.literal.Text(), "time.") { // Go refuses an import that nothing uses
+		text = "0 * time.Second"
+	}
 	edit := replacing(old.literal, text)
 	if !isConstant && old.key.To <= old.literal.From {
 		edit.Key = old.key.Text() + spaces.ReplaceAllString(old.key.File.Between(old.key.To-1, old.literal.From), " ")

@@ -279,3 +279,33 @@ func TestSettingInAnEntryPoint(t *testing.T) {
 		fmt.Sprintf(image, "spring.kafka.bootstrap-servers=kafka:9092"), "none",
 	)
 }
+
+// Goal: a call that replaces the properties of a factory's clients is a gap, and so is an option that commits before the work.
+func TestOverridesInCode(t *testing.T) {
+	const ofJava = "-- A.java --\nimport org.springframework.kafka.core.KafkaTemplate;\nclass A { void a() { %s; } }"
+	checkOutcomes(t, gapsOf, "-- application.properties --\nspring.kafka.producer.acks=all\nCODE",
+		fmt.Sprintf(ofJava, "new KafkaTemplate<>(factory())"), "none",
+		fmt.Sprintf(ofJava, "new KafkaTemplate<>(factory(), true)"), "none",
+		fmt.Sprintf(ofJava, "KafkaTemplate<String, List<String>> t = other(a, b)"), "none",
+		fmt.Sprintf(ofJava, "new KafkaTemplate<>(factory(), overrides)"), "A.java:2",
+		fmt.Sprintf(ofJava, "new KafkaTemplate(factory(), overrides)"), "A.java:2",
+		fmt.Sprintf(ofJava, "new KafkaTemplate<String, List<String>>(factory(), true, Map.of(A, 1))"), "A.java:2",
+		fmt.Sprintf(ofJava, "factory.updateConfigs(overrides)"), "A.java:2",
+		fmt.Sprintf(ofJava, "container.setKafkaConsumerProperties(overrides)"), "A.java:2",
+		"-- a.go --\npackage a\nimport \"github.com/twmb/franz-go/pkg/kgo\"\n"+
+			"var c = kgo.NewClient(kgo.ConsumerGroup(\"g\"), kgo.GreedyAutoCommit())", "a.go:3",
+	)
+}
+
+// Goal: an edit keeps the use of the package time, without which Go would refuse the file's import.
+func TestEditOfADuration(t *testing.T) {
+	d, err := filetest.Read(t, "-- a.go --\npackage a\nimport (\n\"time\"\n\"github.com/twmb/franz-go/pkg/kgo\"\n)\n"+
+		"func a() { c, _ := kgo.NewClient(kgo.RecordDeliveryTimeout(5*time.Second)); c.Produce(ctx, r, nil) }")
+	if err != nil {
+		t.Fatal(err)
+	}
+	edits := d.Clients[0].Code.Edits("RecordDeliveryTimeout", "0")
+	if len(edits) != 1 || edits[0].Text != "0 * time.Second" {
+		t.Errorf("the edits are %+v", edits)
+	}
+}

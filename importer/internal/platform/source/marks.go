@@ -35,7 +35,7 @@ const (
 	ofBridge
 )
 
-var markWords = strings.Fields("KafkaTemplate KafkaOperations ProducerFactory KafkaListener ConsumerFactory " +
+var markWords = strings.Fields("KafkaTemplate KafkaOperations ProducerFactory KafkaListener ConsumerFactory GreedyAutoCommit setKafkaConsumerProperties " +
 	"StreamBridge AckMode seekToEnd seek_to_end @Outgoing @Incoming @Channel")
 
 // namesItsFactory reports whether an annotation has a listener use a factory of the program, and not Spring Boot's consumer.
@@ -47,6 +47,33 @@ func namesItsFactory(f *program.File, annotation int) bool {
 		_, name, _ := item.Cut("=")
 		return item.Begins("containerFactory") && name.First().Kind == program.String && name.First().Content() != "kafkaListenerContainerFactory"
 	})
+}
+
+// nameOverrides names each call with which Spring replaces some properties of a factory's clients.
+func (x *index) nameOverrides(f *program.File) {
+	name := func(calls []int, reach fact.Reach) {
+		for _, i := range calls {
+			x.notes.Gap(f.Start(i).WholeLine(), reach|fact.Overrides, "the properties that this call gives a client are not read. %s",
+				cureIn(f.Language))
+		}
+	}
+	name(lists.Filter(f.Find("KafkaTemplate"), func(i int) bool { return takesOverrides(f, i) }), fact.OfProducers)
+	name(f.Find("copyWithConfigurationOverride"), fact.OfProducers)
+	name(f.Find("setKafkaConsumerProperties"), fact.OfConsumers)
+	name(f.Find("updateConfigs"), fact.OfProducers|fact.OfConsumers)
+}
+
+// takesOverrides reports whether a name is a constructor's call with more than a factory and the flag autoFlush.
+func takesOverrides(f *program.File, name int) bool {
+	next := name + 1
+	for depth := 0; f.Is(next, "<") || depth > 0 && next < len(f.Tokens); next++ { // the type arguments
+		depth += strings.Count(f.At(next).Text, "<") - strings.Count(f.At(next).Text, ">")
+	}
+	if !f.Is(next, "(") {
+		return false
+	}
+	arguments := f.Inside(next).Items()
+	return len(arguments) > 1 && !arguments[len(arguments)-1].Begins("true", "false")
 }
 
 // ofPayload matches the properties of a consumer that only say how it decodes a record.
@@ -77,9 +104,14 @@ func (x *index) findMarks(f *program.File) {
 	for _, i := range slices.Concat(f.Find("seekToEnd"), f.Find("seek_to_end")) {
 		x.notes.Gap(f.Start(i).WholeLine(), fact.InRestarts, "this skips a consumer's waiting records. Test the service itself with simrun exec.")
 	}
+	for _, i := range f.Find("GreedyAutoCommit") {
+		x.notes.Gap(f.Start(i).WholeLine(), fact.InRestarts, "this commits records before the program has processed them, "+
+			"so a restart may skip records. Test the service itself with simrun exec.")
+	}
 	if family(f.Language) != program.Java {
 		return
 	}
+	x.nameOverrides(f)
 	x.nameListenerProperties(f)
 	first := func(module, name string, m mark) {
 		isMarked := map[string]bool{} // by profile
