@@ -157,7 +157,7 @@ const searchedBytesMax = 1 << 20
 // examine reads a file of a directory, unless its name shows that it cannot matter.
 func examine(path string, entry fs.DirEntry) (data []byte, matters bool, err error) {
 	isRead := IsKustomization(path) || slices.Contains(extensions, strings.ToLower(filepath.Ext(path)))
-	isSearched := IsOnlySearched(path) && !testName.MatchString(entry.Name())
+	isSearched := IsOnlySearched(path) && !testName.MatchString(entry.Name()) && !strings.Contains(entry.Name(), ".md.")
 	if !isRead && !isSearched || !entry.Type().IsRegular() && (entry.Type()&os.ModeSymlink == 0 || !IsRegular(path)) {
 		return nil, false, nil
 	}

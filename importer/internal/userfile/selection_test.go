@@ -60,6 +60,7 @@ func TestFilesOfADirectory(t *testing.T) {
 		"yes/Kustomization": "", "yes/kafka.yaml": "a: b", "yes/wide.yaml": "\xff\xfea\x00", "yes/t.yaml": "a: {{ .Values.a }}",
 		"yes/big-endian.yaml": "\x00a", "yes/app.py": setting, "page/report.html": "", "page/yes.yaml": setting,
 		"data/check.json": "", "data/yes.yaml": setting, "a.yaml": "a: b", "b.py": "kafka", "app_test.go": setting, "a.md": setting,
+		"README.md.gotmpl": setting, "yes/values.gotmpl": setting,
 		"check/report.html": "", "check/check.json": setting, "run/report.html": "", "run/result.json": setting,
 	}
 	writeTree(t, files)

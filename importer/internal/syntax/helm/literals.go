@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 )
@@ -36,11 +37,14 @@ func (t *template) certainLiterals(f userfile.File, documents []*tree.Node) stri
 	}
 	var places strings.Builder
 	for _, d := range documents {
+		isTopic := kubernetes.KindOf(d) == "KafkaTopic" // a cluster also runs without a topic that a condition encloses
 		d.Get("spec").Walk(func(n *tree.Node) {
 			if n.At.File != f.Name || n.At.Line < 1 || n.At.Line > len(lines) || strings.Contains(lines[n.At.Line-1], "{{") {
 				return
 			}
-			isOptional := func(span [2]int) bool { return d.At.Line < span[0] && span[0] <= n.At.Line && n.At.Line <= span[1] }
+			isOptional := func(span [2]int) bool {
+				return (isTopic || d.At.Line < span[0]) && span[0] <= n.At.Line && n.At.Line <= span[1]
+			}
 			parts := keyAndValue.FindStringSubmatch(lines[n.At.Line-1])
 			if parts == nil || len(values[parts[2]]) > 1 || slices.ContainsFunc(t.unknown, isOptional) {
 				return

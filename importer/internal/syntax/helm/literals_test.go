@@ -63,3 +63,20 @@ func TestWhatAHelmfileOverrides(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the values of a topic are not certain if an unknown condition decides whether the topic exists.
+func TestOptionalTopic(t *testing.T) {
+	const topic = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: { name: orders }\nspec:\n  replicas: 1\n"
+	for template, isCertain := range map[string]bool{
+		unknownCondition + topic + "{{ end }}\n":                  false,
+		topic + unknownCondition + "  partitions: 2\n{{ end }}\n": true,
+	} {
+		d, err := filetest.Read(t, "-- a/Chart.yaml --\n-- a/values.yaml --\nb: 1\n-- a/templates/topic.yaml --\n"+template)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if gaps := d.Notes.Gaps(); len(gaps) != 1 || strings.Contains(gaps[0].Literals, d.Topics[0].Factor.At.String()+"\n") != isCertain {
+			t.Errorf("%s: %+v", template, gaps)
+		}
+	}
+}

@@ -182,6 +182,10 @@ func (b *kustomizeBuild) build(f *kustomizeFile, objects []*object) []*object {
 }
 
 func (b *kustomizeBuild) resourcesOf(entry *tree.Node) (objects []*object) {
+	if entry.Text == "" {
+		b.Failed = cmp.Or(b.Failed, entry.At.Errorf("an entry of resources must be a path. A key above this line may be missing."))
+		return nil
+	}
 	part := b.openPart(entry)
 	switch {
 	case part == nil:
