@@ -241,14 +241,16 @@ func TestEveryKeyIsAnUnknown(t *testing.T) {
 func TestFactAboutAnInheritedValue(t *testing.T) {
 	const ofBrokers, ofTopic = "cluster.brokers.config." + setting.Unclean, "topics.orders.config." + setting.Unclean
 	for _, c := range []struct {
-		brokers      scenarios.Origin
-		answer, want string
+		brokers           scenarios.Origin
+		own, answer, want string
 	}{
-		{stated, "false", "!"},
-		{stated, "false instead of true", "false"},
-		{fallback, "false", "false"},
+		{stated, "{}", "false", "!"},
+		{stated, "{}", "false instead of true", "false"},
+		{stated, "{ " + setting.Unclean + ": true }", "false", "false"},
+		{fallback, "{}", "false", "false"},
+		{scenarios.Origin{Default: "the standard cluster"}, "{}", "false", "false"},
 	} {
-		s := from(from(small(ofBrokers+"=true"), ofBrokers, c.brokers), ofTopic, computed)
+		s := from(from(small(ofBrokers+"=true", "topics.orders.config="+c.own), ofBrokers, c.brokers), ofTopic, computed)
 		s = must(WithEntries(s, entriesOf("facts: [{ topic: orders, "+setting.Unclean+": "+c.answer+" }]"), nil))
 		if got := state(s, ofTopic); got != c.want {
 			t.Errorf("%+v: got %s, with %v", c, got, s.Notes)

@@ -64,12 +64,16 @@ func TestPartialMetricsDecideCapacity(t *testing.T) {
 
 // Goal: a report says that the commits of a program are unchecked, also after a team has accepted the gap about them.
 func TestAcceptedGapAboutCommitsStaysUnchecked(t *testing.T) {
-	for scope, want := range map[reports.NoteScope]bool{reports.AffectsRestarts: true, reports.AffectsAll: false} {
-		s := small()
-		s.Notes = []scenarios.Note{{Severity: string(reports.NoteInfo), Text: "Accepted.", Affects: string(scope)}}
+	for _, c := range []struct {
+		client string
+		scope  reports.NoteScope
+		want   bool
+	}{{"java", reports.AffectsRestarts, true}, {"java", reports.AffectsAll, false}, {"librdkafka", reports.AffectsAll, true}} {
+		s := small("workload.consumers.billing.client=" + c.client)
+		s.Notes = []scenarios.Note{{Severity: string(reports.NoteInfo), Text: "Accepted.", Affects: string(c.scope)}}
 		uncovered := strings.Join(must(New(s, Options{})).Report.uncovered, "; ")
-		if strings.Contains(uncovered, "commits before its work") != want {
-			t.Errorf("a note that affects %s: unchecked are %q", scope, uncovered)
+		if strings.Contains(uncovered, "commits before its work") != c.want {
+			t.Errorf("%+v: unchecked are %q", c, uncovered)
 		}
 	}
 }

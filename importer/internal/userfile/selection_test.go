@@ -45,6 +45,7 @@ func TestPackageIsNoSample(t *testing.T) {
 	for path, want := range map[string]bool{
 		"shop/src/main/java/org/example/App.java": false, "src/main/kotlin/acme/doc/App.kt": false,
 		"examples/src/main/java/App.java": true, "src/examples/App.java": true, "main/docs/App.java": true,
+		"a/main/docs/App.java": true, "src/a/docs/App.java": true, "examples/src": true,
 	} {
 		r := userfile.NewSet([]string{"."}, userfile.Options{})
 		if got := r.SampleDirectoryOf(path) != "" || r.IsInDocs(path); got != want {

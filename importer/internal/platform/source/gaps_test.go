@@ -290,6 +290,7 @@ func TestOverridesInCode(t *testing.T) {
 		fmt.Sprintf(ofJava, "new KafkaTemplate<>(factory(), overrides)"), "A.java:2",
 		fmt.Sprintf(ofJava, "new KafkaTemplate(factory(), overrides)"), "A.java:2",
 		fmt.Sprintf(ofJava, "new KafkaTemplate<String, List<String>>(factory(), true, Map.of(A, 1))"), "A.java:2",
+		fmt.Sprintf(ofJava, "class B extends KafkaTemplate<K, V> { int a, b; }"), "none",
 		fmt.Sprintf(ofJava, "factory.updateConfigs(overrides)"), "A.java:2",
 		fmt.Sprintf(ofJava, "container.setKafkaConsumerProperties(overrides)"), "A.java:2",
 		"-- a.go --\npackage a\nimport \"github.com/twmb/franz-go/pkg/kgo\"\n"+
@@ -300,12 +301,17 @@ func TestOverridesInCode(t *testing.T) {
 // Goal: an edit keeps the use of the package time, without which Go would refuse the file's import.
 func TestEditOfADuration(t *testing.T) {
 	d, err := filetest.Read(t, "-- a.go --\npackage a\nimport (\n\"time\"\n\"github.com/twmb/franz-go/pkg/kgo\"\n)\n"+
-		"func a() { c, _ := kgo.NewClient(kgo.RecordDeliveryTimeout(5*time.Second)); c.Produce(ctx, r, nil) }")
+		"func a() { c, _ := kgo.NewClient(kgo.RecordDeliveryTimeout(5*time.Second), kgo.RecordRetries(3)); c.Produce(ctx, r, nil) }")
 	if err != nil {
 		t.Fatal(err)
 	}
-	edits := d.Clients[0].Code.Edits("RecordDeliveryTimeout", "0")
-	if len(edits) != 1 || edits[0].Text != "0 * time.Second" {
-		t.Errorf("the edits are %+v", edits)
+	for _, c := range []struct{ name, value, want string }{
+		{"RecordDeliveryTimeout", "0", "0 * time.Second"},
+		{"RecordDeliveryTimeout", "90s", "90 * time.Second"},
+		{"RecordRetries", "0", "0"},
+	} {
+		if edits := d.Clients[0].Code.Edits(c.name, c.value); len(edits) != 1 || edits[0].Text != c.want {
+			t.Errorf("%+v: the edits are %+v", c, edits)
+		}
 	}
 }

@@ -65,14 +65,10 @@ func (x *index) nameOverrides(f *program.File) {
 
 // takesOverrides reports whether a name is a constructor's call with more than a factory and the flag autoFlush.
 func takesOverrides(f *program.File, name int) bool {
-	next := name + 1
-	for depth := 0; f.Is(next, "<") || depth > 0 && next < len(f.Tokens); next++ { // the type arguments
-		depth += strings.Count(f.At(next).Text, "<") - strings.Count(f.At(next).Text, ">")
-	}
-	if !f.Is(next, "(") {
+	if !f.Is(name+1, "(") { // the tokens have no type arguments
 		return false
 	}
-	arguments := f.Inside(next).Items()
+	arguments := f.Inside(name + 1).Items()
 	return len(arguments) > 1 && !arguments[len(arguments)-1].Begins("true", "false")
 }
 

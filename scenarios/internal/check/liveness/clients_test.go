@@ -115,9 +115,10 @@ func TestInputThatExpiresBeforeItsCopy(t *testing.T) {
 	for _, c := range []struct {
 		copies, readsAgain bool
 		logStart, resetTo  int64
-		want               reports.Obstacle
+		other, want        reports.Obstacle
 	}{
 		{copies: true, logStart: 2, resetTo: 2, want: reports.ObstacleOffsetDeleted},
+		{copies: true, logStart: 2, resetTo: 2, other: reports.ObstacleUnavailable, want: reports.ObstacleUnavailable},
 		{copies: false, logStart: 2, resetTo: 2},
 		{copies: true, logStart: 1, resetTo: 2},
 		{copies: true, logStart: 2, resetTo: 1},
@@ -136,7 +137,7 @@ func TestInputThatExpiresBeforeItsCopy(t *testing.T) {
 			s.Read(0, 2)
 		}
 		s.Groups[0].Copies, s.Partition(at).LogStart = c.copies, c.logStart
-		checker := Checker{History: s.At(300).History, Cluster: Outside{s.History}, Settled: s.Now()}
+		checker := Checker{History: s.At(300).History, Cluster: obstructed{Outside{s.History}, c.other}, Settled: s.Now()}
 		if r := checker.Check(); len(r.Stuck) != 1 || r.Stuck[0].Obstacle != c.want {
 			t.Errorf("%+v: %+v", c, r.Stuck)
 		}
