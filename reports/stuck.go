@@ -39,7 +39,7 @@ const (
 	ObstacleBootstrapLost      Obstacle = "bootstrap_lost"      // every broker that the client knows was decommissioned
 	ObstacleMembersStopped     Obstacle = "members_stopped"     // with a fatal error, or killed for good
 	ObstaclePoisonPill         Obstacle = "poison_pill"         // the consumers crash at a record
-	ObstacleOffsetDeleted      Obstacle = "offset_deleted"      // the log starts after the group's offset, so it can neither read nor copy there
+	ObstacleOffsetDeleted      Obstacle = "offset_deleted"      // the log starts after the group's offset, and no reset makes up for that
 	ObstacleSlowPoll           Obstacle = "slow_poll"           // one poll's work outlasts max.poll.interval.ms or the records' locks
 	ObstacleTransactionTimeout Obstacle = "transaction_timeout" // the transactions outlast transaction.timeout.ms
 	ObstacleTooFewRetries      Obstacle = "too_few_retries"     // records run out of retries before the previous transaction is complete

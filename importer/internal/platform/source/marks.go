@@ -35,8 +35,8 @@ const (
 	ofBridge
 )
 
-var markWords = strings.Fields("KafkaTemplate KafkaOperations ProducerFactory KafkaListener ConsumerFactory GreedyAutoCommit setKafkaConsumerProperties " +
-	"StreamBridge AckMode seekToEnd seek_to_end @Outgoing @Incoming @Channel")
+var markWords = strings.Fields("KafkaTemplate KafkaOperations ProducerFactory KafkaListener ConsumerFactory " +
+	"GreedyAutoCommit setKafkaConsumerProperties StreamBridge AckMode seekToEnd seek_to_end @Outgoing @Incoming @Channel")
 
 // namesItsFactory reports whether an annotation has a listener use a factory of the program, and not Spring Boot's consumer.
 func namesItsFactory(f *program.File, annotation int) bool {

@@ -18,10 +18,12 @@ import (
 // This file names each script and release that gives a chart of the user's further values. Which of them deploys production,
 // and with which variables, only the user knows.
 
-// ownTemplate is a template that was rendered, and the paths of the values that it uses, such as .topic.replicas.
+// ownTemplate is a template of Kafka's resources, and the paths of the values that it uses, such as .topic.replicas.
 type ownTemplate struct {
 	place
 	uses []string
+	// isRendered is set if Helm's output stands for the chart. Its files of values are then unknown, and only single values count.
+	isRendered bool
 }
 
 func (t ownTemplate) usesValue(name string) bool {
@@ -41,21 +43,26 @@ func mayName(path, absolute string) bool {
 
 // isFurtherFile reports whether a path names a file of values that is not the default of the template's chart.
 func (r *Reader) isFurtherFile(t ownTemplate, path string) bool {
-	return slices.ContainsFunc(r.valueFiles, func(v valueFile) bool {
+	return !t.isRendered && slices.ContainsFunc(r.valueFiles, func(v valueFile) bool {
 		return v.absoluteChart == t.absoluteChart && !v.isDefaultOf(t.absoluteChart) && mayName(path, v.absolute)
 	})
 }
 
 // noteFurtherValues adds one gap for each source, which is a script or a release.
 func (r *Reader) noteFurtherValues(t ownTemplate, source string, at fact.Origin) {
-	r.gapOnce(fact.Note{At: at, Within: filepath.Join(t.absoluteChart, "values.yaml"), Text: "Helm gets further values from " + source +
-		", which is not run. If those are not the values that were read, add them to: " + r.helmCommand(t.chart)})
+	cure := "If those are not the values that were read, add them to: " + r.helmCommand(t.chart)
+	if t.isRendered {
+		cure = "Render the chart with the same values, and then accept this gap."
+	}
+	text := "Helm gets further values from " + source + ", which is not run. " + cure
+	r.gapOnce(fact.Note{At: at, Within: filepath.Join(t.absoluteChart, "values.yaml"), Text: text})
 }
 
 // noteScripts names each script or pipeline that gives Helm a value which a template uses, or a further file of the chart's values.
 // It keeps the template for noteRelease.
 func (r *Reader) noteScripts(template userfile.File) {
 	t := ownTemplate{place: r.placeOf(template)}
+	t.isRendered = r.IsRenderedChart(t.chart)
 	for _, use := range usedValue.FindAllStringSubmatch(template.Text, -1) {
 		t.uses = lists.AppendNew(t.uses, use[1])
 	}
@@ -78,6 +85,12 @@ func (r *Reader) noteScripts(template userfile.File) {
 var releaseFile = regexp.MustCompile(`\bkind"?: *["']?(Application(Set)?|HelmRelease|HelmChart)\b|(?m:^releases:)`)
 
 func (r *Reader) noteReleasesOfOwnCharts() {
+	for _, path := range slices.Sorted(maps.Keys(r.Loaded)) {
+		f := r.Loaded[path]
+		if r.IsTemplateOfChart(f) && userfile.HasStrimziKind(f.Text) && r.IsRenderedChart(r.placeOf(f).chart) {
+			r.noteScripts(f)
+		}
+	}
 	if len(r.templates) == 0 {
 		return
 	}
@@ -122,7 +135,7 @@ func (r *Reader) noteRelease(i install) {
 		isLeftOut := func(v valueFile) bool {
 			return !v.isDefaultOf(t.absoluteChart) && !slices.ContainsFunc(i.layers, v.isNamedBy)
 		}
-		if i.isPartial || slices.ContainsFunc(read, isLeftOut) {
+		if i.isPartial || !t.isRendered && slices.ContainsFunc(read, isLeftOut) {
 			r.noteFurtherValues(t, source, i.At)
 		}
 	}
@@ -131,7 +144,7 @@ func (r *Reader) noteRelease(i install) {
 // differs reports whether a release's layer is a file that was not read, or has a value that a template uses.
 func differs(layer *tree.Node, t ownTemplate, read []valueFile) bool {
 	if layer != nil && layer.Kind == yaml.ScalarNode {
-		return !slices.ContainsFunc(read, func(v valueFile) bool { return v.isNamedBy(layer) })
+		return !t.isRendered && !slices.ContainsFunc(read, func(v valueFile) bool { return v.isNamedBy(layer) })
 	}
 	return slices.ContainsFunc(layer.Flatten(""), func(value fact.Property) bool { return t.usesValue(value.Name) })
 }
