@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -202,13 +203,13 @@ func (surge *Surge) apply(s *scenarios.Scenario) error {
 	return nil
 }
 
-// longestRoll counts the processes of the rolling restart that has most.
+// longestRoll counts the processes of the rolling restart that has most. The two roles of a combined node restart one after the other.
 func longestRoll(s *scenarios.Scenario) (most int64) {
 	for _, e := range s.Timeline {
 		if !e.Rolls() {
 			continue
 		}
-		count := int64(len(e.Target.Nodes))
+		count := int64(len(lists.AppendNew(nil, s.Cluster.WithPartners(e.Target.Nodes...)...)))
 		for _, c := range s.Workload.Consumers {
 			if slices.Contains(e.Target.Clients, c.Name) {
 				count += c.Count

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
@@ -103,5 +104,14 @@ func TestNoMistakeIsDropped(t *testing.T) {
 		if _, _, err := applyFile(t, text); err == nil || !strings.Contains(err.Error(), "drill a: ") {
 			t.Errorf("%s: got %v, want an error that names the drill", name, err)
 		}
+	}
+}
+
+// Goal: the load lasts for the restart of both roles of a combined node, so that the drill needs no second, longer run.
+func TestRollOfCombinedNodes(t *testing.T) {
+	s := load(t, "zones: [a, b, c], controllers: { nodes: [b], combined_with: [broker-2] }, brokers: 3",
+		"replication.factor: 3")
+	if got := applied(t, "new-addresses", s).Duration; got != (10+4*25)*time.Second {
+		t.Errorf("the drill lasts %s", got)
 	}
 }
