@@ -70,7 +70,7 @@ func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Duration += (d.PerRestart + s.Cluster.Brokers.StopTime) * time.Duration(longestRoll(s))
+	s.Duration += (d.PerRestart + s.Cluster.Brokers.StopTime) * time.Duration(d.longestRoll(s))
 	if d.OutlastsLag && len(s.Timeline) > 0 {
 		outlastLag(s)
 	}
@@ -203,13 +203,18 @@ func (surge *Surge) apply(s *scenarios.Scenario) error {
 	return nil
 }
 
-// longestRoll counts the processes of the rolling restart that has most. The two roles of a combined node restart one after the other.
-func longestRoll(s *scenarios.Scenario) (most int64) {
+// longestRoll counts the processes of the rolling restart that has most. The two roles of a combined node restart one after
+// the other, so a standard drill counts both. In a user's drill, per_restart counts the nodes that the target names.
+func (d *Drill) longestRoll(s *scenarios.Scenario) (most int64) {
 	for _, e := range s.Timeline {
 		if !e.Rolls() {
 			continue
 		}
-		count := int64(len(lists.AppendNew(nil, s.Cluster.WithPartners(e.Target.Nodes...)...)))
+		nodes := e.Target.Nodes
+		if d.source == nil {
+			nodes = lists.AppendNew(nil, s.Cluster.WithPartners(nodes...)...)
+		}
+		count := int64(len(nodes))
 		for _, c := range s.Workload.Consumers {
 			if slices.Contains(e.Target.Clients, c.Name) {
 				count += c.Count
