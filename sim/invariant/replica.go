@@ -112,6 +112,7 @@ type view struct {
 	start, hw, end int64
 	stable         int64 // last stable offset
 	flushed        int64
+	localStart     int64 // the records below are only in the object store
 	appendEnd      int64
 	maximalISR     []int32 // the partition's own, valid during the step; what is remembered has a copy
 }
@@ -135,6 +136,7 @@ func (v *view) of(p *partition.Partition) {
 	v.latestEpoch, v.isrSize, v.replicaCount, v.usable = l.LatestEpoch(), int32(len(p.ISR())), int32(len(p.Replicas())), l.Usable()
 	v.start, v.hw, v.end, v.flushed = l.StartOffset(), l.HighWatermark(), l.EndOffset(), l.FlushedOffset()
 	v.stable, v.appendEnd, v.maximalISR = l.LastStableOffset(), l.AppendEnd(), p.MaximalISR()
+	v.localStart = l.LocalStartOffset()
 }
 
 // namedTopic is an entry of Checker.byName.
@@ -508,7 +510,9 @@ func (c *Checker) belowISREnds(l *ledger, n *nodeState, v *view) {
 			c.violated(ruleBelowISREnds, l, "leader %s at leader epoch %d: high watermark %d, but in-sync replica %s has never held more than %d",
 				n.Name, v.leaderEpoch, v.hw, member.Name, written)
 		}
-		if c.cfg.FlushBeforeAck && v.hw > flushed && v.hw > v.start {
+		// An unclean election can choose a replica while it restores from the object store. It serves nothing until that is synced.
+		isRestoring := member == n && !v.usable && v.hw <= v.localStart
+		if c.cfg.FlushBeforeAck && v.hw > flushed && v.hw > v.start && !mark.If(isRestoring, "elected-while-it-restores") {
 			c.violated(ruleStable, l, "leader %s at leader epoch %d: high watermark %d, but in-sync replica %s has never synced more than %d",
 				n.Name, v.leaderEpoch, v.hw, member.Name, flushed)
 		}
