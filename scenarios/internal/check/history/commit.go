@@ -77,9 +77,8 @@ func (h *History) CommitReturned(c Commit, outcome lin.Verdict) {
 			h.Checkers.Owners.CommitAccepted(g.Key(c.Partition), c.Reader, c.Generation, sent)
 		}
 	}
-	if outcome == lin.Ok && c.Generation < 0 {
-		// A consumer that has left its group commits like an operator, which creates the group again if it was forgotten.
-		g.renewed = h.mayBeForgotten(g)
+	if outcome == lin.Ok && c.Generation < 0 { // the consumer has left its group
+		h.noteCommitFromOutside(g)
 	}
 	h.commitReturned(g, c, outcome)
 }

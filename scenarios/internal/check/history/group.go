@@ -126,26 +126,15 @@ func (h *History) Assigned(reader, generation int32, partitions []lin.Partition)
 		h.assignShared(reader, partitions)
 		return
 	}
-	if since := h.emptySince(g); since >= 0 {
-		if now.Sub(since) >= h.commits.retention {
-			g.expiredBefore = since
-			mark.Hit("expired-while-it-believed-itself-a-member")
-			mark.Hit("a-week-in-a-second")
-		}
-		// Under the consumer protocol the retention counts from the commit, however briefly the group was empty.
-		countsFromCommit := slices.ContainsFunc(g.Members, func(member int32) bool { return h.Readers[member].consumerProtocol() })
-		if mark.If(countsFromCommit && now.Sub(g.expiredBefore) > h.commits.retention, "old-commit-of-a-briefly-empty-group") {
-			g.expiredBefore = now.Add(-h.commits.retention)
-		}
-		if before := g.generation; generation <= before && h.mayBeForgotten(g) {
-			h.Checkers.Owners.Forgotten(g.Number) // it may have reached the same generation again
-			mark.If(g.renewed, "reset-of-a-forgotten-group")
-			mark.If(generation < before, "group-begins-anew")
-			mark.If(generation < before, "a-group-that-keeps-nothing")
-			mark.If(generation == before, "as-far-as-before")
-			if generation < before {
-				g.newest = 0
-			}
+	h.noteExpiry(g)
+	if before := g.generation; generation <= before && h.emptySince(g) >= 0 && h.mayBeForgotten(g) {
+		h.Checkers.Owners.Forgotten(g.Number) // it may have reached the same generation again
+		mark.If(g.renewed, "reset-of-a-forgotten-group")
+		mark.If(generation < before, "group-begins-anew")
+		mark.If(generation < before, "a-group-that-keeps-nothing")
+		mark.If(generation == before, "as-far-as-before")
+		if generation < before {
+			g.newest = 0
 		}
 	}
 	g.renewed = false
@@ -210,6 +199,32 @@ func (h *History) emptySince(g *Group) clock.Instant {
 		return -1
 	}
 	return since
+}
+
+// noteExpiry records which offsets of a group may have expired by now. The members' KeptUntil must be up to date.
+func (h *History) noteExpiry(g *Group) {
+	since, now := h.emptySince(g), h.Now()
+	if since < 0 {
+		return
+	}
+	if now.Sub(since) >= h.commits.retention {
+		g.expiredBefore = since
+		mark.Hit("expired-while-it-believed-itself-a-member")
+		mark.Hit("a-week-in-a-second")
+	}
+	// Under the consumer protocol the retention counts from the commit, however briefly the group was empty.
+	countsFromCommit := slices.ContainsFunc(g.Members, func(member int32) bool { return h.Readers[member].consumerProtocol() })
+	if mark.If(countsFromCommit && now.Sub(g.expiredBefore) > h.commits.retention, "old-commit-of-a-briefly-empty-group") {
+		g.expiredBefore = now.Add(-h.commits.retention)
+	}
+}
+
+// noteCommitFromOutside records a commit by a client that is no member. Such a commit creates a forgotten group again.
+func (h *History) noteCommitFromOutside(g *Group) {
+	wasKept := !h.mayBeForgotten(g)
+	h.noteExpiry(g)
+	g.renewed = h.mayBeForgotten(g)
+	mark.If(wasKept && g.renewed, "commit-to-an-expired-group")
 }
 
 // mayBeForgotten reports whether the coordinator may have dropped a group that was empty: it had no offsets, or

@@ -38,6 +38,27 @@ func TestGenerationAfterACommitWithoutMembership(t *testing.T) {
 	}
 }
 
+// Goal: a commit from outside creates a group anew only if its offsets can have expired by then.
+func TestCommitToAnExpiredGroup(t *testing.T) {
+	owned := []lin.Partition{history.At(0, 0)}
+	for keptUntil, want := range map[float64]lin.Verdict{10: lin.Ok, 40: lin.Ok, 41: lin.Violation, 100: lin.Violation} {
+		s := historytest.New(t, "cluster.brokers.config={ offsets.retention.minutes: 1 }").At(1)
+		s.Assigned(0, 6, owned)
+		commit := history.Commit{Partition: owned[0], Generation: 6, Token: 1}
+		s.CommitSent(commit)
+		s.CommitReturned(commit, lin.Ok)
+		s.Readers[0].KeptUntil = historytest.Instant(keptUntil)
+		commit.Generation, commit.Token = -1, 2
+		s.At(100).CommitSent(commit)
+		s.CommitReturned(commit, lin.Ok)
+		s.Released(0, owned)
+		s.Assigned(0, 2, owned)
+		if got := s.Checkers.Owners.Finish().Verdict; got != want {
+			t.Errorf("a member until %v s: %v, want %v", keptUntil, got, want)
+		}
+	}
+}
+
 // Goal: a restart is blamed only for a partition that has no owner after it.
 func TestUnownedAfterRestart(t *testing.T) {
 	s := historytest.New(t).At(1)

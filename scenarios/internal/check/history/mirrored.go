@@ -30,7 +30,7 @@ func (h *History) SyncSent(g *Group, c Commit) { h.commitSent(g, c) }
 
 // SyncReturned records the outcome of a commit from outside the group, as CommitReturned does.
 func (h *History) SyncReturned(g *Group, c Commit, outcome lin.Verdict) {
-	g.renewed = h.mayBeForgotten(g)
+	h.noteCommitFromOutside(g)
 	h.commitReturned(g, c, outcome)
 }
 

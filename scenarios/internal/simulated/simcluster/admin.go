@@ -107,7 +107,9 @@ func (a adminObserver) Probed(intended, now clock.Instant, done bool) {
 }
 
 func (a adminObserver) Resetting(group string, m *client.Commit) {
-	a.cluster.History.ResetSent(a.cluster.History.Group(group), commitOf(m))
+	g := a.cluster.History.Group(group)
+	a.cluster.Observer.updateKept(g.Members...)
+	a.cluster.History.ResetSent(g, commitOf(m))
 }
 
 func (a adminObserver) Reset(m *client.Commit, code int16) {

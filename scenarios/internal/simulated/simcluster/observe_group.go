@@ -118,6 +118,9 @@ func (o *Observer) CommitInvoked(m *client.Commit) { o.history.CommitSent(commit
 
 // Committed implements client.ConsumerObserver.
 func (o *Observer) Committed(m *client.Commit, ok bool, code int16) {
+	if m.Generation < 0 {
+		o.updateKept(o.history.GroupOf(m.Reader).Members...)
+	}
 	if o.history.CommitReturned(commitOf(m), outcomeOf(ok, code)); ok {
 		o.checkCommitted(o.history.GroupOf(m.Reader), m)
 	}
