@@ -305,6 +305,9 @@ func TestAttemptsOfWork(t *testing.T) {
 		}
 		return copying(1e6+float64(s.Topics[0].History.Size)/200, none).sample(s, second)
 	}}
+	alwaysShort := formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+		return copying(min(200e6, float64(s.Topics[0].History.Size)/10), none).sample(s, second)
+	}}
 	for name, c := range map[string]struct {
 		formula
 		gain float64
@@ -315,6 +318,7 @@ func TestAttemptsOfWork(t *testing.T) {
 		"a known gain":    {copying(10e6, none), 10e6, 1, Passed},
 		"a slow tail":     {slowsDown, 0, 1, Passed},
 		"a burst":         {bursts, 0, 3, Failed},
+		"three too short": {alwaysShort, 10e6, 4, Passed},
 	} {
 		runs := 0
 		counting := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {

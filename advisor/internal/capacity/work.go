@@ -27,7 +27,8 @@ const (
 	hopelessSeconds = 45
 	// wholeSecondsMax bounds work that is not shortened.
 	wholeSecondsMax = 1800
-	attemptsMax     = 3
+	// After attemptsMax runs, work is repeated only if every run has been too short. Each such repeat has at least twice the data.
+	attemptsMax = 3
 )
 
 // work is a rebuild, a backfill, a reassignment or a backlog of uploads. Its amounts are bytes at full size.
@@ -132,7 +133,7 @@ func (a *assessor) runWork(r *Result, w *work, budget float64) (ends bool, err e
 	t := attempt{gain: cmp.Or(a.Gain, max(w.gainUsual, w.gainMax/2))}
 	var longer *attemptRun // the latest run that had too much data
 	for number := 1; ; number++ {
-		t.share, t.isLast = min(1, max(t.gain*workSeconds, w.bytesMin)/w.bytes), number == attemptsMax || a.Whole
+		t.share, t.isLast = min(1, max(t.gain*workSeconds, w.bytesMin)/w.bytes), number >= attemptsMax || a.Whole
 		x, err := a.runAttempt(r, w, &t, budget)
 		if err != nil {
 			return false, err
@@ -142,12 +143,12 @@ func (a *assessor) runWork(r *Result, w *work, budget float64) (ends bool, err e
 		}
 		p := w.progress(x)
 		isShort := t.share < 1 && p.done > 0 && p.done-w.from < workSecondsMin
-		isTooShort := isShort && !t.isLast
+		isTooShort := isShort && (!t.isLast || longer == nil)
 		switch {
 		case w.isTooLong(x, t):
 			longer = &attemptRun{attempt: t, run: x, work: *w, result: *r}
 		case isTooShort:
-		case isShort && longer != nil: // a quota lets a short burst through, so the unfinished run says more
+		case isShort: // a quota lets a short burst through, so the unfinished run says more
 			*r, *w = longer.result, longer.work
 			w.judge(r, longer.run, longer.attempt)
 			return true, nil
