@@ -129,3 +129,19 @@ func TestNarrowPassIsTuned(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a saving never compares the simulated traffic of a whole cluster with the arithmetic of a slice.
+func TestSavingComparesLikeTraffic(t *testing.T) {
+	d := newDemand(smallWith())
+	whole := &trial{demand: d, Assessment: capacity.Assessment{CrossZone: &capacity.CrossZone{Clients: 1}}}
+	otherWhole := &trial{demand: d, Assessment: capacity.Assessment{CrossZone: &capacity.CrossZone{Clients: 2}}}
+	slice := &trial{demand: d, sliceBrokers: 6, Assessment: capacity.Assessment{CrossZone: d.traffic()}}
+	if before, after := (idea{}).trafficOf(whole, otherWhole); before.Clients != 1 || after.Clients != 2 {
+		t.Errorf("two whole clusters: %v and %v", before, after)
+	}
+	for _, pair := range [][2]*trial{{whole, slice}, {slice, whole}} {
+		if before, after := (idea{}).trafficOf(pair[0], pair[1]); *before != *after {
+			t.Errorf("a slice and a whole cluster: %v and %v", before, after)
+		}
+	}
+}

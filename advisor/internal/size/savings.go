@@ -83,14 +83,22 @@ func (x *search) testSaving(i idea, rigor rigor) Saving {
 	}
 	saving.Status, saving.Why, saving.OnlyAtPeak = t.Status(), t.why(), t.rigor == onlyAtPeak
 	if t.passes() {
-		traffic := t.CrossZone
-		if i.savesOnlyMachines { // two runs differ in their traffic by chance
-			traffic = x.best.CrossZone
-		}
-		saving.Cluster = changed.describe(t, traffic)
-		saving.Saved = math.Round(100*(x.billOf(x.best.Usage, x.best.CrossZone).Total-saving.Cluster.Bill.Total)) / 100
+		before, after := i.trafficOf(x.best, t)
+		saving.Cluster = changed.describe(t, after)
+		saving.Saved = math.Round(100*(x.billOf(x.best.Usage, before).Total-saving.Cluster.Bill.Total)) / 100
 	}
 	return saving
+}
+
+// trafficOf returns the traffic between zones without and with an idea. The two figures differ only by what the idea changes.
+func (i idea) trafficOf(without, with *trial) (before, after *capacity.CrossZone) {
+	switch {
+	case i.savesOnlyMachines: // two runs differ in their traffic by chance
+		return without.CrossZone, without.CrossZone
+	case (without.sliceBrokers > 0) != (with.sliceBrokers > 0): // only one of the figures is simulated
+		return without.demand.traffic(), with.demand.traffic()
+	}
+	return without.CrossZone, with.CrossZone
 }
 
 func compresses(s *scenarios.Scenario) bool {
