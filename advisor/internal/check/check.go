@@ -319,6 +319,7 @@ func (c *Check) RunDrills() {
 	c.addCapacityRows()
 	c.Report.Verdict = c.Report.VerdictOfRows()
 	c.nameSimulatorGaps()
+	c.nameNewProducers()
 	c.reportLimit()
 }
 
@@ -333,6 +334,15 @@ func (c *Check) nameSimulatorGaps() {
 	if len(gaps) > 0 && c.Report.Verdict == reports.Pass {
 		c.Report.uncovered = append(c.Report.uncovered, "what the simulator leaves out: "+strings.Join(gaps, ", "))
 		c.note("Not simulated: %s. docs/fidelity.md explains each gap.", strings.Join(gaps, "; "))
+	}
+}
+
+// nameNewProducers says that a PASS does not cover the first batches of an idempotent producer.
+func (c *Check) nameNewProducers() {
+	isEstablished := func(p scenarios.Producer) bool { return p.Settings.EnableIdempotence && p.NewClients == nil }
+	if c.Report.Verdict == reports.Pass && slices.ContainsFunc(c.Source.Workload.Producers, isEstablished) {
+		c.note("The drills' producers have written to every partition before. Kafka can reorder the first batches of a producer " +
+			"that starts just before a failover, and no drill tests that.")
 	}
 }
 

@@ -297,3 +297,19 @@ func TestTopicsWithoutAProducer(t *testing.T) {
 		t.Error(notes)
 	}
 }
+
+// Goal: a PASS says that it does not cover new producers, unless no producer promises an order.
+func TestPassNamesNewProducers(t *testing.T) {
+	for _, c := range []struct {
+		verdict      reports.Verdict
+		isIdempotent bool
+		want         int
+	}{{reports.Pass, true, 1}, {reports.Pass, false, 0}, {reports.Fail, true, 0}} {
+		s := small(fmt.Sprint("workload.producers.shop.config.enable.idempotence=", c.isIdempotent))
+		check := must(New(s, optionsFor(1, "broker-crash")))
+		check.Report.Verdict, check.Report.Notes = c.verdict, nil
+		if check.nameNewProducers(); len(check.Report.Notes) != c.want {
+			t.Errorf("%+v: %q", c, check.Report.Notes)
+		}
+	}
+}
