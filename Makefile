@@ -204,7 +204,8 @@ size-slices: ## four sizes that have passed as slices, beside runs of the whole 
 	$(GO) test -count=1 -v -timeout 0 -run '^TestSlicesAgainstWholeRuns$$' ./advisor/internal/size -fresh-seed $$(date +%s)
 
 size-random: build ## 40 random loads: simrun check passes each size, a larger machine passes too, and more load is not cheaper; hours
-	$(GO) test -count=1 -v -timeout 0 -run '^TestRandomLoads$$' ./advisor/internal/size -fresh-seed $$(date +%s) -simrun $(CURDIR)/bin/simrun
+	$(GO) test -count=1 -v -timeout 0 -run '^TestRandomLoads$$/^($(or $(LOADS),.*))$$' ./advisor/internal/size \
+		-fresh-seed $(or $(FRESH_SEED),$$(date +%s)) -simrun $(CURDIR)/bin/simrun
 
 projections: ## compare the projections of the capacity drills with whole runs at full size
 	$(GO) test -count=1 -timeout 0 -v -run '^TestProjections$$' ./advisor/internal/capacity -all-projections

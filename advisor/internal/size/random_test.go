@@ -84,6 +84,7 @@ func TestRandomLoads(t *testing.T) {
 	if *freshSeed == 0 {
 		t.Skip("it takes hours; make size-random runs it")
 	}
+	t.Logf("to run some of these loads again: make size-random FRESH_SEED=%d LOADS='0|1'", *freshSeed)
 	for i := range uint64(40) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			pair := drawOfferedPair(*freshSeed + i)
