@@ -100,6 +100,24 @@ func TestStoreOutage(t *testing.T) {
 	}
 }
 
+// Goal: uploads that a run has simulated whole take the time of that run, and disks that never fill have no time.
+func TestStoreOutageWithoutProjection(t *testing.T) {
+	s := tieredShop(t, "cluster.disks.bandwidth=13MB", "cluster.disks.capacity=400TB", "workload.average=10%")
+	r := assess(t, uploading(10e9).run, s, Options{Drills: []Drill{StoreOutage}, Gain: 10e9}).Results[0]
+	const want = "After an outage of 6 h, the uploads catch up in "
+	if text := r.OutageText(); r.Status != Passed || r.Seconds > 30 || !strings.HasPrefix(text, want) || !strings.Contains(text, "simulated") {
+		t.Errorf("%s after %g s. %s %s", r.Status, r.Seconds, r.Why, text)
+	}
+}
+
+// Goal: a quota on the uploads is a cure that an operator sets while the brokers run, so simrun size tries it before larger machines.
+func TestCopyQuotaIsDynamic(t *testing.T) {
+	cures := copyQuotas(tieredShop(t), &Result{Bytes: 1e11, BytesPerSecond: 100e6, inflow: 10e6})
+	if len(cures) == 0 || !cures[0].IsDynamic {
+		t.Errorf("%+v", cures)
+	}
+}
+
 // Goal: a quota that only the grown load exceeds fails the drill of growth.
 func TestUploadsLimitGrowth(t *testing.T) {
 	for quota, want := range map[string]Failure{"3500000": UploadsBehind, "4100000": ""} {
@@ -112,10 +130,11 @@ func TestUploadsLimitGrowth(t *testing.T) {
 
 // Goal: no cure enlarges the disks for the total retention of a tiered topic.
 func TestTieredDisksAreCuredLocally(t *testing.T) {
-	const keepsAll = ofOrders + "local.retention.ms=null"
+	const keepsAll, grows = ofOrders + "local.retention.ms=null", " cluster.disks.capacity=500GB workload.growth=10%"
 	for settings, want := range map[string]string{
 		keepsAll + " cluster.disks.capacity=1TB": "[local.retention.ms=43200000]",
 		keepsAll:                                 "[local.retention.ms=43200000 cluster.disks.capacity=510GiB]",
+		keepsAll + grows:                         "[local.retention.ms=43200000 cluster.disks.capacity=900GiB]",
 		ofOrders + "local.retention.ms=1d":       "[cluster.disks.capacity=1020GiB]",
 		"cluster.disks.capacity=30GB":            "[cluster.disks.capacity=260GiB]",
 	} {
