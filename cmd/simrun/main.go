@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerd/embedded"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/cli"
@@ -24,6 +25,7 @@ func main() {
 	if len(os.Args) > 1 && os.Args[1] == nodeCommand {
 		os.Exit(embedded.Node(os.Args[2:]))
 	}
+	runtime.MemProfileRate = 0 // until --memprofile asks where memory is taken
 	memory.Tune()
 	app := cli.App{Engine: runner.Run, World: world{}, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
 	if dir, err := os.UserCacheDir(); err == nil {

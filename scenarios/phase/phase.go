@@ -241,8 +241,9 @@ func (l *Latency) Report() reports.Phases {
 // Named are the histograms of the phases in which something was recorded.
 func (l *Latency) Named(name string) (out []reports.NamedHistogram) {
 	for p := range Count {
-		if h := sum(l.reported(p)); h.TotalCount() > 0 {
-			out = append(out, reports.NamedHistogram{Name: name + "." + names[p], Hist: h.Histogram})
+		parts := l.reported(p)
+		if slices.ContainsFunc(parts, func(h *Histogram) bool { return h.TotalCount() > 0 }) {
+			out = append(out, reports.NamedHistogram{Name: name + "." + names[p], Hist: sum(parts).Histogram})
 		}
 	}
 	return out

@@ -182,8 +182,9 @@ func (s *contentSide) read(memory *windows) {
 // readSegment collects a segment's batches below mark, behind any preloaded history. It takes and returns the
 // next offset, -1 while there is none.
 func (s *contentSide) readSegment(file int, at int64, memory *windows) int64 {
-	if memory.own == nil {
-		memory.own = make([]byte, windowBytes)
+	// The window is larger than a small file, so that the file is read at once, and a short run allocates little.
+	if size := min(windowBytes, s.files[file].Size+1); int64(len(memory.own)) < size {
+		memory.own = make([]byte, min(windowBytes, max(size, 2*int64(len(memory.own)))))
 	}
 	d, path, window, held := s.disk, s.files[file].Path, memory.own, 0
 	for position := d.LastGenerated(path); at < s.mark; {

@@ -24,6 +24,9 @@ type recording struct {
 
 const traceBufferBytes = 1 << 20
 
+// heapSampleBytes is the default of Go, which the program has switched off.
+const heapSampleBytes = 512 << 10
+
 func startRecording(f *outputFlags) (r *recording, err error) {
 	r = &recording{tracePath: f.trace, cpuPath: f.cpuProfile, memPath: f.memProfile}
 	defer func() {
@@ -37,9 +40,8 @@ func startRecording(f *outputFlags) (r *recording, err error) {
 		}
 		r.trace = bufio.NewWriterSize(r.traceFile, traceBufferBytes)
 	}
-	if f.memProfile == "" {
-		runtime.MemProfileRate = 0 // nobody will ask where memory was taken
-	} else {
+	if f.memProfile != "" {
+		runtime.MemProfileRate = heapSampleBytes
 		if r.heap, err = create(f.memProfile, "--memprofile"); err != nil {
 			return r, err
 		}

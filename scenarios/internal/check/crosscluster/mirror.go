@@ -44,7 +44,7 @@ type flow struct {
 
 func newMirror(t *Tracker, p *plan.Mirror) *Mirror {
 	m := &Mirror{
-		Mirror: p, Lags: metric.NewAmounts(), Delays: metric.NewAmounts(), tracker: t,
+		Mirror: p, tracker: t,
 		source: t.Clusters[p.Source.Number], target: t.Clusters[p.Target.Number], flowOf: map[lin.Partition]*flow{},
 	}
 	for _, topic := range p.Topics {

@@ -7,7 +7,6 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
 
 // secondsMax bounds the series of a run to a day. Later seconds are in the histograms only.
@@ -47,7 +46,7 @@ type Health struct {
 // NewSampler prepares a history, which must still be empty, for the thresholds of its scenario.
 func NewSampler(h *history.History) *Sampler {
 	addHistograms(h)
-	s := &Sampler{history: h, last: history.Origin, total: NewAmounts(), worst: NewAmounts(), groups: make([]*Amounts, len(h.Groups))}
+	s := &Sampler{history: h, last: history.Origin, groups: make([]*Amounts, len(h.Groups))}
 	s.Lag = NewRecovery(scenarios.Recovery{Name: consumerLag, Baseline: true, Within: lagWithin})
 	for _, want := range h.Plan.Expect.AfterHeal {
 		if s.Recoveries = append(s.Recoveries, NewRecovery(want)); want.Name == consumerLag {
@@ -55,11 +54,11 @@ func NewSampler(h *history.History) *Sampler {
 		}
 	}
 	if h.Plan.HasTieredTopic() {
-		s.uploadLag = new(NewAmounts())
+		s.uploadLag = new(Amounts)
 	}
 	for i, g := range h.Groups {
 		if Asserted(h.Plan, "consumer_lag", g.Name) {
-			s.groups[i] = new(NewAmounts())
+			s.groups[i] = new(Amounts)
 		}
 	}
 	return s
@@ -103,7 +102,7 @@ func (s *Sampler) Close(health Health) {
 }
 
 // PeakLag is the highest lag of any sample.
-func (s *Sampler) PeakLag() int64 { return s.total.sum(phase.Before, phase.During, phase.After).Most() }
+func (s *Sampler) PeakLag() int64 { return s.total.most }
 
 // point ends a second. Its counts are those of that second, and its states those at its end.
 func (s *Sampler) point(now clock.Instant, health Health) reports.SeriesPoint {
@@ -128,29 +127,4 @@ func (s *Sampler) point(now clock.Instant, health Health) reports.SeriesPoint {
 		s.Series = append(s.Series, p)
 	}
 	return p
-}
-
-// Amounts is the distribution of a number over the seconds of a run.
-type Amounts [phase.Count]*phase.Histogram
-
-// amountMax is the largest amount that is distinguished from larger ones.
-const amountMax = 1_000_000_000_000
-
-// NewAmounts returns an empty distribution.
-func NewAmounts() (a Amounts) {
-	for i := range a {
-		a[i] = phase.NewHistogramOf(1, amountMax)
-	}
-	return a
-}
-
-// Record adds the number of one second.
-func (a *Amounts) Record(p phase.Phase, n int64) { a[p].Record(min(n, amountMax), 1) }
-
-func (a *Amounts) sum(of ...phase.Phase) *phase.Histogram {
-	h := phase.NewHistogramOf(1, amountMax)
-	for _, p := range of {
-		h.Add(a[p])
-	}
-	return h
 }
