@@ -22,10 +22,16 @@ func TestTieredStorage(t *testing.T) {
 		return "-- t.yaml --\n{ kind: KafkaTopic, metadata: { name: a }, spec: { config: { " + config + " } } }\n"
 	}
 	const strimzi = "-- k.yaml --\n{ kind: Kafka, metadata: { name: k }, spec: { kafka: { replicas: 1, tieredStorage: { type: custom } } } }\n"
+	pool := func(role, storage string) string {
+		return "---\n{ kind: KafkaNodePool, metadata: { name: " + role + ", labels: { strimzi.io/cluster: k } }, " +
+			"spec: { replicas: 1, roles: [" + role + "]" + storage + " } }\n"
+	}
 	jbod := func(release string) string {
 		const volumes = ", storage: { type: jbod, volumes: [{ id: 0, size: 1Gi }, { id: 1, size: 1Gi }] }, "
 		return strings.Replace(strimzi, "replicas: 1", "version: "+release+volumes+"replicas: 1", 1)
 	}
+	jbodOfControllers := strings.Replace(strimzi, "replicas: 1", "version: 3.7.0", 1) + pool("broker", "") +
+		pool("controller", ", storage: { type: jbod, volumes: [{ id: 0, size: 1Gi }, { id: 1, size: 1Gi }] }")
 	ofRelease := func(release string) string {
 		return strings.Replace(strimzi, "replicas: 1", "version: "+release+", replicas: 1", 1) + topic("remote.storage.enable: true")
 	}
@@ -47,6 +53,7 @@ func TestTieredStorage(t *testing.T) {
 		{ofRelease("3.5.2"), "brokers topic unknown", "no working tiered storage"},
 		{ofRelease("3.6.0"), "brokers topic", ""},
 		{msk(`kafka_version = "2.8.2.tiered"`) + ofMSK(""), "brokers topic", ""},
+		{jbodOfControllers, "brokers unknown", ""},
 		{jbod("null"), "brokers unknown", ""},
 		{tiered + ofMSK(`"retention.ms" = -1, "local.retention.ms" = -1`), "brokers topic", ""},
 		{tiered + ofMSK(`"local.retention.ms" = var.ms`) + strings.ReplaceAll(ofMSK(""), `"a"`, `"b"`), "brokers topic unknown", "storage: a."},
@@ -78,6 +85,9 @@ func TestTieredStorage(t *testing.T) {
 				t.Errorf("%s\n%s is %t, with the notes %s", c.files, word, got, notes)
 			}
 		}
+		if strings.Contains(notes, "do not report") || !strings.Contains(c.want, "topic") && strings.Contains(notes, "frees no disk") {
+			t.Errorf("%s\nhas a note on a topic that is not measured, or not tiered: %s", c.files, notes)
+		}
 		if !strings.Contains(notes, c.note) || strings.Contains(notes, "would refuse") != strings.Contains(c.note, "would refuse") {
 			t.Errorf("%s\nwant %q among the notes %s", c.files, c.note, notes)
 		}
@@ -90,6 +100,12 @@ func TestMeasuredHistoryIsLocal(t *testing.T) {
 		measured := topic{historyAge: age, settings: config.Topic{Tiering: config.TopicTiering{Enabled: true, LocalRetentionMillis: 600_000}}}
 		if measured.keepHistoryLocal(); measured.historyAge != want {
 			t.Errorf("%s became %s", age, measured.historyAge)
+		}
+	}
+	for _, tiering := range []config.TopicTiering{{LocalRetentionMillis: 600_000}, {Enabled: true, LocalRetentionMillis: -2}} {
+		measured := topic{historyAge: time.Hour, settings: config.Topic{RetentionMillis: -1, Tiering: tiering}}
+		if measured.keepHistoryLocal(); measured.historyAge != time.Hour {
+			t.Errorf("%+v keeps everything on the disks, and its history became %s old", tiering, measured.historyAge)
 		}
 	}
 }
