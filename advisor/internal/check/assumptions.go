@@ -96,8 +96,8 @@ func (c *Check) varyAssumptions() {
 		if weak := lists.Filter(u.assumed(c.Files, c.base.Scenario), func(s setting.Setting) bool { return !u.isSafe(s.Value) }); len(weak) > 0 {
 			a.Value, a.Alternative, safer[u.key], list = weak[0].Value, u.safe, u.safe, weak
 		}
-		a.brief = fmt.Sprintf(u.text, a.Value) + "."
-		a.Text = fmt.Sprintf(u.text, a.Value) + c.scopeOf(list)
+		a.brief = fmt.Sprintf(u.text, a.Value) + "." + c.placeOfUnknown(list)
+		a.Text = fmt.Sprintf(u.text, a.Value) + c.scopeOf(list) + c.placeOfUnknown(list)
 		r.Assumptions = append(r.Assumptions, a)
 		if wasReplaced || slices.ContainsFunc(list, func(s setting.Setting) bool { return c.IsUnknown(s.Path) }) {
 			c.markUnknown(&u)
@@ -113,6 +113,16 @@ func (c *Check) varyAssumptions() {
 			r.Rows[i].Status = Depends
 		}
 	}
+}
+
+// placeOfUnknown returns a sentence, after a space, about the first of some settings that could not be evaluated; or "".
+func (c *Check) placeOfUnknown(list []setting.Setting) string {
+	for _, one := range list {
+		if place := c.PlaceOf(one.Path); c.IsUnknown(one.Path) && place.File != "" {
+			return " The value at " + place.Location() + " is unknown."
+		}
+	}
+	return ""
 }
 
 // scopeOf ends the sentence of an assumption with the topics that it concerns.

@@ -35,6 +35,16 @@ func TestManagedQuorum(t *testing.T) {
 	wantReport(t, findRisks(s, o), reports.Pass)
 }
 
+// Goal: the first screen names the line of a value that keeps the check from passing.
+func TestUnknownValueHasItsPlace(t *testing.T) {
+	place := setting.Place{File: springFile, Line: weakness{file: springFile, sound: "acks: all", weak: "acks: ${ACKS}"}.plant(t)}
+	c := findRisks(imported("helm", "spring"), optionsFor(1, "broker-crash"))
+	wantReport(t, c, reports.Inconclusive)
+	if text := NewScreen(Terminal{}).Rest(&c.Report); !strings.Contains(text, place.Location()+" is unknown") {
+		t.Error(text)
+	}
+}
+
 // A property whose value is not known keeps the check from passing, if that property can decide a drill.
 func TestUnresolvedSettings(t *testing.T) {
 	for property, want := range map[string]reports.Verdict{
