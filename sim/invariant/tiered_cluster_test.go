@@ -1,12 +1,14 @@
 package invariant
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/remotelog"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -98,6 +100,9 @@ func TestMissingObjectDuringARun(t *testing.T) {
 	k.freeze()
 	k.run(time.Second)
 	k.expect(t, "which lacks offset")
+	if !slices.ContainsFunc(k.checker.Violations(), func(v Violation) bool { return strings.Contains(fmt.Sprint(v), testTopic+"-0") }) {
+		t.Error("the first partition is not checked")
+	}
 
 	k = newTieredCluster(0)
 	k.world.Store(firstBroker).Remove(k.freeze()[0])
@@ -133,5 +138,47 @@ func TestObsoleteObjectOfRealBrokers(t *testing.T) {
 		if key := k.checker.ObsoleteObject(); key != "" || len(k.freeze()) == 0 {
 			t.Errorf("%q is obsolete, or the store is empty", key)
 		}
+	}
+}
+
+// Goal: an object that the brokers have not even begun to delete is obsolete once its topic's tiering is off,
+// or its topic is deleted. The test plants each of these in the state of real brokers.
+func TestObjectThatBrokersLeaveBehind(t *testing.T) {
+	for name, plant := range map[string]func(k *tieredCluster){
+		"untiered": func(k *tieredCluster) {
+			_, leader := k.checker.currentLeader(k.checker.named(testTopic, 0))
+			leader.Log().Config().Tiering.Enabled = false
+		},
+		"deleted": func(k *tieredCluster) {
+			k.checker.newest = &meta.Image{Topics: []*meta.Topic{k.checker.newest.Topic(remotelog.Topic)}}
+		},
+	} {
+		k := newTieredCluster(0)
+		if key := k.checker.ObsoleteObject(); key != "" {
+			t.Fatalf("%s is obsolete too early", key)
+		}
+		if plant(k); k.checker.ObsoleteObject() == "" {
+			t.Errorf("%s: no object is obsolete", name)
+		}
+	}
+}
+
+// Goal: an expired segment that is still listed as finished is obsolete by the leader's log start alone.
+func TestObjectBelowTheLogStart(t *testing.T) {
+	k := newTieredCluster(20 << 10)
+	for i := range netsim.HostID(3) {
+		k.world.SetStoreFault(firstBroker+i, sim.StoreFault{Refuses: true})
+	}
+	k.run(2 * time.Second)
+	for index := range int32(testPartitions) {
+		catalog, _ := k.checker.catalogOf(k.checker.named(testTopic, index).partitionID())
+		for _, s := range catalog {
+			if s.State == remotelog.DeleteStarted {
+				s.State = remotelog.CopyFinished
+			}
+		}
+	}
+	if k.checker.ObsoleteObject() == "" {
+		t.Error("no object is obsolete")
 	}
 }

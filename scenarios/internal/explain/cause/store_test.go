@@ -64,6 +64,9 @@ var storeExperiments = []experiment{
 		tiered(smallLag, topic+"config.local.retention.bytes=1GB", topic+"config.remote.copy.lag.ms=10s")},
 	{"store outage stalls a group", reports.CauseObjectStore, "timeline.0.for=6s", []string{"was down", "reader-1 were only in that store"},
 		backfill(storeFault("effect: outage"), noReadStall)},
+	{"store outage between other faults", reports.CauseObjectStore, "timeline.0.for=6s", []string{"was down from 1 s to 14 s"},
+		backfill("timeline=[{ at: 1s, for: 13s, fault: object_store, effect: outage }, "+
+			"{ at: 19s, for: 1s, fault: object_store, effect: slow, latency: 1ms }]", noReadStall)},
 	{"store slows a group", reports.CauseObjectStore, "remote.fetch.max.wait.ms", []string{"was slow", "discards a read after 500 ms"},
 		backfill(storeFault("effect: slow, latency: 600ms"), noReadStall)},
 	{"store narrows for a group", reports.CauseObjectStore, "remote.fetch.max.wait.ms", []string{"A read took about 1.1 s"},
