@@ -35,3 +35,28 @@ func TestDeploymentsOfATree(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// Goal: a cluster that only its name excuses is a gap. A Compose file is no gap beside a deployment, and may serve only a program.
+func TestDevelopmentClustersAsGaps(t *testing.T) {
+	const compose = "-- compose.yaml --\nservices: { kafka: { image: 'apache/kafka:3.7.0', ports: ['9092:9092'] } }\n"
+	const program = "-- p.properties --\nacks=all\nbootstrap.servers=localhost:9092\n"
+	production, sample := "-- k.yaml --\n"+kafkaResource("bus", ""), "-- examples/a.yaml --\n"+kafkaResource("a", "")
+	for archive, want := range map[string]int{production + sample: 1, production + compose: 0, program + compose: 1, sample: 0} {
+		if tree, err := readEachOf(t, archive); err != nil || len(tree.Unread) != want {
+			t.Errorf("%s\nwant %d gaps: %v: %+v", archive, want, err, tree.Unread)
+		}
+	}
+}
+
+// Goal: a tree that is added brings its clusters, its gaps and what it has skipped, so none of them can be missing from a verdict.
+func TestAddedTree(t *testing.T) {
+	tree, err := readEachOf(t, "-- k.yaml --\n"+kafkaResource("bus", "")+"-- examples/a.yaml --\n"+kafkaResource("a", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	tree.Skipped = []string{"other"}
+	var sum importer.Tree
+	if sum.Add(tree); len(sum.Deployments) != 1 || len(sum.Unread) != 1 || len(sum.Skipped) != 1 {
+		t.Errorf("%+v", sum)
+	}
+}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/reports"
@@ -91,6 +93,9 @@ func TestWhatAnAnswerReplaces(t *testing.T) {
 		{ordersRF, "3", scenarios.Origin{Default: "the standard cluster"}, "replication.factor: 2", "2"},
 		{ordersRF, "2", scenarios.Origin{Measured: "the running cluster"}, "replication.factor: 3", "2!"},
 		{ordersRF, "2", scenarios.Origin{File: "a.py", Default: "Kafka"}, "topic: orders, replication.factor: 3", "2!"},
+		{ordersRF, "3", scenarios.Origin{Default: "the standard cluster"}, "replication.factor=2", "3"},
+		{ordersRF, "2", invented, "replication.factor: 3", "3"},
+		{shopConfig + ".compression.type", "gzip", computed, "topic: shop, compression.type: lz4", "gzip?"},
 		{offsetsRF, "3", stated, "replication.factor: 2", "3"},
 		{offsetsRF, "2", fallback, "replication.factor: 3", "2!"},
 		{ownMinISR, "3", fallback, "topic: orders, min.insync.replicas: 2", "3!"},
@@ -131,6 +136,10 @@ func TestSeveralAnswers(t *testing.T) {
 func TestChangesThatComeWithAnAnswer(t *testing.T) {
 	s := from(from(small(shopConfig+"={ acks: 1 }"), shopAcks, stated), shopConfig, computed)
 	if got := state(must(WithEntries(s, entriesOf("facts: [{ client: a.py, idempotence: true }]"), nil)), shopAcks); got != "1!" {
+		t.Error(got)
+	}
+	withDefault := from(from(small(shopConfig+"={ acks: 1 }"), shopAcks, fallback), shopConfig, computed)
+	if got := state(must(WithEntries(withDefault, entriesOf("facts: [{ client: a.py, idempotence: true }]"), nil)), shopAcks); got != "1?!" {
 		t.Error(got)
 	}
 	if c := must(New(s, optionsFor(1, "broker-crash"))); state(c.base.Scenario, shopAcks) != "1" {
@@ -254,6 +263,68 @@ func TestFactAboutAnInheritedValue(t *testing.T) {
 		s = must(WithEntries(s, entriesOf("facts: [{ topic: orders, "+setting.Unclean+": "+c.answer+" }]"), nil))
 		if got := state(s, ofTopic); got != c.want {
 			t.Errorf("%+v: got %s, with %v", c, got, s.Notes)
+		}
+	}
+}
+
+// Goal: a fact reaches a property of the brokers, of a topic and of a consumer, and a topic that inherits its replicas.
+func TestOwnersOfFacts(t *testing.T) {
+	const defaultRF = "cluster.brokers.config.default.replication.factor"
+	for path, fact := range map[string]string{
+		"cluster.brokers.config.num.io.threads":              "num.io.threads: 9",
+		"topics.orders.config.segment.ms":                    "topic: orders, segment.ms: 9",
+		"workload.consumers.billing.config.max.poll.records": "client: a.py, max.poll.records: 9",
+	} {
+		entries := entriesOf("facts: [{ " + fact + " }]")
+		if got := state(must(WithEntries(from(small(path+"=5"), path, computed), entries, nil)), path); got != "9" || entries.Unused() != nil {
+			t.Errorf("%s: got %s; %v", fact, got, entries.Unused())
+		}
+	}
+	s := from(from(small(ordersRF+"=2"), ordersRF, computed), defaultRF, computed)
+	if got := state(must(WithEntries(s, entriesOf("facts: [{ replication.factor: 3 }]"), nil)), ordersRF); got != "3" {
+		t.Errorf("a topic that inherits its replicas has %s", got)
+	}
+}
+
+// Goal: accepting the gap of one setting settles that setting. The values of a client that was not read at all stay questions.
+func TestAcceptedGapOfASetting(t *testing.T) {
+	const retries = shopConfig + ".retries"
+	for _, isWholeClient := range []bool{false, true} {
+		s := from(from(small(shopConfig+"={ acks: 1, retries: 3 }"), retries, computed), shopAcks, fallback)
+		if isWholeClient {
+			s.Origins[0].Of = append(s.Origins[0].Of, shopConfig)
+		}
+		gap := gapsOf(s.ImportNotes())[0]
+		name := entriesOf("").GapName(gap.File, gap.Line, gap.Text)
+		after := &setting.Files{Source: must(WithEntries(s, entriesOf("accept: [{ gap: "+name+", reason: r }]"), nil))}
+		if after.IsAssumed(shopConfig) != isWholeClient || !after.IsAssumed(shopAcks) || !isWholeClient && after.IsAssumed(retries) {
+			t.Errorf("of a whole client: %t: %+v", isWholeClient, after.Source.Origins)
+		}
+	}
+}
+
+// Goal: a tolerance removes only the accepted symptoms, and the inherent ones only if those are accepted.
+func TestTolerance(t *testing.T) {
+	symptoms := []probe.Symptom{{Kind: probe.Loss}, {Kind: probe.Stuck}}
+	outcome := &probe.Outcome{Case: probe.Case{Drill: &drill.Drill{Name: "d"}}, Symptoms: symptoms, Inherent: symptoms}
+	for _, c := range []struct {
+		tolerance
+		symptoms, inherent int
+	}{{tolerance{symptoms: []string{"stuck:d"}}, 1, 2}, {tolerance{ofInherent: true}, 2, 0}, {tolerance{}, 2, 2}} {
+		if rest := c.without([]*probe.Outcome{outcome})[0]; len(rest.Symptoms) != c.symptoms || len(rest.Inherent) != c.inherent {
+			t.Errorf("%+v leaves %+v", c.tolerance, rest)
+		}
+	}
+}
+
+// Goal: an unknown min.insync.replicas gets its safe value, unless a topic has too few replicas to take writes with that value.
+func TestUnknownMinimumOfReplicas(t *testing.T) {
+	const path = "cluster.brokers.config." + setting.MinISR
+	for replicas, want := range map[int]string{3: "2", 2: "1"} {
+		s := from(small(path+"=1", fmt.Sprint(ordersRF, "=", replicas), shopConfig+"={ acks: 1 }"), path, computed)
+		c := must(New(from(s, shopAcks, computed), optionsFor(1, "broker-crash")))
+		if got := state(c.base.Scenario, path); !strings.HasPrefix(got, want) || !strings.HasPrefix(state(c.base.Scenario, shopAcks), "all") {
+			t.Errorf("with %d replicas: %v", replicas, c.base.Changes)
 		}
 	}
 }

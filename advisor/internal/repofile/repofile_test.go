@@ -326,3 +326,52 @@ func TestFoundFile(t *testing.T) {
 		t.Error(f)
 	}
 }
+
+// Goal: the name of a topic that a program computes changes with each call that may create a topic. simrun's own output changes no name.
+func TestNameOfAComputedTopic(t *testing.T) {
+	for _, c := range []struct {
+		path, text string
+		isSame     bool
+	}{
+		{"setup/topics.py", "ensure_topic('b', 1)\n", false},
+		{"setup/other.py", "print('b')\n", true},
+		{"out.yaml", "# Written by simrun\nreplicas: 1\n", true},
+		{"result.json", "\"verdict\": \"fail\",\n\"replicas\": 1\n", true},
+	} {
+		t.Chdir(t.TempDir())
+		write(t, "app.py", "create_topic(name, copies)\n")
+		before := parse(t, "").TopicName("a", "app.py")
+		write(t, c.path, c.text)
+		if after := parse(t, "").TopicName("a", "app.py"); (after == before) != c.isSame || !strings.HasPrefix(after, "a#") {
+			t.Errorf("%+v: %s became %s", c, before, after)
+		}
+		if f := parse(t, ""); f.TopicName("a", "a.yaml") != "a" || f.ClientName("a.yaml") != "a.yaml" {
+			t.Error("what no program computes needs no hash")
+		}
+	}
+}
+
+// Goal: a word names a client only by its own path, with no hash or with today's.
+func TestWordNamesItsOwnClient(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "a.py", "Producer(values)\n")
+	f := parse(t, "")
+	for word, want := range map[string]bool{"a.py": true, f.ClientName("a.py"): true, "a.py#00000000": false, "b.py": false} {
+		if f.Names(&Word{Text: word}, "a.py") != want {
+			t.Errorf("%s: want %t", word, want)
+		}
+	}
+}
+
+// Goal: two facts contradict each other only if they give one key of one owner two values.
+func TestFactsThatAgree(t *testing.T) {
+	for _, facts := range []string{
+		"{ cluster: a, zones: 3 }, { cluster: b, zones: 2 }", "{ topic: a, retention.ms: 1 }, { topic: b, retention.ms: 2 }",
+		"{ zones: 3 }, { zones: 3 }", "{ zones: 3 }, { brokers: 6 }",
+	} {
+		parse(t, "facts: ["+facts+"]")
+	}
+	if _, err := Parse([]byte("facts: [{ cluster: [a, b], zones: 3 }, { cluster: b, zones: 2 }]"), Name); err == nil {
+		t.Error("cluster b has two values")
+	}
+}
