@@ -259,3 +259,17 @@ func TestLimitsOfTieredTopics(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a cure that needs acks=all is left out where the acks have no edit, and only for that producer.
+func TestCureWaitsForItsAcks(t *testing.T) {
+	const files = "-- a.py --\nfrom confluent_kafka import Producer\nProducer({'acks': level()})\n" +
+		"-- b.py --\nfrom confluent_kafka import Producer\nProducer({'acks': 'all'})\n"
+	s := scenarioOf(must(filetest.Read(t, files)))
+	for program, isWritten := range map[string]bool{"a": false, "b": true} {
+		p := Make(Source{Scenario: s}, cureOf("workload.producers.a-to-example.config.acks=0"),
+			cureOf("workload.producers."+program+"-to-example.config.retries=7"))
+		if text := screenOf(p); (len(p.Files()) == 1) != isWritten || strings.Contains(text, "belongs with the change") == isWritten {
+			t.Errorf("a cure for %s: %s", program, text)
+		}
+	}
+}

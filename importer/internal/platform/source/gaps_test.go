@@ -315,3 +315,26 @@ func TestEditOfADuration(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a listener keeps Spring Boot's consumer, unless it names a factory that its own application makes.
+func TestListenerWithItsOwnFactory(t *testing.T) {
+	const (
+		boot     = "-- application.properties --\nspring.kafka.bootstrap-servers=k:9092\nCODE"
+		listener = "-- L.java --\nimport org.springframework.kafka.annotation.KafkaListener;\n" +
+			"class L { @KafkaListener(topics = \"t\", %s) void on(String s) {} }\n"
+		factory = "-- F.java --\nimport org.springframework.kafka.core.DefaultKafkaConsumerFactory;\n" +
+			"class F { Object own() { return new DefaultKafkaConsumerFactory<>(Map.of(\"group.id\", \"own\")); } }\n"
+	)
+	places := func(d *inventory.Description) (list []string) {
+		for _, c := range d.Clients {
+			list = append(list, c.At.File)
+		}
+		return list
+	}
+	checkOutcomes(t, places, boot,
+		fmt.Sprintf(listener, `containerFactory = "own"`)+factory, "F.java",
+		fmt.Sprintf(listener, `containerFactory = "own"`), "application.properties",
+		fmt.Sprintf(listener, `containerFactory = "kafkaListenerContainerFactory"`)+factory, "F.java, application.properties",
+		fmt.Sprintf(listener, `id = "own"`)+factory, "F.java, application.properties",
+	)
+}
