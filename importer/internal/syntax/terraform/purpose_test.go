@@ -82,3 +82,15 @@ resource "kafka_topic" "t" {
 		}
 	}
 }
+
+// Goal: a variable that selects an environment is a question, with production as the files spell it, and what it selects is unknown.
+func TestSelectingVariable(t *testing.T) {
+	d, err := filetest.Read(t, "-- main.tf --\nvariable \"stage\" { default = \"dev\" }\n"+
+		"resource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  replication_factor = var.stage == \"prd\" ? 3 : 1\n}\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(d.Selecting) != 1 || d.Selecting[0].Name != "stage" || d.Selecting[0].Value != "prd" || !d.Topics[0].Factor.At.IsUnknown {
+		t.Errorf("%+v, and %+v", d.Selecting, d.Topics[0].Factor)
+	}
+}
