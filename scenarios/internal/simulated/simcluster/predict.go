@@ -136,6 +136,11 @@ func (p *predictor) followStart(at lin.Partition, r *partition.Partition) (skipp
 	if start <= h.Partition(at).Deleted || p.retention[at.Topic].dropsRemote(r, h.Now()) {
 		reason = lin.DeleteRecordsReason
 	}
+	// The objects of a deleted topic go, also while a leader that is cut off from the controllers still serves that topic.
+	isOfDeletedTopic := h.Topics[at.Topic].Deleted > 0 && r.Log().Config().Tiering.Enabled && start <= r.Log().LocalStartOffset()
+	if mark.If(reason == 0 && isOfDeletedTopic, "leader-of-a-deleted-tiered-topic") {
+		reason = lin.DeleteRecordsReason
+	}
 	part.acked.expire(start) // no election can lose them any more
 	h.LogStarts(at, start, reason)
 	if reason != 0 {
