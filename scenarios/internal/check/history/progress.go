@@ -21,6 +21,7 @@ type Streak struct {
 	Permanent         bool          // a retry cannot cure the last failure
 	PermanentFrom     clock.Instant // nor any failure of work that was due since then
 	InvalidAt         clock.Instant // the last failure with Failure.Invalid
+	PrematureAt       clock.Instant // the last failure with Failure.Premature
 }
 
 func (s *Streak) add(due Due, now clock.Instant) {
@@ -35,7 +36,7 @@ func (s *Streak) add(due Due, now clock.Instant) {
 // Merge adds the failures of another streak, which began later. It leaves Permanent, PermanentFrom and InvalidAt to the caller.
 func (s *Streak) Merge(other *Streak) {
 	s.Count += other.Count
-	s.LastDue = max(s.LastDue, other.LastDue)
+	s.LastDue, s.PrematureAt = max(s.LastDue, other.LastDue), max(s.PrematureAt, other.PrematureAt)
 	if other.FailedAt > s.FailedAt {
 		s.FailedAt, s.Reason = other.FailedAt, other.Reason
 	}
@@ -143,7 +144,7 @@ func (h *History) noteFailed(b *Batch, f Failure) {
 		streak.InvalidAt, p.InvalidAt, p.InvalidReason = h.Now(), h.Now(), f.Reason
 	}
 	if f.Premature {
-		p.PrematureAt = h.Now()
+		streak.PrematureAt, p.PrematureAt = h.Now(), h.Now()
 	}
 	streak.Reason = f.Reason
 	if f.Permanent && !streak.Permanent {

@@ -143,3 +143,25 @@ func TestInputThatExpiresBeforeItsCopy(t *testing.T) {
 		}
 	}
 }
+
+// Goal: too few retries explain a stuck partition only if several of its records have failed, and lately for that reason.
+// The producer is stuck in every case.
+func TestRetriesRunOutInOnePartition(t *testing.T) {
+	for _, c := range []struct {
+		failures    []float64
+		prematureAt float64
+		want        reports.Obstacle
+	}{
+		{[]float64{50, 60, 80}, 80, reports.ObstacleTooFewRetries}, {[]float64{50, 61, 80}, 61, reports.ObstacleTooFewRetries},
+		{[]float64{50, 60, 80}, 60, ""}, {[]float64{50, 60, 80}, 0, ""}, {[]float64{50, 80}, 80, ""},
+	} {
+		s := historytest.New(t)
+		for _, at := range c.failures {
+			s.Failed(s.At(at).Send(0, at), history.Failure{Definite: true, Premature: at == c.prematureAt})
+		}
+		checker := Checker{History: s.History, Cluster: Outside{s.History}, Settled: s.Now()}
+		if result, got := checker.checkProducer(0); result != stuck || got.Obstacle != c.want {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}

@@ -221,7 +221,8 @@ func (c *Checker) failingProducer(number int32, f *failure) Stuck {
 		s.Client, where, clockText(streak.FirstDue), after, reports.CountText(failed), streak.Reason)
 	obstacle := c.Cluster.ProducerObstacle(number, at)
 	if obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded {
-		obstacle = cmp.Or(rejection(p, streak), batchObstacle(h.ProducerEntry(number), streak), obstacle, c.invalidObstacle(number))
+		obstacle = cmp.Or(rejection(p, streak), batchObstacle(h.ProducerEntry(number), streak), obstacle, c.invalidObstacle(number),
+			c.prematureObstacle(number, streak))
 		mark.If(!streak.Permanent && obstacle.Kind == reports.ObstacleRejected, "rejected-among-other-failures")
 	}
 	return explained(s, obstacle)
@@ -278,6 +279,20 @@ func (c *Checker) retriesObstacle(number int32) Obstacle {
 		return Obstacle{}
 	}
 	mark.Hit("too-few-retries-for-a-transaction")
+	return c.tooFewRetries(number)
+}
+
+// prematureObstacle is that of a producer whose records in one partition keep running out of retries for the same reason, while its
+// other transactions commit. The markers of a distant partition take the longest.
+func (c *Checker) prematureObstacle(number int32, s *history.Streak) Obstacle {
+	if s.Count < roundsMin || s.PrematureAt <= max(0, s.FailedAt.Add(-failingMin)) {
+		return Obstacle{}
+	}
+	mark.Hit("too-few-retries-for-one-partition")
+	return c.tooFewRetries(number)
+}
+
+func (c *Checker) tooFewRetries(number int32) Obstacle {
 	retries := c.History.ProducerEntry(number).Settings.Retries
 	return Obstacle{reports.ObstacleTooFewRetries, fmt.Sprintf("the producer uses up its retries (%d) on CONCURRENT_TRANSACTIONS errors",
 		retries)}
