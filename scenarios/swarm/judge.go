@@ -318,6 +318,9 @@ func skewsTimestamps(s *scenarios.Scenario) bool {
 
 // excusedStuck reports whether the scenario itself keeps a client from working, as it would on Apache Kafka.
 func excusedStuck(s *scenarios.Scenario, stuck *reports.Stuck) bool {
+	if stuck.Role == reports.StuckProducer && stuck.Obstacle == reports.ObstacleTooFewRetries {
+		return s.Duration >= loadMax // in one partition, the retries may be enough now and then
+	}
 	setsClocks := skewsTimestamps(s)
 	unheard := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool {
 		return p.Name == stuck.Name && p.Settings.Acks == clientconfig.AcksNone

@@ -144,18 +144,21 @@ func TestInputThatExpiresBeforeItsCopy(t *testing.T) {
 	}
 }
 
-// Goal: too few retries explain a stuck partition only if several of its records have failed, and lately for that reason.
-// The producer is stuck in every case.
+// Goal: too few retries explain a stuck partition only if several of its records have failed, and lately for that reason,
+// while other transactions commit. The producer is stuck in every case.
 func TestRetriesRunOutInOnePartition(t *testing.T) {
 	for _, c := range []struct {
 		failures    []float64
 		prematureAt float64
+		committedAt float64
 		want        reports.Obstacle
 	}{
-		{[]float64{50, 60, 80}, 80, reports.ObstacleTooFewRetries}, {[]float64{50, 61, 80}, 61, reports.ObstacleTooFewRetries},
-		{[]float64{50, 60, 80}, 60, ""}, {[]float64{50, 60, 80}, 0, ""}, {[]float64{50, 80}, 80, ""},
+		{[]float64{50, 60, 80}, 80, 61, reports.ObstacleTooFewRetries}, {[]float64{50, 61, 80}, 61, 79, reports.ObstacleTooFewRetries},
+		{[]float64{50, 60, 80}, 60, 79, ""}, {[]float64{50, 60, 80}, 0, 79, ""}, {[]float64{50, 80}, 80, 79, ""},
+		{[]float64{50, 60, 80}, 80, 60, ""},
 	} {
 		s := historytest.New(t)
+		s.Producer(0).CommittedAt = historytest.Instant(c.committedAt)
 		for _, at := range c.failures {
 			s.Failed(s.At(at).Send(0, at), history.Failure{Definite: true, Premature: at == c.prematureAt})
 		}

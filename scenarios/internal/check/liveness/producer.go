@@ -285,7 +285,8 @@ func (c *Checker) retriesObstacle(number int32) Obstacle {
 // prematureObstacle is that of a producer whose records in one partition keep running out of retries for the same reason, while its
 // other transactions commit. The markers of a distant partition take the longest.
 func (c *Checker) prematureObstacle(number int32, s *history.Streak) Obstacle {
-	if s.Count < roundsMin || s.PrematureAt <= max(0, s.FailedAt.Add(-failingMin)) {
+	commitsElsewhere := c.History.Producer(number).CommittedAt > s.FailedAt.Add(-failingMin)
+	if s.Count < roundsMin || s.PrematureAt <= max(0, s.FailedAt.Add(-failingMin)) || !commitsElsewhere {
 		return Obstacle{}
 	}
 	mark.Hit("too-few-retries-for-one-partition")
