@@ -38,7 +38,7 @@ func TestGenerationAfterACommitWithoutMembership(t *testing.T) {
 	}
 }
 
-// Goal: a commit from outside creates a group anew only if its offsets can have expired by then.
+// Goal: a commit from outside recreates a group only if its offsets can have expired by then.
 func TestCommitToAnExpiredGroup(t *testing.T) {
 	owned := []lin.Partition{history.At(0, 0)}
 	for keptUntil, want := range map[float64]lin.Verdict{10: lin.Ok, 40: lin.Ok, 41: lin.Violation, 100: lin.Violation} {
