@@ -62,7 +62,7 @@ mutants: MUTANTS ?= advisor/... importer/... linearizability/... scenarios/inter
 	$(addprefix scenarios/internal/simulated/,service/conclude.go explore/outcome.go explore/search.go) \
 	internal/mirrorconfig internal/tuning/... internal/survey internal/properties internal/kafkaenv bench/internal/loadtest/...
 mutants: ## mutation tests of the code that decides a verdict, a cure or an imported value, or of MUTANTS; BASE=COMMIT: only the new lines
-	$(GO) run ./internal/dev/mutants $(if $(BASE),-base $(BASE)) $(MUTANTS)
+	$(GO) run ./internal/dev/mutants $(if $(BASE),-base $(BASE)) $(addprefix -also ,$(ALSO)) $(MUTANTS)
 
 manual-check: k6 ## the commands and outputs of the README and of every task page, also the slow ones; needs Python 3
 	python3 -m venv bin/examples-python && bin/examples-python/bin/pip -q install 'confluent-kafka>=2.6,<3'

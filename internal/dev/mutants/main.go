@@ -1,9 +1,9 @@
 // Command mutants plants small bugs in packages, and prints those that the package's own quick tests do not notice.
 //
-//	mutants [-base COMMIT] PATH...
+//	mutants [-base COMMIT] [-also DIRECTORY]... PATH...
 //
 // A PATH is a package's directory, a tree such as importer/..., or a Go file. With -base, only the lines that are new since that
-// commit get mutants, also the uncommitted ones.
+// commit get mutants, also the uncommitted ones. With -also, the quick tests of another package may notice the mutants too.
 //
 // Linking a test binary takes longer than most tests do. The command therefore compiles all mutants of a package into one binary, and
 // runs each mutant only in the tests in which it changes a value. It changes no file.
@@ -33,20 +33,33 @@ import (
 
 func main() {
 	log.SetFlags(0)
-	base := flag.String("base", "", "mutate only the lines that are new since this `commit`")
+	var o options
+	flag.StringVar(&o.base, "base", "", "mutate only the lines that are new since this `commit`")
+	flag.Func("also", "also run the tests of the package in this `directory`; repeatable", func(dir string) error {
+		absolute, err := filepath.Abs(dir)
+		o.also = append(o.also, absolute)
+		return err
+	})
 	flag.Parse()
 	if flag.NArg() == 0 {
-		log.Fatal("usage: mutants [-base COMMIT] PATH...")
+		log.Fatal("usage: mutants [-base COMMIT] [-also DIRECTORY]... PATH...")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, os.Stdout, *base, flag.Args()); err != nil {
+	if err := run(ctx, os.Stdout, o, flag.Args()); err != nil {
 		log.Fatal(err)
 	}
 }
 
+// options are the command's flags.
+type options struct {
+	base string
+	also []string // absolute directories
+}
+
 // campaign is one run of the command.
 type campaign struct {
+	options
 	out  io.Writer
 	root string
 	// changes is nil without a base.
@@ -55,13 +68,13 @@ type campaign struct {
 }
 
 // run goes on after a package has failed, because its survivors are not the only ones.
-func run(ctx context.Context, out io.Writer, base string, paths []string) (err error) {
-	c := &campaign{out: out, total: map[fate]int{}}
+func run(ctx context.Context, out io.Writer, o options, paths []string) (err error) {
+	c := &campaign{options: o, out: out, total: map[fate]int{}}
 	if c.root, err = os.Getwd(); err != nil {
 		return err
 	}
-	if base != "" {
-		if c.changes, err = readChanges(base); err != nil {
+	if c.base != "" {
+		if c.changes, err = readChanges(c.base); err != nil {
 			return err
 		}
 	}
@@ -132,7 +145,8 @@ func (c *campaign) mutatePackage(ctx context.Context, dir string, files []string
 		return err
 	}
 	log.Printf("compiling %d mutants, and running the tests without them", len(mutants))
-	s, err := buildSuite(ctx, dir, overlay, scratch)
+	others := slices.DeleteFunc(slices.Clone(c.also), func(other string) bool { return other == dir })
+	s, err := buildSuite(ctx, append(others, dir), overlay, scratch)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +21,7 @@ import (
 func TestSurvivorsOfASample(t *testing.T) {
 	testtier.Long(t)
 	var out strings.Builder
-	if err := run(t.Context(), &out, "", []string{"testdata/sample"}); err != nil {
+	if err := run(t.Context(), &out, options{}, []string{"testdata/sample"}); err != nil {
 		t.Fatal(err)
 	}
 	want := "testdata/sample/sample.go:5:26: remove the condition `!stopped`: survived, and changes no value in any test\n" +
@@ -33,8 +34,24 @@ func TestSurvivorsOfASample(t *testing.T) {
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Error(diff)
 	}
-	if err := run(t.Context(), &out, "", []string{"no/such/package"}); err == nil {
+	if err := run(t.Context(), &out, options{}, []string{"no/such/package"}); err == nil {
 		t.Error("a misspelled package has no survivors, instead of an error")
+	}
+}
+
+// Goal: with -also, a mutant that only another package's test notices is killed.
+func TestAnotherPackageKillsAMutant(t *testing.T) {
+	testtier.Long(t)
+	user, err := filepath.Abs("testdata/user")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	if err := run(t.Context(), &out, options{also: []string{user}}, []string{"testdata/sample"}); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Contains(got, "max(a, b)") || !strings.HasSuffix(got, "5 survived, 8 were killed, and 0 timed out\n") {
+		t.Errorf("the survivors are\n%s", got)
 	}
 }
 

@@ -5,7 +5,7 @@ func passes(lost, limit int, stopped bool) bool {
 	return lost <= limit && !stopped
 }
 
-func worst(a, b int) int { return max(a, b) }
+func Worst(a, b int) int { return max(a, b) }
 
 func replicas() int { return 3 }
 

@@ -9,7 +9,7 @@ func TestPasses(t *testing.T) {
 }
 
 func TestWorstIsPositive(t *testing.T) {
-	if worst(1, 2) <= 0 || replicas() != 3 {
+	if Worst(1, 2) <= 0 || replicas() != 3 {
 		t.Error("the worst value is not positive, or the replicas are wrong")
 	}
 }
