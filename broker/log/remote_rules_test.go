@@ -16,29 +16,44 @@ type tieredLog struct {
 	*rig
 	*Log
 	uploads    remotelog.Catalog // of the closed segments
+	objects    map[string][]byte
 	batchBytes int64
 }
 
 func newTieredLog(t *testing.T) *tieredLog {
-	cfg := testConfig()
-	cfg.Tiering = config.DefaultBroker().Tiering
-	cfg.TopicDefaults.Tiering = config.TopicTiering{Enabled: true, LocalRetentionMillis: -1, LocalRetentionBytes: 1}
-	x := &tieredLog{rig: newRig(cfg)}
-	x.Log = x.rig.create()
-	x.rig.settle()
+	x := newEmptyTieredLog()
 	for offset := range int64(9) {
 		x.mustAppend(t, batchOptions{bytes: 300, timestamp: 100 + offset}, int32(2+2*min(offset/4, 1)))
 	}
-	x.rig.settle()
-	x.SetHighWatermark(9)
+	x.uploadAll()
 	x.batchBytes = x.Size() / 9
-	for range 4 {
-		s := x.Remote().NextUpload(0).Segment.WithState(remotelog.CopyFinished)
-		s.HasProducers = true
-		x.uploads.Put(s)
-		x.Remote().SetCatalog(x.uploads, true)
-	}
 	return x
+}
+
+func newEmptyTieredLog() *tieredLog {
+	cfg := testConfig()
+	cfg.Tiering = config.DefaultBroker().Tiering
+	cfg.TopicDefaults.Tiering = config.TopicTiering{Enabled: true, LocalRetentionMillis: -1, LocalRetentionBytes: 1}
+	x := &tieredLog{rig: newRig(cfg), objects: map[string][]byte{}}
+	x.Log = x.rig.create()
+	x.rig.settle()
+	return x
+}
+
+// uploadAll commits the whole log, and uploads its closed segments.
+func (x *tieredLog) uploadAll() {
+	x.rig.settle()
+	x.SetHighWatermark(x.EndOffset())
+	r := x.Remote()
+	for u := r.NextUpload(0); u != nil; u = r.NextUpload(0) {
+		u.SetProducers(x.rig.disk.entries[u.SnapshotPath].data)
+		s := u.Segment.WithState(remotelog.CopyFinished)
+		tail := u.Tail.Encode(s.SegmentID)
+		s.TailBytes = int64(len(tail))
+		x.objects[r.ObjectKey(s.SegmentID)] = slices.Concat(x.rig.disk.entries[u.Path].data[:s.Bytes], tail)
+		x.uploads.Put(s)
+		r.SetCatalog(x.uploads, true)
+	}
 }
 
 // list makes a complete catalog of the uploads with these base offsets.
@@ -86,6 +101,7 @@ func TestLocalRetentionDeletesOnlyWhatIsUploaded(t *testing.T) {
 		{"an upload ends with another leader's record", "0..2", func(x *tieredLog) {
 			x.uploads[1].Epochs = append(x.uploads[1].Epochs, remotelog.Epoch{Epoch: 3, Start: 3})
 		}},
+		{"this replica has not seen the commit", "0..4", func(x *tieredLog) { x.highWatermark = 5 }},
 		{"expired records wait for their upload", "0..0", func(x *tieredLog) {
 			x.list()
 			x.configure(func(c *config.Topic) { c.RetentionBytes = 1 })
@@ -173,6 +189,12 @@ func TestWhenAnUploadIsDue(t *testing.T) {
 		{"followed by enough bytes", "true 3 6 1 2", lag(11, 1)},
 		{"neither", "false 3 6 1 2", lag(11, 2)},
 		{"no limit on its age", "false 3 6 1 2", lag(-1, 2)},
+		{"no limit on the bytes that follow", "false 3 6 1 2", func(x *tieredLog) {
+			x.configure(func(c *config.Topic) {
+				c.Tiering.CopyLagMillis, c.Tiering.CopyLagBytes, c.Tiering.LocalRetentionBytes = 11, -1, -1
+			})
+		}},
+		{"no bytes need to follow", "true 3 6 1 2", lag(11, 0)},
 		{"not committed", "false 3 6 1 2", func(x *tieredLog) { x.highWatermark = 7 }},
 		{"just committed", "true 3 6 1 2", func(x *tieredLog) { x.highWatermark = 8 }},
 		{"uploads are stopped", "false 3 6 0 0", func(x *tieredLog) { x.configure(func(c *config.Topic) { c.Tiering.CopyDisabled = true }) }},
@@ -189,8 +211,67 @@ func TestRestorePoints(t *testing.T) {
 	}, []tieredCase{
 		{"the local log begins at 4", "4 8", func(x *tieredLog) { x.list(0, 2); x.deleteLocal(); x.list(0, 2, 4, 6) }},
 		{"a segment is missing", "2 4", func(x *tieredLog) { x.list(0, 2, 6) }},
+		{"two uploads have the same start", "1 8", func(x *tieredLog) {
+			short := x.uploads[0].WithState(remotelog.CopyFinished)
+			short.Unique, short.End = 1, 1
+			x.uploads.Put(short)
+			x.Remote().SetCatalog(x.uploads, true)
+		}},
 		{"no producer snapshot", "none", func(x *tieredLog) { x.deleteLocal(); x.uploads[3].HasProducers = false }},
 		{"a deletion has begun", "none", func(x *tieredLog) { x.deleteLocal(); x.uploads[3].State = remotelog.DeleteStarted }},
 		{"another leader's records", "none", func(x *tieredLog) { x.deleteLocal(); x.uploads[3].Epochs[0].Epoch = 3 }},
 	})
+}
+
+// Goal: a follower is sent to the store, and gets no remote records, until the leader knows that no restore point exists.
+func TestAStaleCatalogServesNoFollower(t *testing.T) {
+	x := newTieredLog(t)
+	x.deleteLocal()
+	if x.Remote().SetCatalog(nil, false); x.Remote().ServesFollowers() {
+		t.Error("the leader serves followers from a catalog that may lack their restore point")
+	}
+}
+
+func TestARestoredLogStartsWhereItsLeaderDoes(t *testing.T) {
+	for leaderStart, want := range map[int64]int64{0: 0, 3: 3, 7: 6} {
+		x := newTieredLog(t)
+		r, s := x.Remote(), x.uploads[2]
+		if err := r.Restore(&x.c, leaderStart, s, x.objects[r.ObjectKey(s.SegmentID)][s.Bytes:]); err != nil {
+			t.Fatal(err)
+		}
+		x.collect()
+		x.rig.settle()
+		if x.StartOffset() != want || x.EndOffset() != 6 {
+			t.Errorf("the leader starts at %d, and the restored log has %d..%d, want %d..6", leaderStart, x.StartOffset(), x.EndOffset(), want)
+		}
+	}
+}
+
+// Goal: an object is not finished if a truncation may have replaced the records of its file.
+func TestATruncationOutdatesAnUpload(t *testing.T) {
+	x := newTieredLog(t)
+	x.list(0, 2, 4)
+	u := x.Remote().NextUpload(0)
+	if !u.IsCurrent() {
+		t.Fatal("a new upload is not current")
+	}
+	x.TruncateTo(&x.c, 7)
+	x.collect()
+	x.rig.settle()
+	if u.IsCurrent() {
+		t.Error("the upload is current after a truncation of its segment")
+	}
+}
+
+// Goal: KIP-1023's offset is unknown only while the log has remote records that its catalog does not list.
+func TestThePendingOffset(t *testing.T) {
+	x := newTieredLog(t)
+	r := x.Remote()
+	got := []int64{r.PendingOffset()}
+	x.deleteLocal()
+	r.highest = UndefinedOffset // as after a restart
+	got = append(got, r.PendingOffset(), newEmptyTieredLog().Remote().PendingOffset())
+	if want := []int64{8, -1, 0}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }

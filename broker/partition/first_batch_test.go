@@ -34,3 +34,14 @@ func TestFirstBatchIsNotOvertaken(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the leader remembers a refused batch until that same producer writes to that same partition.
+func TestOtherWritersLeaveARefusedBatch(t *testing.T) {
+	var x verifications
+	x.keepOrder(firstBatch{sequence: 5}, errcode.NotEnoughReplicas)
+	x.keepOrder(firstBatch{key: log.Partition{Index: 1}}, errcode.None)
+	x.keepOrder(firstBatch{txn: transaction{producer: 1}}, errcode.None)
+	if got := x.keepOrder(firstBatch{sequence: 6}, errcode.None); got != errcode.OutOfOrderSequenceNumber {
+		t.Errorf("the later batch gets %d", got)
+	}
+}

@@ -75,6 +75,44 @@ func TestDamagedTail(t *testing.T) {
 	}
 }
 
+// Goal: a record is refused if it has a later format or an impossible segment. Readers index the epochs and allocate the tail unchecked.
+func TestImpossibleRecords(t *testing.T) {
+	key, ownerKey := Key{somePartition, &someSegment.SegmentID}.AppendTo(nil), Key{Partition: somePartition}.AppendTo(nil)
+	later := func(b []byte) []byte { return slices.Concat([]byte{formatVersion + 1}, b[1:]) }
+	records := map[string][2][]byte{
+		"a later key":     {later(key), nil},
+		"a later segment": {key, later(someSegment.AppendTo(nil))},
+		"a later owner":   {ownerKey, later(someOwner.AppendTo(nil))},
+		"a cut owner":     {ownerKey, someOwner.AppendTo(nil)[:5]},
+	}
+	for name, change := range map[string]func(*Segment){
+		"no state":         func(s *Segment) { s.State = 0 },
+		"an unknown state": func(s *Segment) { s.State = DeleteFinished + 1 },
+		"no offsets":       func(s *Segment) { s.End = s.Base },
+		"a negative size":  func(s *Segment) { s.Bytes = -1 },
+		"a huge size":      func(s *Segment) { s.Bytes = 1 << 62 },
+		"a huge tail":      func(s *Segment) { s.TailBytes = TailBytesMax + 1 },
+		"no epochs":        func(s *Segment) { s.Epochs = nil },
+		"a repeated epoch": func(s *Segment) { s.Epochs = []Epoch{{2, 100}, {2, 150}} },
+		"falling starts":   func(s *Segment) { s.Epochs = []Epoch{{2, 150}, {4, 100}} },
+	} {
+		s := *someSegment
+		change(&s)
+		records[name] = [2][]byte{key, s.AppendTo(nil)}
+	}
+	for name, r := range records {
+		if _, err := DecodeRecord(r[0], r[1]); err == nil {
+			t.Errorf("%s is accepted", name)
+		}
+	}
+}
+
+func TestUsageAddsUp(t *testing.T) {
+	if got := (Usage{1, 2, 3, 4}).Plus(Usage{10, 20, 30, 40}); got != (Usage{11, 22, 33, 44}) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 type message interface {
 	AppendTo([]byte) []byte
 	Decode([]byte) error
@@ -85,7 +123,7 @@ func messages() []message {
 	return []message{
 		&CatalogRequest{somePartition, Version{-1, 2}, someOwner, []*Segment{someSegment}, ids[:1], ids[1:], ids},
 		&CatalogResponse{3, Version{1, 2}, true, []*Segment{someSegment, {State: DeleteFinished}}},
-		&RestoreRequest{somePartition, 3, true}, &RestoreResponse{5, someSegment}, &Usage{1, 2, 3, 4},
+		&RestoreRequest{somePartition, 3, true}, &RestoreResponse{5, someSegment}, &RestoreResponse{5, nil}, &Usage{1, 2, 3, 4},
 	}
 }
 

@@ -83,7 +83,8 @@ func (s *script) do(t *testing.T, verb string, args []string) string {
 	requests := map[string]func([]string) string{
 		"create": s.create, "alter": s.alter, "delete-topic": s.deleteTopic, "delete-records": s.deleteRecords, "produce": s.produce,
 		"abort": s.abort, "fetch": s.fetch, "offsets": s.offsets, "time-of": s.timeOf, "state": s.state, "store": s.store,
-		"uploads": s.uploads, "grow": s.grow, "coordinator": s.coordinator,
+		"uploads": s.uploads, "grow": s.grow, "coordinator": s.coordinator, "alter-brokers": s.alterBrokers, "grow-metadata": s.growMetadata,
+		"registered": s.registered, "awaits-store": s.awaitsStore,
 	}
 	switch verb {
 	case "cluster":
@@ -138,6 +139,27 @@ func (s *script) grow([]string) string {
 	return errorText(r.ErrorCode, r.ErrorMessage)
 }
 
+func (s *script) growMetadata([]string) string {
+	topics := []kmsg.CreatePartitionsRequestTopic{{Topic: remotelog.Topic, Count: 2}}
+	r := call[*kmsg.CreatePartitionsResponse](s.cluster, 3, &kmsg.CreatePartitionsRequest{TimeoutMillis: 5000, Topics: topics}).Topics[0]
+	return errorText(r.ErrorCode, r.ErrorMessage)
+}
+
+// registered lists the brokers that clients can use.
+func (s *script) registered([]string) string {
+	var ids []int32
+	for _, b := range call[*kmsg.MetadataResponse](s.cluster, 12, new(kmsg.MetadataRequest)).Brokers {
+		ids = append(ids, b.NodeID)
+	}
+	return fmt.Sprint(ids)
+}
+
+// awaitsStore shows whether a follower needs its state from the store, and whether that blocks its fetcher.
+func (s *script) awaitsStore(args []string) string {
+	p := s.replica(int(number(args[0])))
+	return fmt.Sprintf("%t, blocks the fetcher: %t", p.AwaitsRemoteState(), p.AwaitsOtherRestore())
+}
+
 // uploads shows what the next upload of each partition on broker 0 waits for.
 func (s *script) uploads([]string) string {
 	var states []string
@@ -154,7 +176,15 @@ func (s *script) coordinator([]string) string {
 }
 
 func (s *script) alter(args []string) string {
-	resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "t"}
+	return s.alterResource(kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "t"}, args)
+}
+
+func (s *script) alterBrokers(args []string) string {
+	text := s.alterResource(kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker}, args)
+	return cmp.Or(text, fmt.Sprint(s.nodes[0].Image().BrokerConfigs))
+}
+
+func (s *script) alterResource(resource kmsg.IncrementalAlterConfigsRequestResource, args []string) string {
 	for _, kv := range parseProperties(args) {
 		resource.Configs = append(resource.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: kv.Name, Value: &kv.Value})
 	}
@@ -208,11 +238,14 @@ func (s *script) abort(args []string) string {
 	return errorText(call[*kmsg.WriteTxnMarkersResponse](s.cluster, 1, req).Markers[0].Topics[0].Partitions[0].ErrorCode, nil)
 }
 
-// fetch reads with read_committed, and shows each batch as offset/producer.
+// fetch reads with read_committed, and shows each batch as offset/producer. A second argument is fetch.min.bytes.
 func (s *script) fetch(args []string) string {
 	part, req := kmsg.NewFetchRequestTopicPartition(), kmsg.NewPtrFetchRequest()
 	part.FetchOffset, part.PartitionMaxBytes = number(args[0]), 1<<20
 	req.MinBytes, req.MaxWaitMillis, req.IsolationLevel = 1, 100, 1
+	if len(args) > 1 {
+		req.MinBytes, req.MaxWaitMillis = int32(number(args[1])), 30000
+	}
 	req.Topics = []kmsg.FetchRequestTopic{{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{part}}}
 	begun := s.world.Now()
 	r := call[*kmsg.FetchResponse](s.cluster, 12, req).Topics[0].Partitions[0]
@@ -224,6 +257,9 @@ func (s *script) fetch(args []string) string {
 		words = append(words, fmt.Sprintf("aborted:%d/%d", a.FirstOffset, a.ProducerID))
 	}
 	waited := s.world.Now().Sub(begun).Round(100 * time.Millisecond)
+	if len(args) > 1 {
+		words = append(words, fmt.Sprint("after ", waited))
+	}
 	return cmp.Or(errorText(r.ErrorCode, nil), strings.Join(words, " "), fmt.Sprint("nothing after ", waited))
 }
 
