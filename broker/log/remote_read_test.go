@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -83,6 +84,75 @@ func TestRemoteFetches(t *testing.T) {
 		{"a wrong CRC", allLoad + " 4 [0 1 2 corrupt]", damage},
 		{"Kafka leaves the CRC to the consumer", allLoad + " 4 [0 1 2 4]", func(x *tieredLog) { x.followKafka(t, "4.2"); damage(x) }},
 	})
+}
+
+// Goal: a read that returns too few bytes is an error under either behavior, and Kafka drops a result that comes after its fetch.
+func TestRemoteReadsThatEndBadly(t *testing.T) {
+	// respond serves the indexes, and lets a case change the result of the read of the batches.
+	respond := func(x *tieredLog, change func(*edge.StoreResult)) string {
+		x.deleteLocal()
+		x.fetch(new(FetchLoads), 2)
+		for i := range 2 {
+			op := x.out.Store[i]
+			result := &edge.StoreResult{Token: op.Token, Data: edge.NewBuffer(slices.Clone(x.objects[op.Key][op.Offset:][:op.Length]))}
+			if i == 1 {
+				change(result)
+			}
+			x.rig.m.Store(&x.c, result)
+		}
+		return x.fetch(new(FetchLoads), 2)[0]
+	}
+	for _, followsKafka := range []bool{false, true} {
+		for name, c := range map[string]struct {
+			isLate bool
+			change func(*edge.StoreResult)
+			want   string
+		}{
+			"a whole read":   {false, func(*edge.StoreResult) {}, "2"},
+			"a short read":   {false, func(r *edge.StoreResult) { r.Data.Shorten(r.Data.Len() - 1) }, "corrupt"},
+			"a failure":      {false, func(r *edge.StoreResult) { r.Err = edge.StoreUnavailable }, "failed"},
+			"a late read":    {true, func(*edge.StoreResult) {}, "2"},
+			"a late failure": {true, func(r *edge.StoreResult) { r.Err = edge.StoreUnavailable }, "failed"},
+		} {
+			x := newTieredLog(t)
+			if followsKafka {
+				x.followKafka(t, "4.2")
+			}
+			got := respond(x, func(r *edge.StoreResult) {
+				if c.change(r); c.isLate {
+					x.c.Now = x.c.Now.Add(500 * time.Millisecond)
+				}
+			})
+			if c.isLate && followsKafka {
+				c.want = "loading"
+			}
+			if got != c.want {
+				t.Errorf("%s, as Kafka %t: got %s, want %s", name, followsKafka, got, c.want)
+			}
+		}
+	}
+}
+
+// Goal: the broker keeps the indexes of a limited number of remote segments, and reads the indexes of the others again.
+func TestOldRemoteSegmentsAreClosed(t *testing.T) {
+	x := newEmptyTieredLog()
+	for range 2*openRemoteMax + 8 {
+		x.mustAppend(t, batchOptions{bytes: 400}, 0)
+	}
+	x.uploadAll()
+	x.deleteLocal()
+	for range 2 {
+		for _, s := range x.uploads {
+			x.fetch(new(FetchLoads), s.Base)
+			x.serveStore()
+			if got := x.fetch(new(FetchLoads), s.Base)[0]; got != fmt.Sprint(s.Base) {
+				t.Fatalf("offset %d returns %s", s.Base, got)
+			}
+		}
+	}
+	if open := len(x.rig.m.remote.open); len(x.uploads) <= openRemoteMax || open != openRemoteMax {
+		t.Errorf("%d of %d segments are open, want %d", open, len(x.uploads), openRemoteMax)
+	}
 }
 
 // Goal: two fetches of one offset share one read, because each read has a price.

@@ -117,3 +117,14 @@ func TestBackfillLeavesSpaceToItsOwnDrill(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a backfill lifts the limit on space in its own copy of a scenario, and the other drills still see each broker's own capacity.
+func TestSpaceLimitIsRemovedOnlyInTheCopy(t *testing.T) {
+	s := load(t, shop, "cluster.brokers={ count: 3, overrides: [{ nodes: [broker-2], disks: { capacity: 2TB } }] }")
+	want, copied := *s.Cluster.Brokers.Overrides[0].Disks.Capacity, *s
+	removeSpaceLimit(&copied)
+	original, lifted := *s.Cluster.Brokers.Overrides[0].Disks.Capacity, *copied.Cluster.Brokers.Overrides[0].Disks.Capacity
+	if original != want || lifted != 0 {
+		t.Errorf("the scenario has a capacity of %v, and its copy of %v", original, lifted)
+	}
+}
