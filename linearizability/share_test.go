@@ -223,3 +223,24 @@ func TestMarkersAreNotGivenUp(t *testing.T) {
 		t.Errorf("%d are given up after a late acknowledgement", givenUp)
 	}
 }
+
+// Goal: the count of the records that are given up leaves out only the markers among them, and the records that a member has finished.
+func TestGivenUpCountsExactly(t *testing.T) {
+	markers := spans{{interval: interval{7, 8}}}
+	s := &shareStory{c: NewShareCheckerWithMarkers(func(_ Partition, from, to int64) int64 { return markers.below(to) - markers.below(from) })}
+	s.c.Rules(1, ShareRules{Limit: 1, Lock: nanos(lockSeconds)})
+	s.given(1, 4, 7, 1, 0)
+	s.says(1, Released, 4, 7, 2)
+	if givenUp := s.c.GivenUp(1, nanos(9)); givenUp != 3 {
+		t.Errorf("%d of three records and a marker are given up", givenUp)
+	}
+	s.says(1, Accepted, 4, 7, 10)
+	if givenUp := s.c.GivenUp(1, nanos(12)); givenUp != 3 {
+		t.Errorf("%d are given up after a late acknowledgement", givenUp)
+	}
+	s.given(1, 10, 12, 1, 20)
+	s.c.of(shareKey).done.add(10, 11)
+	if givenUp := s.c.GivenUp(1, nanos(22+lockSeconds)); givenUp != 5 {
+		t.Errorf("%d are given up after two more records, beside one that was finished earlier", givenUp)
+	}
+}

@@ -150,3 +150,22 @@ func TestObsoleteSegments(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a segment counts only as far as it has the log's epochs, and what lies before the wanted offset does not matter.
+func TestAgreesUntil(t *testing.T) {
+	log := epochList{1, 1, 1, 3, 3, 3}
+	for name, c := range map[string]struct {
+		epochs    []remotelog.Epoch
+		from, end int64
+	}{
+		"the same epochs":              {[]remotelog.Epoch{{Epoch: 1, Start: 0}, {Epoch: 3, Start: 3}}, 0, 6},
+		"an epoch that was truncated":  {[]remotelog.Epoch{{Epoch: 1, Start: 0}, {Epoch: 3, Start: 5}}, 0, 3},
+		"an old epoch at the offset":   {[]remotelog.Epoch{{Epoch: 1, Start: 0}}, 4, 4},
+		"an epoch after the offset":    {[]remotelog.Epoch{{Epoch: 3, Start: 3}}, 1, 6},
+		"another epoch before the end": {[]remotelog.Epoch{{Epoch: 2, Start: 0}, {Epoch: 3, Start: 3}}, 3, 6},
+	} {
+		if got := agreesUntil(log, &remotelog.Segment{Epochs: c.epochs, End: 6}, c.from); got != c.end {
+			t.Errorf("%s: the segment agrees until %d, want %d", name, got, c.end)
+		}
+	}
+}

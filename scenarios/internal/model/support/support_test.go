@@ -148,6 +148,7 @@ timeline: [{ at: 1s, %s }]`
 		{"", "operator: reassign, partition: t/0, to: { nodes: [broker-1, broker-2, broker-4] }", 0},
 		{"", "operator: reassign, topics: [t], to: brokers", Real},
 		{"on_error: exit", "operator: restart, target: one", Real},
+		{"", "for: 5s, fault: kill, target: { node: broker-1 } }, { at: 2s, fault: disk, target: { node: broker-1 }, lose: true", 0},
 	} {
 		loaded, err := spec.Load(fmt.Appendf(nil, text, cmp.Or(c.consumer, "count: 1"), c.event), "a.yaml")
 		if err != nil {
@@ -201,6 +202,66 @@ workload:
 		s := plan.Compile(loaded).Only()
 		if named := slices.Concat(Refusals(s, Kafka), Ignored(s, Kafka)); (len(named) == 0) != (setting == "") {
 			t.Errorf("%s: %q", setting, named)
+		}
+	}
+}
+
+// Goal: a row of the table refuses exactly its own form, and not a scenario that only looks like it.
+func TestFormsAreToldApart(t *testing.T) {
+	const text = `
+name: a
+duration: 20s
+cluster: { zones: 3, controllers: 1, brokers: { count: 4 } }
+topics: { t: { partitions: 1, replication.factor: 3 }, u: { partitions: 1, replication.factor: 3 } }
+workload:
+  producers: [{ name: p, topic: t, rate: 1/s }]
+  consumers: [{ name: c, group: g, topic: t }, { name: d, group: h, topic: t }]`
+	const p, c, ring = "workload.producers.p.", "workload.consumers.c.", "as a ring, a bridge of other"
+	const old = "cluster.brokers.config={ windtunnel.kafka.release: 3.9 }"
+	event := func(keys string) string { return "timeline=[{ at: 1s, " + keys + " }]" }
+	split := func(shape string) string { return event("for: 1s, fault: partition, shape: " + shape) }
+	pause := func(name string) string { return event("for: 1s, fault: pause, target: { clients: " + name + " }") }
+	for _, row := range []struct {
+		refusal  string
+		settings []string
+	}{
+		{ring, []string{split("majorities-ring")}},
+		{ring, []string{split("halves"), "cluster.zones=1"}},
+		{ring, []string{split("majority"), "cluster.zones=1"}},
+		{ring, []string{split("bridge"), "cluster.zones=4"}},
+		{"", []string{split("bridge")}},
+		{"", []string{event("for: 1s, fault: partition, between: [[broker-1], [broker-2]]"), "cluster.zones=1"}},
+		{"consumers with copy_to", []string{pause("c"), c + "copy_to=u"}},
+		{"", []string{pause("d"), c + "share=true", "workload.consumers.d.client=java"}},
+		{"", []string{pause("p"), p + "client=java"}},
+		{"", []string{event("fault: poison_pill, partition: t/0"), c + "client=java", c + "topic=u"}},
+		{"other than full or lose", []string{event("fault: disk, target: one, bitflip: 1")}},
+		{"of software", []string{old, event("operator: upgrade, software: 4.4")}},
+		{"scale", []string{"scale=1/2"}},
+		{"", []string{"scale=1/1"}},
+		{"compressibility", []string{p + "compressibility=50%", p + "config={ compression.type: lz4 }"}},
+		{"", []string{p + "config={ compression.type: lz4 }"}},
+		{"", []string{p + "topic=[t]"}},
+		{"state, leave_group", []string{c + "state=1GB", c + "leave_group=true"}},
+		{"state, leave_group", []string{c + "client=kafka-streams", c + "leave_group=true"}},
+		{"copy_to without transactions", []string{c + "copy_to=u", c + "copy_mode=at_least_once"}},
+		{"", []string{c + "copy_to=u"}},
+	} {
+		var settings []spec.Setting
+		for _, setting := range row.settings {
+			path, value, _ := strings.Cut(setting, "=")
+			settings = append(settings, spec.Setting{Path: path, Value: value})
+		}
+		changed, err := spec.Apply([]byte(text), "a.yaml", settings)
+		loaded, loadErr := spec.Load(changed, "a.yaml")
+		if err := cmp.Or(err, loadErr); err != nil {
+			t.Errorf("%q: %v", row.settings, err)
+			continue
+		}
+		engine := map[bool]Engines{true: Kafka, false: Brokerd}[slices.Contains(row.settings, old)]
+		got := strings.Join(Refusals(plan.Compile(loaded).Only().FullSize, engine), "\n")
+		if (got == "") != (row.refusal == "") || !strings.Contains(got, row.refusal) {
+			t.Errorf("%q: got %q, want %q", row.settings, got, row.refusal)
 		}
 	}
 }
