@@ -56,7 +56,7 @@ func (y *toy) assess(s *scenarios.Scenario, o capacity.Options) *capacity.Assess
 	}
 	r := capacity.Result{Drill: o.Drills[0], Title: "a drill runs", Status: capacity.Passed, KeepsUp: true, Scale: 1, Seconds: 60}
 	r.BytesPerSecond = 1e6
-	r.Resources = []reports.ResourceUse{{Resource: reports.ResourceNetworkOut, UsedPercent: y.outbound}}
+	r.Resources = []reports.ResourceUse{{Resource: reports.ResourceNetworkOut, Node: "broker-1", UsedPercent: y.outbound}}
 	switch {
 	case y.undecided || y.isStopped():
 		r.Status, r.Why = capacity.Undecided, "It is open."

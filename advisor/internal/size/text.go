@@ -63,6 +63,8 @@ func (c *Cluster) canStayText(withChanges string) string {
 		return yours + " can carry this load without a change."
 	case c.Status == capacity.Passed:
 		return yours + " can carry this load, " + withChanges + "."
+	case c.WithoutHeadroom == capacity.Passed && len(c.Changes) > 0:
+		return yours + " can carry this load " + withChanges + ", but not the headroom."
 	case c.WithoutHeadroom == capacity.Passed:
 		return yours + " can carry this load, but not the headroom."
 	case c.Status == capacity.Failed && c.WithoutHeadroom != capacity.Undecided:
