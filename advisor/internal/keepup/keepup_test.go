@@ -88,3 +88,13 @@ func TestCalmDelay(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Goal: a trend compares the medians of three equal thirds.
+func TestTrendOfThirds(t *testing.T) {
+	if got := Trend([]float64{0, 0, 0, 0, 4, 4, 4, 4, 8, 8, 8, 8}); got != 1 {
+		t.Errorf("three steps have a trend of %g", got)
+	}
+	if got := Trend([]float64{0, 0, 0, 0, 0, 0, 4, 4, 8, 8, 8, 8}); got != 1 {
+		t.Errorf("a late start has a trend of %g", got)
+	}
+}

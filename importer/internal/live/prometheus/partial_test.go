@@ -147,3 +147,38 @@ func TestPartitionsFromExporter(t *testing.T) {
 		t.Errorf("got %+v, %v", orders, err)
 	}
 }
+
+// Goal: a busy topic that lacks the offsets of some partitions is named, unless it has only one partition, which cannot be hot.
+func TestTopicsWithoutOffsets(t *testing.T) {
+	for _, c := range []struct {
+		partitions, withOffsets int
+		want                    string
+	}{{3, 3, ""}, {3, 2, "warning"}, {0, 0, "warning"}, {0, 1, ""}, {1, 0, ""}} {
+		topic := Topic{Name: "orders", Partitions: c.partitions, Records: 5, PartitionRecords: map[int]float64{}}
+		for partition := range c.withOffsets {
+			topic.PartitionRecords[partition] = 1
+		}
+		r := &reader{Load: Load{Topics: []Topic{topic}}}
+		if err := r.completePartitions(t.Context()); err != nil || severitiesOf(r) != c.want {
+			t.Errorf("%+v: %v, %v", c, r.List, err)
+		}
+	}
+}
+
+// Goal: each count of the leaders comes from a query, and a cluster without the sizes of its logs is told what it lacks.
+func TestCountOfLeaders(t *testing.T) {
+	server := httptest.NewServer(always(`{"metric":{},"value":[0,"7"]}`, ""))
+	defer server.Close()
+	s, err := newServer(Query{URL: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+	r := (&reader{Load: Load{Window: usualWindow}, server: s}).readerOf(namings[0], nil)
+	if got, err := r.countLeaders(t.Context(), noon); err != nil || got != (leadership{7, 7, 7}) {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if r.noteLeaders(leadership{0, 200, 200}); !strings.Contains(fmt.Sprint(r.List), "lacks LeaderCount or the sizes") {
+		t.Error(r.List)
+	}
+}

@@ -21,3 +21,13 @@ func TestUploadLag(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a cluster that has never been below min.insync.replicas or without a coordinator meets a threshold on that, with 0.
+func TestStallsThatNeverHappen(t *testing.T) {
+	s := metric.NewSampler(historytest.New(t).At(5).History)
+	for _, name := range []string{"under_min_isr_time", "coordinator_unavailability"} {
+		if got := s.Measure(&scenarios.Assertion{Metric: name, Stat: "max"}, history.Outside, nil); !got.Known || got.Amount != 0 {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -209,3 +209,21 @@ func TestMismatchedWork(t *testing.T) {
 		t.Errorf("stale results: %v; an aggregate: %v", stale.mismatched(), sum.mismatched())
 	}
 }
+
+// Goal: work counts as finished with a result or an accepted request, but neither with a fetch nor with a command of a source.
+func TestFinishedWork(t *testing.T) {
+	for kind, wantOfOffers := range map[EndKind]uint64{RequestSource: 1, CommandSource: 0} {
+		p := newPlay(t, Config{Ends: []End{{Name: "api", Kind: kind}}, Work: []Work{{From: "api", To: "out", Match: byValue}}})
+		c := p.connect(p.Process("program-1"))
+		p.fill("a")
+		c.fetch(0, 1)
+		p.offer(true, "a")
+		p.offer(false, "b", "c")
+		if got := p.FinishedWork(); got != wantOfOffers {
+			t.Errorf("kind %d: %d pieces of work are finished, want %d", kind, got, wantOfOffers)
+		}
+		if c.produce("a"); p.FinishedWork() <= wantOfOffers {
+			t.Errorf("kind %d: a result is no finished work", kind)
+		}
+	}
+}

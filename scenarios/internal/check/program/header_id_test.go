@@ -19,3 +19,16 @@ func TestSchemaIDInAHeader(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the selectors of the work see the decoded key and value, and a tombstone stays one, whatever its headers say.
+func TestWorkSeesDecodedRecords(t *testing.T) {
+	decode := func(data []byte) []byte { return bytes.ToUpper(data) }
+	c := New(Config{Decode: decode, Work: []Work{{From: "in", To: "out", Match: byKey}}})
+	if got := c.decode(&record.Record{Key: []byte("k"), Value: []byte("v")}); string(got.Key)+string(got.Value) != "KV" {
+		t.Errorf("%q and %q", got.Key, got.Value)
+	}
+	tombstone := &record.Record{Headers: []record.Header{{Key: []byte("__value_schema_id"), Value: []byte("id")}}}
+	if got := c.decode(tombstone); len(got.Value) > 0 {
+		t.Errorf("a tombstone has the value %q", got.Value)
+	}
+}

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"net/http"
@@ -15,6 +16,7 @@ func TestSpellings(t *testing.T) {
 	named := func(name, field string) sr.Schema {
 		return sr.Schema{Schema: `{"type": "record", ` + name + `, "fields": [` + field + `]}`}
 	}
+	optional := func(branch string) string { return `{"name": "id", "type": ["null", ` + branch + `]}` }
 	const full, short = `"name": "shop.Order"`, `"namespace": "shop", "name": "Order"`
 	for _, c := range []struct {
 		stored, asked sr.Schema
@@ -25,6 +27,7 @@ func TestSpellings(t *testing.T) {
 		{named(short, idLong), named(full, `{"type": {"type": "long"}, "name": "id"}`), 200},
 		{named(short, idLong), named(full, `{"name": "id", "type": "long", "default": 0}`), 404},
 		{named(short, idLong), avroOf(idLong), 404},
+		{named(short, optional(`"long"`)), named(full, optional(`{"type": "long", "logicalType": "timestamp-millis"}`)), 404},
 		{jsonOf(`{"type": "string"}`), jsonOf(`{ "type":"string" }`), 200},
 		{jsonOf(`{"type": "string"}`), jsonOf(`{"type": "string", "title": "a"}`), 404},
 	} {
@@ -50,6 +53,12 @@ func TestGUID(t *testing.T) {
 	framed, err := hex.DecodeString("01" + strings.ReplaceAll(stored.GUID, "-", "") + "0e")
 	if got := r.Decode(framed); err != nil || compact(got) != `{"id":7}` {
 		t.Errorf("%q from %s: %v", got, response, err)
+	}
+	otherMagic, unknownGUID := append([]byte{2}, framed[1:]...), append([]byte{1}, make([]byte, 17)...)
+	for _, data := range [][]byte{otherMagic, unknownGUID} {
+		if got := r.Decode(data); !bytes.Equal(got, data) {
+			t.Errorf("%x is decoded as %q", data, got)
+		}
 	}
 	if status, response := send(r, http.MethodGet, "/schemas/types", ""); status != 200 || !strings.Contains(response, "PROTOBUF") {
 		t.Error(status, response)
