@@ -30,7 +30,8 @@ func TestAmbiguousLoad(t *testing.T) {
 	for text, want := range map[string]string{
 		"1B/day": "1bn/day for billions of records, or 1bytes/day", "2.5b per day": "2.5bn per day", "50mbps": "50MB/s for bytes, or 50Mbit/s",
 		"50mb/s": "50MB/s for bytes", "2tb/day": "2TB/day for bytes", "50,000/s": "50000 or 50", "1GB/fortnight": "unit of time",
-		"1,500MB/s": "1500", "5000": "its units", "0/s": "above zero", "0MB/s": "above zero", "-1MB/s": "above zero", "fast": "its units", "": "its units",
+		"1,500MB/s": "1500",
+		"5000":      "its units", "0/s": "above zero", "0MB/s": "above zero", "-1MB/s": "above zero", "fast": "its units", "": "its units",
 	} {
 		if _, problem := ParseLoad(text); problem == nil || !strings.Contains(problem.Message, want) {
 			t.Errorf("%q: got %v, want %q", text, problem, want)

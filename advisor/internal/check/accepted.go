@@ -101,6 +101,7 @@ func (c *Check) AcceptRisks() {
 		}
 		before := c.Report.Rows
 		c.Report.Rows, c.Report.Assumptions, c.Report.Findings, c.withoutSafeCure = nil, nil, []Finding{}, nil
+		clear(c.ids) // a risk that is found again keeps its id, which a baseline may have
 		c.RunDrills()
 		c.FindRisks()
 		for i, row := range c.Report.Rows {
