@@ -22,4 +22,8 @@ func TestVolumeOfTieredLog(t *testing.T) {
 	if local.Records.Value != 110 || written.Bytes.Value != 50*recordBytes || after.Stored("t").Records.Value != 1050 {
 		t.Errorf("local %+v, written %+v", local, written)
 	}
+	after.Starts, after.LocalStarts = at(1000), nil
+	if got := after.StoredLocally("t").Records.Value; got != 50 {
+		t.Errorf("without a local start, %v records are local", got)
+	}
 }

@@ -111,6 +111,10 @@ func TestRemoteMetadataFollowsTheOffsets(t *testing.T) {
 	const brokers = "cluster.brokers.config."
 	const isOn = brokers + "remote.log.storage.system.enable=true "
 	const factor = brokers + "rlmm.config.remote.log.metadata.topic.replication.factor="
+	other := Complete(newFixture(t, isOn+factor+"1").base.Scenario, setting.Set(setting.Brokers.Config("num.io.threads"), "3"))
+	if len(other) != 1 {
+		t.Errorf("another property brings %v", other)
+	}
 	for settings, want := range map[string]int{isOn + factor + "1": 2, isOn + factor + "3": 1, factor + "1": 1} {
 		changes := Complete(newFixture(t, settings).base.Scenario, setting.Set(setting.Brokers.Config("offsets.topic.replication.factor"), "3"))
 		if len(changes) != want {

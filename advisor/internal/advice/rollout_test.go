@@ -162,3 +162,65 @@ func TestJoinHelpers(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a drill is hopeless only for a treatment, and only if it loses records with that treatment too.
+func TestHopelessNeedsALoss(t *testing.T) {
+	f := newFixture(t, "", "deploy")
+	f.Guard.Bench.Lab.Engine = func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Lost: 1}}}, nil
+	}
+	plan := f.plan(linger + "=7")
+	losing, _ := f.Guard.run(f.base, f.Guard.Seeds.Of(f.Guard.Drills...))
+	sound := *losing[0]
+	sound.Figures = &probe.Figures{}
+	untreated := Plan{Base: f.base, Variant: plan.Variant}
+	g := f.Guard
+	if !g.isHopeless(plan, losing, losing[0]) || g.isHopeless(plan, losing, &sound) || g.isHopeless(untreated, losing, losing[0]) {
+		t.Error("the wrong drills are hopeless")
+	}
+}
+
+// Goal: a makeshift is never offered as a trade, and a trade says if it cannot be rolled out.
+func TestWhatATradeNeeds(t *testing.T) {
+	f := newFixture(t, shop+"config.linger.ms=3", "deploy")
+	f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+		r, p := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Offered: 100}}, s.Workload.Producers
+		if p[0].Settings.LingerMillis == 7 {
+			r.ProduceErrors = 1
+		} else if len(p) > 1 && p[1].Settings.LingerMillis == 7 {
+			r.Shortfalls = []reports.Shortfall{{Kind: reports.ShortfallLost, Records: 1}}
+		}
+		return &runner.Outcome{Result: r}, nil
+	}
+	cure := &Cure{Plan: f.plan(shop + "config.linger.ms=7")}
+	if cure.Review = f.Guard.Review(cure.Plan, nil, nil); len(f.Guard.PriceOf(cure)) != 1 || cure.Rollout == "" {
+		t.Errorf("%+v", cure.Review)
+	}
+	if cure.HidesErrors = true; f.Guard.PriceOf(cure) != nil {
+		t.Error("a makeshift has a price")
+	}
+}
+
+// Goal: in a rollout the old consumers stop before the end, and a producer with a fixed transactional id never runs twice.
+func TestClientsOfARollout(t *testing.T) {
+	const billing = `workload.consumers=[{"name":"billing","group":"billing","topic":"orders"}] `
+	s := newFixture(t, billing+shop+`transaction={"every":"1s"} `+shop+"config.transactional.id=pay").base.Scenario
+	w := rollout(s, s)
+	if len(w.Workload.Producers) != 1 || w.Workload.Consumers[0].StopAt != rolloutEnds || w.Duration != rolloutDuration {
+		t.Errorf("%s", scenarios.Marshal(w))
+	}
+}
+
+// Goal: a change that only helps does not settle a plan that contains it, so the search goes on to a whole cure.
+func TestHelperSettlesNothing(t *testing.T) {
+	f := newFixture(t, "")
+	helper := &Cure{Plan: f.Apply(f.base, f.treatmentWith(timeout, "9000"))}
+	s := &search{Advisor: &f.Advisor}
+	s.result.Cures = []*Cure{helper}
+	larger := f.Apply(f.base, f.treatmentWith(timeout, "9000"), f.treatmentWith(linger, "10"))
+	for _, helper.StillDropped = range []int64{0, 1} {
+		if got := s.isSettled(larger); got != (helper.StillDropped == 0) {
+			t.Errorf("with %d records still dropped, the plan is settled: %t", helper.StillDropped, got)
+		}
+	}
+}

@@ -72,15 +72,20 @@ func (k *toyKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error)
 
 // riskIn takes the scenarios in which the toy simulator loses records and fails sends.
 func riskIn(t *testing.T, shows func(*scenarios.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
+	return riskOf(t, large, shows, kafka)
+}
+
+func riskOf(t *testing.T, source string, shows func(*scenarios.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
 	engine := func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
 		if shows(s) {
 			return &runner.Outcome{Result: resultWith(loses, fails)}, nil
 		}
 		return &runner.Outcome{Result: resultWith()}, nil
 	}
-	l := lab.New(lab.Options{Engine: engine, File: "large.yaml", Source: []byte(large), Parallel: 1, Stopped: func() bool { return false }})
+	l := lab.New(lab.Options{Engine: engine, File: "large.yaml", Source: []byte(source), Parallel: 1, Stopped: func() bool { return false }})
 	weak, err := l.Vary()
-	cured, cureErr := l.Vary(reports.Change{Path: "topics.orders.replication.factor", Value: "3"})
+	cured, cureErr := l.Vary(
+		reports.Change{Path: "topics.orders.replicas", Value: "null"}, reports.Change{Path: "topics.orders.replication.factor", Value: "3"})
 	if err := errors.Join(err, cureErr); err != nil {
 		t.Fatal(err)
 	}

@@ -47,6 +47,7 @@ func TestWeakens(t *testing.T) {
 		{"topics.idle.config.unclean.leader.election.enable", "false", "true"},
 		{brokers + "min.insync.replicas", "2", "1"},
 		{brokers + "transaction.state.log.min.isr", "2", "1"},
+		{brokers + "rlmm.config.remote.log.metadata.topic.min.isr", "2", "1"},
 		{brokers + "offsets.topic.replication.factor", "3", "2"},
 		{"workload.producers.web.config.acks", "all", "1"},
 		{"workload.producers.web.config.acks", "all", "0"},

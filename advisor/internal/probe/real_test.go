@@ -2,6 +2,7 @@ package probe
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
@@ -31,6 +32,32 @@ func TestWhatARealRunSees(t *testing.T) {
 	for s, want := range map[Symptom]bool{{Stops: Writes}: true, {Stops: Elections}: false, {Kind: Violation}: false} {
 		if s.IsSeenInRealRuns() != want {
 			t.Errorf("%+v", s)
+		}
+	}
+}
+
+// Goal: a real run cannot count the moves of leaders, so its elections show that noise has unsettled the cluster.
+func TestElectionsInRealNoise(t *testing.T) {
+	for _, c := range []struct {
+		kind         drill.Kind
+		isReal, want bool
+		elections    int
+	}{{drill.Noise, true, true, 1}, {drill.Noise, true, false, 0}, {drill.Noise, false, false, 1}, {drill.Outage, true, false, 1}} {
+		r := &reports.Result{Verdict: reports.Pass, Real: c.isReal, VirtualSeconds: 60, FaultsInjected: 1, Elections: c.elections}
+		o := new(Bench).AssessReal(scenariotest.Parse(t, oneCluster), Case{Drill: &drill.Drill{Kind: c.kind}}, r)
+		if HasKind(o.Symptoms, Unstable) != c.want {
+			t.Errorf("%+v: %+v", c, o.Symptoms)
+		}
+	}
+}
+
+// Goal: a drill accepts the gap of a library's version only if a client has another version than the model.
+func TestGapOfALibrarysVersion(t *testing.T) {
+	for _, version := range []string{"", "0.1"} {
+		s := scenariotest.Parse(t, oneCluster)
+		s.Workload.Producers[0].Settings.Library.OtherVersion = version
+		if new(Bench).setExpectations(s, drill.Outage); slices.Contains(s.Expect.AcceptGaps, "library-version") != (version != "") {
+			t.Errorf("version %q: %q", version, s.Expect.AcceptGaps)
 		}
 	}
 }

@@ -63,3 +63,23 @@ func TestAsWrittenKeepsANewProperty(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a property is read from its own broker, topic or client, and a value is unknown only while its subject is open.
+func TestValuesAndTheirDoubts(t *testing.T) {
+	base := changed(t)
+	brokers, topic := Brokers.Config("compression.type"), Topic(&base.Topics[0]).Config("compression.type")
+	producer := scenarios.OfProducer.Named(base.Workload.Producers[0].Name).Config("compression.type")
+	s := changed(t, slices.Concat(Set(brokers, "gzip"), Set(topic, "zstd"), Set(producer, "lz4"))...)
+	if got := ValueIn(s, brokers) + " " + ValueIn(s, topic) + " " + ValueIn(s, producer); got != "gzip zstd lz4" {
+		t.Error(got)
+	}
+	s.Guessed = []string{"open"}
+	for origin, want := range map[*scenarios.Origin]bool{
+		{Unknown: true, Subject: "open"}: true, {Unknown: true, Subject: "answered"}: false, {Subject: "open"}: false,
+	} {
+		origin.Of = []string{topic.String()}
+		if s.Origins = []scenarios.Origin{*origin}; (&Files{Source: s}).IsUnknown(topic.String()) != want {
+			t.Errorf("%+v", origin)
+		}
+	}
+}

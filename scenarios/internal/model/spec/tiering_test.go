@@ -67,6 +67,8 @@ func TestRulesOfTiering(t *testing.T) {
 		{"hang needs effect: outage", fault("effect: no_response, hang: true")},
 		{"only brokers", fault("effect: outage, target: controllers")},
 		{"only brokers", fault("effect: outage, target: { node: controller-1 }")},
+		{"only brokers", fault("effect: outage, target: active_controller")},
+		{"", []string{"timeline: []", `expect: { thresholds: { upload_lag: "max<1GB" } }`}},
 		{"no topic uses", append(fault("effect: outage"), tiered, "")},
 		{"object_store needs " + on, append(fault("effect: outage"), tiered, "", on, "")},
 		{"cannot be measured", []string{tiered, "", "timeline: []", `expect: { thresholds: { upload_lag: "max<1GB" } }`}},
@@ -147,6 +149,49 @@ func TestPropertyOfALaterRelease(t *testing.T) {
 		s.Cluster.Brokers.Config = []KV{{Name: "remote.fetch.max.wait.ms", Value: "2000"}}
 		if got := strings.Join(s.tieringWarnings(), " "); got != want {
 			t.Errorf("%s: %q", release, got)
+		}
+	}
+}
+
+// Goal: without tiering a history is all local, whatever the local retention, and only a broker's own share must fit its disk.
+func TestHistoryWithoutTiering(t *testing.T) {
+	s, err := loadTiered("remote.storage.enable: true", "local.retention.ms: 1s", "partitions: 2", "partitions: 3, history: 3GB",
+		"  controllers", "  disks: { capacity: 2GB }\n  controllers")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if orders := &s.Topics[0]; orders.LocalHistoryBytes() != 3e9 || orders.HistoryObjects() != 0 {
+		t.Errorf("%d bytes are local, and %d objects remote", orders.LocalHistoryBytes(), orders.HistoryObjects())
+	}
+}
+
+// Goal: only switching tiering off excuses the records that then leave the store.
+func TestWhichChangeEndsTiering(t *testing.T) {
+	for kv, want := range map[KV]bool{
+		{Name: "remote.storage.enable", Value: "FALSE"}: true, {Name: "remote.storage.enable", Value: "true"}: false,
+		{Name: "unclean.leader.election.enable", Value: "false"}: false,
+	} {
+		if got := (&AlterConfig{Config: []KV{kv}}).traits(nil); got.Has(DeletesRecords) != want {
+			t.Errorf("%v: %v", kv, got)
+		}
+	}
+}
+
+// Goal: the guarantees of a tiered topic, and of no other, depend on the replicas of the segments' metadata. Only under Kafka's
+// behavior does that topic follow the brokers' unclean elections.
+func TestGuaranteesOfTheMetadata(t *testing.T) {
+	for behavior, isUnclean := range map[string]bool{"apache-kafka": true, "windtunnel": false} {
+		s, err := loadTiered("  controllers", "  behavior: "+behavior+"\n  controllers", "3, config: {",
+			"3, config: { unclean.leader.election.enable: true,", "workload:", "  plain: { partitions: 1, replication.factor: 1 }\nworkload:")
+		if err != nil {
+			t.Fatal(err)
+		}
+		tiered, plain := s.configuration([]string{"orders"}, faultsByFactor{}), s.configuration([]string{"plain"}, faultsByFactor{})
+		if g := tiered.RemoteMetadata; g.ReplicationFactor != 3 || g.MinInsyncReplicas != 2 || g.UncleanElection != isUnclean {
+			t.Errorf("%s: %+v", behavior, g)
+		}
+		if plain.RemoteMetadata.ReplicationFactor != 0 {
+			t.Errorf("a plain topic depends on %+v", plain.RemoteMetadata)
 		}
 	}
 }
