@@ -1,11 +1,16 @@
 package advisor
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
+	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -69,9 +74,7 @@ func TestCompletenessOfATree(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		o := CheckOptions{Drills: []string{"broker-crash"}, Seeds: 1, RisksOnly: true}
-		o.Engine = func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
-			return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60}}, nil
-		}
+		o.Engine = costing(0)
 		if c.isLate {
 			o.Checked = func(*CheckReport) { cancel() }
 		}
@@ -96,5 +99,77 @@ func TestUnreadFileKeepsAFailure(t *testing.T) {
 	r := &CheckReport{document: publish.New(&check.Report{Verdict: reports.Fail}, nil)}
 	if r.setNotChecked(nil, []string{"k.j2:1: not read"}, nil); r.Verdict != reports.Fail {
 		t.Error(r.Verdict)
+	}
+}
+
+// costing is an engine whose runs all pass, and cost so many events.
+func costing(events uint64) func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+	return func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, Events: events}}, nil
+	}
+}
+
+// Goal: the limit of work leaves out the last clusters, which keeps the tree from passing and asks for production. --all and an
+// accepted risk lift that limit.
+func TestLimitOfATree(t *testing.T) {
+	const runEvents = 1_400_000
+	var tree importer.Tree
+	for i := range 7 {
+		tree.Deployments = append(tree.Deployments, deploymentWith(fmt.Sprint("c", i), fmt.Sprint("guessed: [load]\nseed: ", i)))
+	}
+	accepting, err := repofile.Parse([]byte("accept: [{ cluster: c6, risk: a, reason: r }]"), repofile.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, options := range map[int][]CheckOptions{drillEventsMax/runEvents + 1: {{}}, 7: {{All: true}, {Repository: accepting}}} {
+		for _, o := range options {
+			o.Drills, o.Seeds, o.RisksOnly, o.Engine = []string{"broker-crash"}, 1, true, costing(runEvents)
+			checker, err := NewCheck(o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := checker.RunEach(t.Context(), &tree, "s")
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, asksForProduction := r.askForProduction()
+			if isWhole := want == 7; len(r.Clusters) != want || (r.Verdict == reports.Pass) != isWhole || asksForProduction == isWhole {
+				t.Errorf("want %d clusters, got %d, and %s", want, len(r.Clusters), r.Verdict)
+			}
+			if unused := r.overview.Unused; (len(unused) > 0) != (o.Repository != nil) {
+				t.Errorf("the unused entries are %q", unused)
+			}
+		}
+	}
+}
+
+// Goal: the values of --given reach the check, and keep a fact with the same key from being applied.
+func TestGivenReachesTheCheck(t *testing.T) {
+	checker, err := NewCheck(CheckOptions{Given: []string{"acks=-1"}})
+	if err != nil || checker.given["acks"] != "all" {
+		t.Fatal(checker.given, err)
+	}
+	const assumed = "guessed: [open]\norigins: [{ of: [workload.producers.shop.config], assumed: No file., subject: open }]"
+	for given, want := range map[string]bool{"acks=all": false, "zones=3": true} {
+		tree := &importer.Tree{Deployments: []importer.Deployment{deploymentWith("a", assumed)}}
+		repository, err := repofile.Parse([]byte("facts: [{ acks: 1 }]"), repofile.Name)
+		if err = cmp.Or(err, ApplyRepository(repository, tree, []string{given})); err != nil {
+			t.Fatal(err)
+		}
+		if text := string(tree.Deployments[0].Scenario); strings.Contains(text, "acks: 1") != want {
+			t.Errorf("with --given %s:\n%s", given, text)
+		}
+	}
+}
+
+// Goal: a local retention needs tiering, and at least a minute.
+func TestLocalRetentionOfASize(t *testing.T) {
+	for _, c := range []struct {
+		retention          time.Duration
+		noTiering, isValid bool
+	}{{0, true, true}, {time.Minute, false, true}, {time.Second, false, false}, {time.Hour, true, false}} {
+		if _, err := (&SizeOptions{LocalRetention: c.retention, NoTiering: c.noTiering}).search(); (err == nil) != c.isValid {
+			t.Errorf("%+v: %v", c, err)
+		}
 	}
 }
