@@ -41,7 +41,7 @@ func TestModules(t *testing.T) {
 func TestSkipsAndBuildFiles(t *testing.T) {
 	writeTree(t, "kafka: kafka-topics --create --topic a\n",
 		"a.yaml", "old.yaml", "old/b.yaml", ".windtunnel.yaml", "justfile", "topics.mk", ".github/notes.md")
-	d := Disk{Skips: func(path string) bool { return strings.Contains(path, "old") }}
+	d := Disk{Skips: func(path string) bool { return strings.HasPrefix(filepath.Base(path), "old") }}
 	found, err := d.list(".")
 	var commands []string
 	for _, at := range found.commands {

@@ -57,6 +57,15 @@ func MentionsKafka(text string) bool {
 	})
 }
 
+// clientSigns show a client's settings, which often lack the name of Kafka.
+var clientSigns = strings.Fields("bootstrap.servers bootstrap_servers bootstrap-servers bootstrapservers linger.ms :9092")
+
+func mayHaveSettings(f File) bool {
+	text := strings.ToLower(f.Text)
+	isInText := func(sign string) bool { return strings.Contains(text, sign) }
+	return MentionsKafka(text) || MentionsKafka(f.Name) || slices.ContainsFunc(clientSigns, isInText)
+}
+
 // SettingLineMax leaves out the long lines of generated files.
 const SettingLineMax = 1000
 
@@ -66,7 +75,7 @@ var fewAcks = regexp.MustCompile(`(?i)(\b|_|required)acks["']?\s*[:=]\s*["']?(0|
 // FindSettings returns the first line with one of Kafka's settings, or in a client's file the first with few acks, and what all
 // such lines could set.
 func FindSettings(f File) (first fact.Origin, reach fact.Reach) {
-	if !MentionsKafka(f.Text) && !MentionsKafka(f.Name) {
+	if !mayHaveSettings(f) {
 		return first, 0
 	}
 	var read fact.Reach // what another reader finds in this file, or what the file cannot set
