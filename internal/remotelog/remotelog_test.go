@@ -146,3 +146,52 @@ func FuzzDecoders(f *testing.F) {
 		}
 	})
 }
+
+// Goal: each request and response reads back, with and without its optional part, and an upload cannot begin as finished.
+func TestMessagesReadBack(t *testing.T) {
+	ids, version := []SegmentID{someSegment.SegmentID}, Version{3, 4}
+	for _, pair := range [][2]message{
+		{&CatalogRequest{Partition: somePartition, Known: version}, new(CatalogRequest)},
+		{&CatalogRequest{somePartition, version, someOwner, []*Segment{someSegment}, ids, ids, ids}, new(CatalogRequest)},
+		{&CatalogResponse{7, version, true, []*Segment{someSegment.WithState(DeleteStarted)}}, new(CatalogResponse)},
+		{&CatalogResponse{Segments: []*Segment{{SegmentID: ids[0], State: DeleteFinished}}}, new(CatalogResponse)},
+		{&RestoreRequest{somePartition, 5, true}, new(RestoreRequest)},
+		{&RestoreResponse{9, someSegment}, new(RestoreResponse)},
+		{&RestoreResponse{LogStart: 9}, new(RestoreResponse)},
+	} {
+		if err := pair[1].Decode(pair[0].AppendTo(nil)); err != nil || !cmp.Equal(pair[0], pair[1]) {
+			t.Errorf("%+v reads back as %+v: %v", pair[0], pair[1], err)
+		}
+	}
+	finished := &CatalogRequest{Owner: someOwner, Begin: []*Segment{someSegment.WithState(CopyFinished)}}
+	if new(CatalogRequest).Decode(finished.AppendTo(nil)) == nil {
+		t.Error("an upload begins as finished")
+	}
+}
+
+// Goal: a catalog stays in the order of the ids, has each segment once, and forgets a deleted one.
+func TestCatalog(t *testing.T) {
+	var c Catalog
+	for _, put := range []struct {
+		base  int64
+		state State
+	}{{3, CopyStarted}, {1, CopyStarted}, {2, CopyFinished}, {3, CopyFinished}, {2, DeleteFinished}, {0, DeleteFinished}} {
+		c.Put(&Segment{SegmentID: SegmentID{Base: put.base}, State: put.state})
+	}
+	var states []State
+	for base := range int64(4) {
+		states = append(states, c.StateOf(SegmentID{Base: base}))
+	}
+	if len(c) != 2 || !slices.Equal(states, []State{DeleteFinished, CopyStarted, DeleteFinished, CopyFinished}) {
+		t.Errorf("%d segments, in the states %v", len(c), states)
+	}
+}
+
+// Goal: another program's object in the bucket is never taken for a segment.
+func TestKeysOfOtherObjects(t *testing.T) {
+	for _, key := range []string{"notes.txt", "orders/Af8A/7/1-2.segment", "orders/Af8AAAAAAAAAAAAAAAAAAA/a/1-2.segment"} {
+		if _, _, ok := ParseObjectKey(key); ok {
+			t.Error(key)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package real
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
@@ -116,5 +117,22 @@ func TestLossOfUnsyncedDataIsNamed(t *testing.T) {
 	s.Cluster.Disks.Flush.Mode = scenarios.FlushBeforeAck
 	if said := notChecked(support.Brokerd, plan.Compile(s).Only()); len(said) > 0 {
 		t.Errorf("nothing is unsynced, and a real run says %q", said)
+	}
+}
+
+// Goal: a real run names the hardware that it ignores, and no unsynced data that Apache Kafka's run removes.
+func TestWhatARealRunLeavesUnchecked(t *testing.T) {
+	const text = `
+name: a
+duration: 20s
+cluster: { zones: 3, controllers: 1, brokers: { count: 3, cores: 2 }, disks: { lose_unsynced: true } }
+topics: { t: { partitions: 1, replication.factor: 3 } }
+workload: { producers: [{ name: p, topic: t, rate: 1/s }] }
+timeline: [{ at: 1s, for: 1s, fault: power_loss, target: one }]`
+	s := plan.Compile(scenariotest.Parse(t, text)).Only()
+	for kafka, want := range map[*Kafka]int{nil: 2, {}: 1} {
+		if said := notChecked(engineOf(kafka), s); len(said) != want || !strings.HasPrefix(said[0], "the effect of cores") {
+			t.Errorf("%q", said)
+		}
 	}
 }

@@ -29,11 +29,21 @@ type cutProgress struct {
 	isHTTP, isInputOver bool
 	// advances counts the looks, since the first cut, at which the program had finished more work.
 	advances int
+	// finished is the program's finished work at the last look.
+	finished uint64
 	// silence is the time since the last response of any dependency.
 	silence time.Duration
 }
 
-func (p cutProgress) isComplete() bool {
+// look takes the program's finished work, and how far the cuts have come. Work counts only if a cut was seen before that work.
+func (p *cutProgress) look(finished uint64, reach dependency.Reach) {
+	if finished > p.finished && p.Depth > 0 {
+		p.advances++
+	}
+	p.finished, p.Reach = finished, reach
+}
+
+func (p *cutProgress) isComplete() bool {
 	isDeep := p.Depth >= depthMin || p.isHTTP && p.Depth >= depthMinOfHTTP
 	return isDeep && p.advances >= advancesMin || p.isInputOver && p.HasLastPassed && p.silence >= restAfter
 }
@@ -43,16 +53,12 @@ func (o *Outage) ReachEachExchange() {
 	s, began := o.supervisor, time.Now()
 	o.MoveThroughHTTP()
 	var p cutProgress
-	finished := s.checker.FinishedWork()
 	for time.Since(began) < cutTimeMax && p.silence < silenceMax && wait.Sleep(s.Loading, finishEvery) {
-		before := finished
-		if finished = s.checker.FinishedWork(); finished > before && p.Depth > 0 {
-			p.advances++
+		depth := p.Depth
+		if p.look(s.checker.FinishedWork(), o.Reach()); p.Depth > depth {
+			s.Say(fmt.Sprintf("the cuts of %s have reached response %d", o.keys.Name, p.Depth))
 		}
-		if reach := o.Reach(); reach.Depth > p.Depth {
-			s.Say(fmt.Sprintf("the cuts of %s have reached response %d", o.keys.Name, reach.Depth))
-		}
-		p.Reach, p.isHTTP, p.isInputOver, p.silence = o.Reach(), o.proxy.Traffic().HTTP, s.now() > s.Plan.Duration, s.silenceSince(began)
+		p.isHTTP, p.isInputOver, p.silence = o.proxy.Traffic().HTTP, s.now() > s.Plan.Duration, s.silenceSince(began)
 		if p.isComplete() {
 			return
 		}

@@ -28,3 +28,16 @@ func TestWhenCutsAreComplete(t *testing.T) {
 		}
 	}
 }
+
+// Goal: neither the work from before the first cut nor a look without new work counts as work in spite of the cuts.
+func TestWorkInSpiteOfCuts(t *testing.T) {
+	var p cutProgress
+	for _, step := range []struct {
+		finished        uint64
+		depth, advances int
+	}{{5, 0, 0}, {6, 1, 0}, {6, 2, 0}, {7, 3, 1}, {7, 4, 1}, {9, 4, 2}} {
+		if p.look(step.finished, dependency.Reach{Depth: step.depth}); p.advances != step.advances || p.Depth != step.depth {
+			t.Errorf("after %+v: %+v", step, p)
+		}
+	}
+}

@@ -4,10 +4,12 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -151,4 +153,35 @@ func TestRealServer(t *testing.T) {
 	expect(t, open(t, wrongBucket).Put(ctx, "a/b", abc()), edge.StoreRefused, "the bucket")
 	expect(t, open(t, wrongKey).Put(ctx, "a/b", abc()), edge.StoreRefused, accessKeyProperty)
 	expect(t, open(t, wrongSecret).Put(ctx, "a/b", abc()), edge.StoreRefused, secretKeyProperty)
+}
+
+// Goal: a read asks for exactly its range. A range past the end and a deletion of a missing object are no errors.
+func TestRangesAndMissingObjects(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodDelete {
+			w.WriteHeader(map[bool]int{true: http.StatusNotFound, false: http.StatusForbidden}[strings.HasSuffix(r.URL.Path, "gone")])
+			return
+		}
+		http.ServeContent(w, r, "", time.Unix(1e9, 0), strings.NewReader("abcdef"))
+	}))
+	defer server.Close()
+	s := open(t, settings(server.URL))
+	for part, want := range map[host.ByteRange]string{{Offset: 1, Length: 3}: "bcd", {Offset: 9, Length: 1}: "", {Offset: 1}: ""} {
+		var got strings.Builder
+		if err := s.Get(t.Context(), "a", part, &got); err != nil || got.String() != want {
+			t.Errorf("%+v: got %q, %v", part, got.String(), err)
+		}
+	}
+	if gone, denied := s.Delete(t.Context(), "gone"), s.Delete(t.Context(), "kept"); gone != nil || denied == nil {
+		t.Errorf("%v and %v", gone, denied)
+	}
+}
+
+// Goal: an https endpoint gets TLS, and a certificate that the machine does not trust ends the request.
+func TestEndpointWithTLS(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a request has arrived") }))
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	expect(t, open(t, settings(server.URL)).Put(t.Context(), "a", abc()), edge.StoreRefused, "certificate")
 }
