@@ -399,3 +399,65 @@ func TestZonesOfAStatedLoad(t *testing.T) {
 		t.Errorf("%d zones, %d nodes, and the guesses %q", len(s.Cluster.Zones), len(s.Cluster.Nodes()), s.Guessed)
 	}
 }
+
+// Goal: the mean load pays for all traffic between zones, an estimate is undecided, and a tiered size has tiering among its changes.
+func TestFiguresOfAnEstimate(t *testing.T) {
+	estimate := func(average string) *Cluster {
+		s := smallWith("topics.events.config.retention.ms=30d", "workload.average="+average)
+		return must(find(&toy{}, s, withTiering(quickly(Options{OnlyEstimate: true, Service: "ec2"})))).Estimate.Clusters[0]
+	}
+	full, half := estimate("100%"), estimate("50%")
+	if math.Abs(half.Bill.Traffic-full.Bill.Traffic/2) > 0.1 || full.Status != capacity.Undecided {
+		t.Errorf("%s, with traffic for %g and %g", full.Status, full.Bill.Traffic, half.Bill.Traffic)
+	}
+	wantText(t, fmt.Sprint(full.Changes), "remote.storage.enable=true")
+}
+
+// Goal: a search that is interrupted between two clusters is no failure.
+func TestInterruptBetweenClusters(t *testing.T) {
+	x := searchOf(&toy{stopAfter: 1, asked: make([]capacity.Options, 2)}, smallWith(), quickly(Options{IsNew: true}))
+	if r := x.newReport(x.estimate(), nil); !r.Interrupted || r.Verdict != reports.Inconclusive {
+		t.Error(r)
+	}
+}
+
+// Goal: more than 100 brokers in a zone are stated as a count, and a load's readers count towards its need for wide paths.
+func TestChangesOfALargeCluster(t *testing.T) {
+	x := searchOf(&toy{}, smallWith("cluster.zones=2", "cluster.brokers.per_zone=2", "workload.producers.app.rate=26000/s"),
+		quickly(Options{Service: "ec2"}))
+	huge := *x.candidates[0]
+	huge.Brokers = 202
+	c := must(withChanges(x.demand.scenario, x.changesTo(&huge, x.demand)))
+	if len(brokersOf(c)) != 202 || c.Cluster.Brokers.Settings.ReplicaFetchers != capacity.WideFetchers {
+		t.Errorf("%d brokers with %d fetchers", len(brokersOf(c)), c.Cluster.Brokers.Settings.ReplicaFetchers)
+	}
+}
+
+// Goal: today's brokers get a thread for each core only if their processors have run out.
+func TestThreadsOfToday(t *testing.T) {
+	s := smallWith("cluster.brokers.machine=m7g.4xlarge")
+	for y, want := range map[*toy]bool{{cores: 100}: true, {failure: capacity.FallsBehind, outbound: 100}: false} {
+		if got := fmt.Sprint(searchOf(y, s, quickly(Options{})).assessToday().changes); strings.Contains(got, "num.io.threads=16") != want {
+			t.Error(got)
+		}
+	}
+}
+
+// Goal: today's release does not rule out a machine for a cluster that is built again on another service.
+func TestMachinesOfAMigration(t *testing.T) {
+	o := quickly(Options{Service: "msk", Release: "2.7.0", Machines: []string{"m7g"}})
+	for manager, isOffered := range map[string]bool{"strimzi": true, "msk": false} {
+		if _, err := newSizer(&toy{}, smallWith("cluster.brokers.machine=null", "cluster.managed_by="+manager), o); (err == nil) != isOffered {
+			t.Errorf("%s: %v", manager, err)
+		}
+	}
+}
+
+// Goal: more replicas of __consumer_offsets replace their stated placement, which the loader would otherwise refuse.
+func TestPlacedOffsetsGetMoreReplicas(t *testing.T) {
+	d := newDemand(smallWith("cluster.offsets_replicas=[[1]]",
+		"cluster.brokers.config={ offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 1 }"))
+	if c := &d.scenario.Cluster; c.OffsetsReplicas != nil || c.Brokers.Settings.OffsetsTopicReplicationFactor != 3 {
+		t.Errorf("%d replicas, placed as %v", c.Brokers.Settings.OffsetsTopicReplicationFactor, c.OffsetsReplicas)
+	}
+}
