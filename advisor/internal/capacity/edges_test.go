@@ -108,3 +108,11 @@ func TestMoreSpaceOfATieredCluster(t *testing.T) {
 		t.Error("the cure has no change")
 	}
 }
+
+// Goal: without a selection of drills, a scenario's reassignment gets its drill.
+func TestReassignmentIsAssessed(t *testing.T) {
+	s := load(t, shop, "cluster.brokers=4", "timeline=[{ at: 1s, operator: reassign, topics: [orders], to: brokers }]")
+	if a := assess(t, formula{sample: calm}.run, s, Options{}); a.Of(Reassign) == nil || a.Of(StoreOutage) != nil {
+		t.Errorf("%+v", a.Results)
+	}
+}
