@@ -212,3 +212,43 @@ func TestWeakerOfTwoLikelyValues(t *testing.T) {
 		}
 	}
 }
+
+// Goal: accepting one gap leaves open the values that another gap has put in doubt together with a whole client.
+func TestAcceptedGapLeavesAnotherClient(t *testing.T) {
+	s := from(small(), ordersRF, computed)
+	s.Origins[0].Of = append(s.Origins[0].Of, shopConfig)
+	s.Notes = []scenarios.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "one"}}
+	s = withAcceptedGaps(s, entriesOf("accept: [{ gap: "+entriesOf("").GapName("a.j2", 4, "one")+", reason: known }]"))
+	if s.Notes[0].Severity != "info" || !strings.Contains(state(s, ordersRF), "?") {
+		t.Errorf("%+v, %+v", s.Notes, s.Origins)
+	}
+}
+
+// Goal: a gap about several values stays a question while a fact is asked for only some of them.
+func TestGapBesideItsFacts(t *testing.T) {
+	s := from(small(acksOne), shopAcks, computed)
+	s.Origins[0].Of = append(s.Origins[0].Of, shopConfig+".request.timeout.ms")
+	if got := drafted(findRisks(s, faked(stuckIfWeak, "broker-crash"))); len(got) != 2 || !strings.HasPrefix(got[1], "{ gap: ") {
+		t.Errorf("%q", got)
+	}
+}
+
+// Goal: a topic's own property is in doubt beside the brokers' only if the topic's properties are unread. That holds for a topic
+// with guessed partitions too, if a file sets its property in a way that could not be evaluated.
+func TestOwnPropertyOfATopic(t *testing.T) {
+	const own, partitions = "topics.orders.config." + setting.MinISR, "topics.orders.partitions"
+	find := unknowns[slices.IndexFunc(unknowns, func(u unknown) bool { return u.key == setting.MinISR })].find
+	for name, c := range map[string]struct {
+		s    *scenarios.Scenario
+		want bool
+	}{
+		"stated":               {small(), false},
+		"unread":               {from(small(), own, fallback), true},
+		"invented":             {from(from(small(), own, invented), partitions, invented), false},
+		"invented, but unread": {from(from(small(), own, computed), partitions, invented), true},
+	} {
+		if got := slices.Contains(pathsOf(find(&setting.Files{Source: c.s}, c.s)), own); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
@@ -184,5 +185,51 @@ func TestWhatAnOverloadExplains(t *testing.T) {
 		if got := c.overloadBehind(c.base, failed) != nil; got != want {
 			t.Errorf("%s with %s: %t", failed.Drill, failed.Failure, got)
 		}
+	}
+}
+
+// Goal: safeguards that do harm together are offered as no cure.
+func TestHarmfulSafeguards(t *testing.T) {
+	repeatsIfCured := func(s *scenarios.Scenario, r *reports.Result) {
+		if losesIfWeak(s, r); !hasWeakAcks(s) {
+			r.Records.Duplicated = 9
+		}
+	}
+	c := must(New(small(acksOne), faked(repeatsIfCured, "broker-replaced")))
+	c.RunDrills()
+	if c.reportTogether(c.advisor.Safeguards(c.base, true)); len(c.Report.Findings) > 0 {
+		t.Error(textOf(&c.Report))
+	}
+}
+
+// Goal: an outage of the store passes with disks of a known size, and is skipped without.
+func TestRowOfAStoreOutage(t *testing.T) {
+	c := must(New(small(), Options{}))
+	for disk, want := range map[*capacity.Disk]Status{nil: Skipped, {}: OK} {
+		if row := c.capacityRow(&capacity.Result{Drill: capacity.StoreOutage, Status: capacity.Passed, Outage: disk}); row.Status != want {
+			t.Errorf("got %s, want %s", row.Status, want)
+		}
+	}
+}
+
+// thresholdsOfKafka notes the thresholds of a real run.
+type thresholdsOfKafka struct {
+	simulatedKafka
+	expect scenarios.Expect
+}
+
+func (k *thresholdsOfKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+	k.expect = s.Expect
+	return &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}, nil
+}
+
+// Goal: Apache Kafka is held to the limits of the check that has found the risk.
+func TestKafkaHasTheLimitsOfTheCheck(t *testing.T) {
+	o, kafka := faked(losesIfWeak, "broker-replaced"), new(thresholdsOfKafka)
+	o.MaxStall = 7 * time.Second
+	findRisks(small(acksOne, "expect.accept_gaps=[library-version]"), o).ConfirmRisks(kafka)
+	hasLimit := slices.ContainsFunc(kafka.expect.DuringFault, func(a scenarios.Assertion) bool { return a.Limit == int64(o.MaxStall) })
+	if !hasLimit || !slices.Contains(kafka.expect.AcceptGaps, "library-version") {
+		t.Errorf("%+v", kafka.expect)
 	}
 }

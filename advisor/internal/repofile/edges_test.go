@@ -107,6 +107,7 @@ func TestPropertiesOfFacts(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
+	parse(t, "facts: { brokers: 1, controllers: 1, controller-zones: 1, replication.factor: 1, min.insync.replicas: 1 }")
 	parse(t, "rendered: { secret-chart: out.yaml }")
 	if f := parse(t, "facts: { zones: 3 }"); len(f.Facts) != 1 {
 		t.Errorf("a lone fact is read as %v", f.Facts)

@@ -28,9 +28,13 @@ func TestHowFarADoubtReaches(t *testing.T) {
 		client       = "-- app/pom.xml --\n-- app/conf/app.properties --\nbootstrap.servers=b:9092\nacks=all\n"
 		ofClients    = "bootstrap.servers={{ servers }}\nacks=1\n"
 		ofBrokers    = "-- kafka/server.properties.j2 --\nlog.dirs=/data\nmin.insync.replicas={{ n }}\n"
-		terragrunt   = "-- live/terragrunt.hcl --\nterraform { source = \"../kafka\" }\n"
-		overlay      = "-- prod/kustomization.yaml --\nresources: [../base]\ntransformers: [x.yaml]\n"
-		kustomized   = "-- base/kustomization.yaml --\nresources: [topic.yaml]\n-- base/topic.yaml --\n" +
+		offsets      = "cluster.brokers.config.offsets.topic.replication.factor"
+		statefulSet  = "-- kafka.yaml --\napiVersion: apps/v1\nkind: StatefulSet\nmetadata: { name: kafka }\n" +
+			"spec: { replicas: '${N}', template: { spec: { containers: [{ name: kafka, image: apache/kafka," +
+			" env: [{ name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: '5' }] }] } } }\n"
+		terragrunt = "-- live/terragrunt.hcl --\nterraform { source = \"../kafka\" }\n"
+		overlay    = "-- prod/kustomization.yaml --\nresources: [../base]\ntransformers: [x.yaml]\n"
+		kustomized = "-- base/kustomization.yaml --\nresources: [topic.yaml]\n-- base/topic.yaml --\n" +
 			"{ apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaTopic, metadata: { name: t }, spec: { partitions: 1, replicas: 3 } }\n"
 	)
 	for name, c := range map[string]struct{ files, path, want string }{
@@ -38,6 +42,7 @@ func TestHowFarADoubtReaches(t *testing.T) {
 		"beside unread brokers":       {"--cluster standard\n" + client + ofBrokers, minISR, "unknown"},
 		"a template of the project":   {client + "-- app/deploy/producer.tpl --\n" + ofClients, acks, "assumed"},
 		"a template of another":       {client + "-- other/pom.xml --\n-- other/producer.tpl --\n" + ofClients, acks, "certain"},
+		"beside unknown brokers":      {statefulSet, offsets, "unknown"},
 		"a stated factor":             {"-- kafka/main.tf --\n" + topic + "3\n}\n", factor, "certain"},
 		"a computed factor":           {"-- kafka/main.tf --\n" + topic + "data.a.b.c\n}\n", factor, "unknown"},
 		"a module under Terragrunt":   {"-- kafka/main.tf --\n" + topic + "3\n}\n" + terragrunt, factor, "assumed"},
