@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -31,7 +32,7 @@ func TestHowFarADoubtReaches(t *testing.T) {
 		offsets      = "cluster.brokers.config.offsets.topic.replication.factor"
 		statefulSet  = "-- kafka.yaml --\napiVersion: apps/v1\nkind: StatefulSet\nmetadata: { name: kafka }\n" +
 			"spec: { replicas: '${N}', template: { spec: { containers: [{ name: kafka, image: apache/kafka," +
-			" env: [{ name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: '5' }] }] } } }\n"
+			" env: [{ name: KAFKA_NODE_ID, value: '1' }, { name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: '5' }] }] } } }\n"
 		terragrunt = "-- live/terragrunt.hcl --\nterraform { source = \"../kafka\" }\n"
 		overlay    = "-- prod/kustomization.yaml --\nresources: [../base]\ntransformers: [x.yaml]\n"
 		kustomized = "-- base/kustomization.yaml --\nresources: [topic.yaml]\n-- base/topic.yaml --\n" +
@@ -51,6 +52,8 @@ func TestHowFarADoubtReaches(t *testing.T) {
 		s := importSample(t, c.files)
 		if s == nil {
 			t.Errorf("%s is refused", name)
+		} else if strings.Contains(s.text, "measured:") {
+			t.Errorf("%s has a measured value, but only files were read:\n%s", name, s.text)
 		} else if got := certaintyOf(s, c.path); got != c.want {
 			t.Errorf("%s: the value is %s, want %s: %+v\n%v", name, got, c.want, s.OriginsOf(c.path), s.Notes)
 		}

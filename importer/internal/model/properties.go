@@ -117,9 +117,12 @@ func (m *model) addBrokerConfig() {
 func (m *model) brokerProperties(n node) (own survey.Config, ok bool) {
 	id := strconv.Itoa(int(n.id))
 	declared := slices.Concat(m.files.Cluster.Config, m.configOfNode(n))
-	if own, ok := m.brokers[id]; ok {
+	if own, ok := m.Cluster.Brokers[id]; ok {
 		m.compareWithLive(declared, own, "the brokers")
 		m.from(pathBrokerConfig, measured)
+		return own, true
+	}
+	if own, ok := m.brokers[id]; ok { // an unknown number of brokers are copies of one, with its id
 		return own, true
 	}
 	if len(declared) == 0 && !n.declared.Broker {
