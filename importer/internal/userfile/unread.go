@@ -60,10 +60,12 @@ func MentionsKafka(text string) bool {
 // clientSigns show a client's settings, which often lack the name of Kafka.
 var clientSigns = strings.Fields("bootstrap.servers bootstrap_servers bootstrap-servers bootstrapservers linger.ms :9092")
 
+// mayHaveSettings also takes a file whose only sign is few acks. Those acks may be another product's, which only the user can say.
 func mayHaveSettings(f File) bool {
 	text := strings.ToLower(f.Text)
 	isInText := func(sign string) bool { return strings.Contains(text, sign) }
-	return MentionsKafka(text) || MentionsKafka(f.Name) || slices.ContainsFunc(clientSigns, isInText)
+	return MentionsKafka(text) || MentionsKafka(f.Name) || slices.ContainsFunc(clientSigns, isInText) ||
+		matchesNear(text, "acks", fewAcks)
 }
 
 // SettingLineMax leaves out the long lines of generated files.
