@@ -6,6 +6,7 @@ package memory
 import (
 	"math"
 	"runtime/metrics"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,11 +16,14 @@ import (
 // limitPercent leaves room for the report of a run that is stopped, and for other processes.
 const limitPercent = 80
 
+// cgroupLimit is read only once, because finding the cgroup parses the table of all mounts, and each short run needs the limit.
+var cgroupLimit = sync.OnceValues(memlimit.FromCgroup)
+
 // DefaultLimit is most of what the process can have: the least of the machine's memory, the cgroup's
 // limit and what ulimit leaves. It is 0 if none of them is known.
 func DefaultLimit() int64 {
 	least := uint64(math.MaxInt64)
-	for _, source := range []func() (uint64, error){memlimit.FromSystem, memlimit.FromCgroup, addressRoom} {
+	for _, source := range []func() (uint64, error){memlimit.FromSystem, cgroupLimit, addressRoom} {
 		if bytes, err := source(); err == nil && bytes > 0 {
 			least = min(least, bytes)
 		}

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/fileio"
@@ -68,12 +69,29 @@ func (c Cache) Put(k Key, data []byte) {
 	if err != nil {
 		return
 	}
-	packer, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
-	_, _ = packer.Write(slices.Concat(k[:], data))         // Close returns the error too
-	errPack, errClose := packer.Close(), file.Close()
-	if errPack != nil || errClose != nil || os.Rename(file.Name(), c.path(k)) != nil {
+	_, errWrite := file.Write(pack(k, data))
+	errClose := file.Close()
+	if errWrite != nil || errClose != nil || os.Rename(file.Name(), c.path(k)) != nil {
 		_ = os.Remove(file.Name())
 	}
+}
+
+// packers keeps compressors for reuse, because a new compressor allocates far more memory than an entry has.
+var packers = sync.Pool{New: func() any {
+	packer, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
+	return packer
+}}
+
+// pack returns the content of an entry's file.
+func pack(k Key, data []byte) []byte {
+	var packed bytes.Buffer
+	packer := packers.Get().(*gzip.Writer)
+	defer packers.Put(packer)
+	packer.Reset(&packed)
+	_, _ = packer.Write(k[:]) // a write to memory cannot fail
+	_, _ = packer.Write(data)
+	_ = packer.Close()
+	return packed.Bytes()
 }
 
 // Trim removes the entries that were used longest ago, until the rest fit into a size. It leaves other files alone.

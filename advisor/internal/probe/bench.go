@@ -32,7 +32,8 @@ type Bench struct {
 	// Refusals counts how often the limit has cut off some work.
 	Refusals int
 
-	known map[Job]*Outcome
+	known   map[Job]*Outcome
+	applied appliedDrills
 }
 
 // Case is a timeline with a seed.
@@ -186,11 +187,8 @@ func (b *Bench) run(j Job) *Outcome {
 	if b.Lab.Stopped() {
 		return &Outcome{Case: j.Case, Doubt: Interrupted}
 	}
-	if j.Drill != nil && b.UsesLightLoad {
-		return b.runDrill(drill.Light(j.Variant.Scenario), j)
-	}
 	if j.Drill != nil {
-		return b.runDrill(j.Variant.Scenario, j)
+		return b.runDrill(j, b.UsesLightLoad)
 	}
 	s := *j.Variant.Scenario
 	s.Seed = scenarios.Seed(j.Seed)

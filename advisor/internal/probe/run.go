@@ -29,9 +29,9 @@ const (
 	PastLimit = "the check reached its limit of work; to go on, add --all"
 )
 
-func (b *Bench) runDrill(base *scenarios.Scenario, j Job) *Outcome {
-	c := j.Case
-	s, err := c.Drill.Apply(base)
+func (b *Bench) runDrill(j Job, usesLightLoad bool) *Outcome {
+	c, base := j.Case, j.Variant.Scenario
+	s, err := b.applied.scenario(drillOnBase{drill: c.Drill, base: base, usesLightLoad: usesLightLoad})
 	if errors.As(err, new(drill.NotApplicable)) {
 		return &Outcome{Case: c, Skipped: err.Error()}
 	}
@@ -45,7 +45,7 @@ func (b *Bench) runDrill(base *scenarios.Scenario, j Job) *Outcome {
 		return o
 	}
 	// The drills are made to expose a loss, duplicates and reordering under any load, as long as the run is no model.
-	light := b.runDrill(drill.Light(base), j)
+	light := b.runDrill(j, true)
 	if light.Unsound() {
 		return light
 	}
