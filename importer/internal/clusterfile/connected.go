@@ -158,7 +158,9 @@ func addressIn(c inventory.ClientContainer, cluster *inventory.Candidate) (at fa
 		return addressValue.MatchString(text) || slices.ContainsFunc(hosts, hasHost)
 	}
 	for _, v := range c.Environment {
-		if v.Value != "" && addressVariable.MatchString(v.Name) && !ofNeighbour.MatchString(v.Name) || hasAddress(v.Value) {
+		namesAddress := v.Value != "" && addressVariable.MatchString(v.Name) && !ofNeighbour.MatchString(v.Name)
+		configuresTopics := userfile.SettingsInText(v.Name+"=")&fact.OfBrokers != 0 // a client's variable has a gap of its own
+		if namesAddress || hasAddress(v.Value) || configuresTopics {
 			return v.At, true
 		}
 	}
@@ -167,7 +169,8 @@ func addressIn(c inventory.ClientContainer, cluster *inventory.Candidate) (at fa
 		dependencies = append(dependencies, name)
 	}
 	waitsForBroker := slices.ContainsFunc(dependencies, func(name string) bool { return slices.Contains(hosts, name) })
-	return c.At, waitsForBroker || hasAddress(commandOf(c)) || userfile.MentionsKafka(textOf(c.Spec.Get("envFrom")))
+	commandIsOfKafka := hasAddress(commandOf(c)) || userfile.SettingsInText(commandOf(c)) != 0
+	return c.At, waitsForBroker || commandIsOfKafka || userfile.MentionsKafka(textOf(c.Spec.Get("envFrom")))
 }
 
 func commandOf(c inventory.ClientContainer) string {
@@ -197,9 +200,9 @@ var (
 	// addressOfKafka matches a broker's address, or a variable or a key that holds one.
 	addressOfKafka = regexp.MustCompile(`(?i)kafka[\w.${}-]*:909[2-4]\b|kafka[\w.-]*(bootstrap|brokers?\b|broker_list)|` +
 		`bootstrap[._-]?servers|(?-i:\bKAFKA_\w*(SERVERS|URL|HOST|TOPIC))|^\s*kafka:\s+(pool|brokers?):`)
-	// isOfOperation matches the lines in which a broker, a probe or a tool has such an address, and an address that is left empty.
+	// isOfOperation matches the lines in which a broker, a probe or a tool has such an address, and an address without a value.
 	isOfOperation = regexp.MustCompile(`(?i)listener|advertised|voters|--bootstrap-server|kafka-topics|exporter|\bnc\b|wait|` +
-		`strimzi\.io/|` +
+		`strimzi\.io/|^[\w.]+$|` +
 		`servers\s*=\s*$|description|image:|(?-i)^[\s-]*(name|host|app|serviceName|container_name|hostname|kafka[\w-]*): *"?[a-z\d-]*"?$`)
 	// runsNoProgram matches the resources that have Kafka's address in order to route, watch, disturb or be Kafka.
 	runsNoProgram = regexp.MustCompile(`(?m)^kind: *(Service|Ingress\w*|\w*Route|Certificate|Scaled\w+|\w*Policy|\w*Monitor|VirtualService|` +
@@ -221,7 +224,7 @@ func deploysAt(f userfile.File, at fact.Origin, d *inventory.Description) bool {
 type connection int
 
 func connectionIn(f userfile.File) connection {
-	if !userfile.MentionsKafka(f.Text) && !strings.Contains(f.Text, "BOOTSTRAP_SERVERS") || userfile.Monitoring.MatchString(f.Text) {
+	if !userfile.MentionsKafka(f.Text) || userfile.Monitoring.MatchString(f.Text) {
 		return 0
 	}
 	before := 0

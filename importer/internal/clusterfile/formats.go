@@ -15,7 +15,7 @@ func (r *reading) readFile(f userfile.File) (recognised bool, err error) {
 		return r.readKubernetes(f)
 	}
 	number := userfile.Derive(r.Set, f, func() formatNumber {
-		if strings.Contains(f.Text, "\x00") || f.Found && userfile.IsOnlySearched(f.Name) || userfile.IsProgram(f.Name) || userfile.IsAnsible(f) {
+		if strings.Contains(f.Text, "\x00") || userfile.IsOnlySearched(f) || userfile.IsProgram(f.Name) || userfile.IsAnsible(f) {
 			return -1
 		}
 		return formatNumber(slices.IndexFunc(r.formats, func(format userfile.Format) bool { return format.Matches == nil || format.Matches(f) }))

@@ -48,7 +48,7 @@ const brokenMax = 50
 
 // couldAffectKafka also holds for a file that shares its values with a neighbour about Kafka, as the files of a Terraform module do.
 func couldAffectKafka(r *userfile.Set, f userfile.File) bool {
-	if _, reach := userfile.FindSettings(f); reach != 0 || userfile.MentionsKafka(f.Text) || filepath.Ext(f.Name) == ".properties" {
+	if userfile.MentionsKafka(f.Text) || filepath.Ext(f.Name) == ".properties" {
 		return true
 	}
 	for _, other := range r.Loaded {
@@ -173,7 +173,7 @@ func (r *reading) read(files []userfile.File) error {
 	}
 	for _, f := range slices.Concat(ofTerraform, others) {
 		if userfile.IsTerraform(f) || strings.Contains(f.Text, "AWS::") {
-			r.NameTopicCommand(f)
+			r.NameSkippedParts(f)
 		}
 	}
 	r.ReadLoneBrokers(r.helm, others)

@@ -81,7 +81,7 @@ func (r *reading) nameUnreadResource(d *tree.Node) {
 		r.Gap(d.At, fact.OfTopics, "the topics of this %s are not read: %s. Add the output of kafka-topics --describe, or use --brokers.",
 			kind, yamltree.ListNames(topicsIn(d)))
 	case owner == nil && d.Get("spec", "template") == nil && kind != "Pod":
-		r.NameSettings(d.At, userfile.SettingsIn(d.Get("spec"))&fact.OfCluster)
+		r.NameSettings(d.At, userfile.SettingsIn(d.Get("spec")))
 	case owner == nil:
 	case slices.Contains(owner.ClientKinds, kind):
 		r.Gap(d.At, 0, userfile.ClientsLeftOut, kind)

@@ -14,6 +14,9 @@ var lastDirectory atomic.Pointer[workingDirectory]
 
 // Absolute is filepath.Abs, which examines two files at each call. An import of a large tree calls it a million times.
 func Absolute(path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
 	physical, err := syscall.Getwd()
 	if err != nil || !filepath.IsLocal(path) {
 		if full, err := filepath.Abs(path); err == nil {

@@ -37,8 +37,8 @@ func (d *Disk) Loaded() int { return d.loaded }
 // listing is the files below a directory that may concern Kafka.
 type listing struct {
 	files, unreadable []string
-	// commands are the places at which a build file or a workflow creates topics.
-	commands []fact.Origin
+	// gaps are those of the build files and workflows.
+	gaps []fact.Note
 	// environments has names such as prod, by absolute path.
 	environments map[string]string
 }
@@ -46,8 +46,12 @@ type listing struct {
 var (
 	// Below a directory, files with these extensions are read.
 	extensions = strings.Fields(".yaml .yml .json .tf .tfvars .tfstate .hcl .template .properties .config .conf .txt .out")
-	// Files with these extensions are only searched for Kafka's settings, so that they can be named.
-	searchedExtensions = strings.Fields(`.j2 .jinja .jinja2 .tpl .tmpl .tftpl .gotmpl .erb .env .ini .cfg .toml .sh .ps1 .jsonnet .libsonnet
+	// Documents, data and media configure nothing. Any other file is searched for Kafka's settings, so that it can be named.
+	unsearchedExtensions = strings.Fields(`.md .mdx .markdown .rst .adoc .tex .htm .html .css .scss .svg .drawio .ipynb .patch .diff
+		.log .jsonl .ndjson .csv .tsv .lock .sum .map .snap .golden .po .proto .avsc .xsd
+		.png .jpg .gif .webp .ico .pdf .jar .gz .mp4 .ttf .woff2`)
+	// Files with these extensions are scripts or templates, even if the user names them.
+	scriptExtensions = strings.Fields(`.j2 .jinja .jinja2 .tpl .tmpl .tftpl .gotmpl .erb .env .ini .cfg .toml .sh .ps1 .jsonnet .libsonnet
 		.cue .nix .pp .bicep`)
 	skippedDirectories = strings.Fields("node_modules vendor target build dist venv site-packages testdata")
 	deploymentName     = regexp.MustCompile(`helm|deploy|k8s|kube|docker|infra|nais|openshift|cicd|chart|terraform`)
@@ -68,12 +72,17 @@ func isSkipped(dir string) bool {
 	return isHidden || isOfTests || isReport || slices.Contains(skippedDirectories, name) && !isPackage
 }
 
-// IsOnlySearched reports whether a kind of file has none of the formats of configuration.
-func IsOnlySearched(path string) bool {
+// hasFormat reports whether a file below a directory goes to the readers of configuration. Any other file is only searched.
+func hasFormat(path string) bool { return IsKustomization(path) || hasExtension(path, extensions) }
+
+// isCode reports whether a file is a program, a script, a template or a list of dependencies.
+func isCode(path string) bool {
 	name := filepath.Base(path)
-	isOfProject := IsProgram(name) || IsManifest(path)
-	return isOfProject || slices.Contains(searchedExtensions, strings.ToLower(filepath.Ext(name))) || name == "hosts" || name == "Dockerfile"
+	return IsProgram(name) || IsManifest(path) || hasExtension(name, scriptExtensions) || name == "hosts" || name == "Dockerfile"
 }
+
+// IsOnlySearched reports whether a file was found below a directory, and has none of the formats of configuration.
+func IsOnlySearched(f File) bool { return f.Found && (isCode(f.Name) || !hasFormat(f.Name)) }
 
 func (d *Disk) remember(path string, data []byte) {
 	if d.contents == nil {
@@ -107,7 +116,7 @@ func (d *Disk) list(root string) (listing, error) {
 		case isExcluded || strings.HasPrefix(entry.Name(), ".windtunnel."):
 			return nil
 		case !entry.IsDir() && isBuildFile(strings.TrimPrefix(path, root+string(filepath.Separator))):
-			found.commands = append(found.commands, topicCommandIn(path)...)
+			found.gaps = append(found.gaps, gapsOfBuildFile(path)...)
 			return nil
 		}
 		relative, _ := filepath.Rel(root, path) // the path is below the root
@@ -139,16 +148,19 @@ func isBuildFile(path string) bool {
 	return name == "makefile" || name == "justfile" || filepath.Ext(name) == ".mk" || strings.Contains(filepath.ToSlash(path), ".github/")
 }
 
-// topicCommandIn returns the first line of a build file that creates topics, if there is one.
-func topicCommandIn(path string) []fact.Origin {
-	if !IsRegular(path) || filepath.Ext(path) == ".md" {
+// gapsOfBuildFile names the first line that creates topics, and the first that configures a client. A broker in such a file serves tests.
+func gapsOfBuildFile(path string) []fact.Note {
+	if !IsRegular(path) || hasExtension(path, unsearchedExtensions) {
 		return nil
 	}
 	data, _ := fileio.ReadStart(path, searchedBytesMax) // a file that cannot be read runs no command either
+	f := File{Name: path, Text: string(data)}
+	var scratch Set
 	if span := topicCommand.FindIndex(data); span != nil {
-		return []fact.Origin{{File: path, Line: 1 + bytes.Count(data[:span[0]], []byte("\n"))}}
+		scratch.Gap(f.At(1+bytes.Count(data[:span[0]], []byte("\n"))), 0, TopicsNotRead)
 	}
-	return nil
+	scratch.NameSettings(findSettingsBut(f, fact.OfCluster))
+	return scratch.List
 }
 
 // searchedBytesMax is far above the size of a program or a template that people write.
@@ -156,12 +168,16 @@ const searchedBytesMax = 1 << 20
 
 // examine reads a file of a directory, unless its name shows that it cannot matter.
 func examine(path string, entry fs.DirEntry) (data []byte, matters bool, err error) {
-	isRead := IsKustomization(path) || slices.Contains(extensions, strings.ToLower(filepath.Ext(path)))
-	isSearched := IsOnlySearched(path) && !testName.MatchString(entry.Name()) && !strings.Contains(entry.Name(), ".md.")
+	isRead := hasFormat(path)
+	isSearched := !hasExtension(path, unsearchedExtensions) && !testName.MatchString(entry.Name()) && !strings.Contains(entry.Name(), ".md.")
 	if !isRead && !isSearched || !entry.Type().IsRegular() && (entry.Type()&os.ModeSymlink == 0 || !IsRegular(path)) {
 		return nil, false, nil
 	}
-	if data, err = fileio.ReadStart(path, FileBytesMax+1); err != nil {
+	bytesMax := int64(searchedBytesMax)
+	if isRead || isCode(path) {
+		bytesMax = FileBytesMax
+	}
+	if data, err = fileio.ReadStart(path, bytesMax+1); err != nil {
 		return nil, false, err
 	}
 	if isRead {
@@ -170,12 +186,16 @@ func examine(path string, entry fs.DirEntry) (data []byte, matters bool, err err
 	if IsProgram(path) && mayMakeClient(File{Name: path, Text: properties.Decode(data)}) || IsManifest(path) && MentionsKafka(string(data)) {
 		return data, true, nil
 	}
-	if len(data) > searchedBytesMax {
+	if isBinary := bytes.IndexByte(data, 0) >= 0 && !isWide(data); isBinary || len(data) > searchedBytesMax {
 		return nil, false, nil
 	}
-	_, reach := FindSettings(File{Name: path, Text: string(data)})
-	return data, reach != 0, nil
+	text := properties.Decode(data)
+	_, reach := FindSettings(File{Name: path, Text: text})
+	return data, reach != 0 && !ownOutput.MatchString(text), nil
 }
+
+// isWide reports whether a text may be in UTF-16, which hides its words.
+func isWide(data []byte) bool { return bytes.IndexByte(data[:min(len(data), 4)], 0) >= 0 }
 
 // ownOutput matches the verdict of a check, also in colour, and the first line of a patch or an imported scenario.
 var ownOutput = regexp.MustCompile(`(?m)^\S*(PASS|FAIL|INCONCLUSIVE)\S*  .*\b(drills?|risks?|clusters?)\b|\A# Written by simrun\b`)
@@ -191,14 +211,12 @@ func MayMatter(path string, data []byte) bool {
 	isOfTool := IsTerraform(f) || IsTerraformVariables(f) || IsKustomization(path) || hasValuesName(path) ||
 		IsYAMLName(path) && environmentIn(filepath.Join(filepath.Base(filepath.Dir(path)), filepath.Base(path))) != "" && IsChart(ChartOf(path))
 	isOfProperties := slices.Contains([]string{".properties", ".conf", ".config"}, filepath.Ext(path))
-	isWide := bytes.IndexByte(data[:min(len(data), 4)], 0) >= 0 // UTF-16 hides its words
-	if isOfTool || IsSpringName(path) || isOfProperties || MentionsKafka(filepath.Base(path)) || isWide {
+	if isOfTool || IsSpringName(path) || isOfProperties || MentionsKafka(filepath.Base(path)) || isWide(data) {
 		return true
 	}
-	lower := bytes.ToLower(data)
 	if len(data) > searchedBytesMax { // data of this size has any common word
-		return bytes.Contains(lower, []byte("kafka")) || bytes.Contains(lower, []byte("topic")) || bytes.Contains(lower, []byte("aws_msk"))
+		return hasAny(string(data), "kafka", "topic", "aws_msk")
 	}
 	usesChartValues := bytes.Contains(data, []byte(".Values"))
-	return usesChartValues || slices.ContainsFunc(telltaleWords, func(word string) bool { return bytes.Contains(lower, []byte(word)) })
+	return usesChartValues || hasAny(string(data), telltaleWords...) || MentionsKafka(string(data))
 }

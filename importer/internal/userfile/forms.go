@@ -61,15 +61,8 @@ func isField(value any) bool {
 }
 
 func namesSetting(text string) bool {
-	if !hasSettingWord(text) && !strings.Contains(strings.ToLower(text), "bootstrap") {
-		return false
-	}
-	for _, s := range settingPatterns {
-		if s.pattern.MatchString(text + ":") {
-			return true
-		}
-	}
-	return addressKey.MatchString(text)
+	_, reach := FindSettings(File{Name: "kafka", Text: text + ":"})
+	return reach != 0 || addressKey.MatchString(text)
 }
 
 var addressKey = regexp.MustCompile(`(?i)bootstrap[._-]?servers$`)

@@ -79,9 +79,7 @@ func (r *Set) loadDirectory(root string) (files []File, err error) {
 		f.Found = true
 		files = append(files, f)
 	}
-	for _, at := range listed.commands {
-		r.Gap(at, 0, TopicsNotRead)
-	}
+	r.Append(listed.gaps...)
 	for _, path := range listed.unreadable {
 		r.Gap(fact.Origin{File: path}, fact.OfCluster|fact.OfApplications, "this cannot be read, or is larger than %d MiB.", FileBytesMax>>20)
 	}

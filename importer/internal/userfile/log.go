@@ -26,7 +26,7 @@ func hasExtension(name string, extensions []string) bool {
 
 // LogIn returns nil unless a text that fits into memory is a log, or the output of kafka-configs.
 func LogIn(name string, data []byte) *configlog.Log {
-	if hasExtension(name, codeExtensions) || IsOnlySearched(name) {
+	if hasExtension(name, codeExtensions) || isCode(name) {
 		return nil
 	}
 	log, _ := configlog.Scan(bytes.NewReader(data)) // memory has no errors
@@ -121,8 +121,7 @@ func (d *Disk) examineForLog(e examination) {
 	}
 	d.examined[e] = true
 	data := []byte(d.contents[e.name])
-	isWide := bytes.IndexByte(data[:min(len(data), 4)], 0) >= 0
-	if !e.isNamed && !isWide && !configlog.MayHaveConfiguration(data) {
+	if !e.isNamed && (!hasFormat(e.name) || !isWide(data) && !configlog.MayHaveConfiguration(data)) {
 		return
 	}
 	log := LogIn(e.name, data)

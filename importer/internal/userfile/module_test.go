@@ -44,8 +44,8 @@ func TestSkipsAndBuildFiles(t *testing.T) {
 	d := Disk{Skips: func(path string) bool { return strings.HasPrefix(filepath.Base(path), "old") }}
 	found, err := d.list(".")
 	var commands []string
-	for _, at := range found.commands {
-		commands = append(commands, at.File)
+	for _, gap := range found.gaps {
+		commands = append(commands, gap.At.File)
 	}
 	if diff := cmp.Diff([][]string{{"a.yaml"}, {"justfile", "topics.mk"}}, [][]string{found.files, commands}); diff != "" || err != nil {
 		t.Error(diff, err)

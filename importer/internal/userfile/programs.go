@@ -3,7 +3,6 @@ package userfile
 import (
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
@@ -30,7 +29,7 @@ func IsManifest(path string) bool { return manifestName.MatchString(filepath.ToS
 var (
 	// clientWords has a word of each constructor and of each configuration of a client.
 	clientWords = strings.Fields(`produce publish send emit consume write reader kgo. listener acks bootstrap brokers template stream
-		source sink kafka: topic kafkajs commit acknowledg ackmode markmessage`)
+		source sink kafka: topic kafkajs commit acknowledg ackmode markmessage idempoten offset`)
 	// frameworkWords make clients without a word about Kafka.
 	frameworkWords = strings.Fields("producerbuilder< consumerbuilder< @outgoing( @incoming( @channel( streambridge faust :brod " +
 		"rapidapplication dafda admin.createtopics( topicbuilder.name(")
@@ -38,10 +37,8 @@ var (
 
 // mayMakeClient reports whether a program could make a client, or have a client's settings.
 func mayMakeClient(f File) bool {
-	text := strings.ToLower(f.Text)
-	has := func(word string) bool { return strings.Contains(text, word) }
-	isOfKafka := MentionsKafka(text) || MentionsKafka(f.Name) || has("bootstrap.servers") || has("karafka")
-	return isOfKafka && slices.ContainsFunc(clientWords, has) || slices.ContainsFunc(frameworkWords, has)
+	isOfKafka := MentionsKafka(f.Text) || MentionsKafka(f.Name)
+	return isOfKafka && hasAny(f.Text, clientWords...) || hasAny(f.Text, frameworkWords...)
 }
 
 var (

@@ -13,99 +13,6 @@ import (
 
 // A file that no reader understands may still set something that decides a verdict. It is then named, and never skipped.
 
-// settingPatterns find Kafka's settings in the spellings of configuration files and programs.
-var settingPatterns = []struct {
-	reach   fact.Reach
-	pattern *regexp.Regexp
-}{
-	{fact.OfCluster, regexp.MustCompile(`(?i)min[._-]?in[._-]?sync[._-]?replicas|unclean[._-]?leader|` +
-		`(default|offsets.?topic).?replication.?factor|state.?log.?min.?isr|` +
-		`advertised[._]listeners|number_?of_?broker_?nodes|^\[?kafka[_-]?(broker|controller)s?(\]|:\s*$)|^[\s-]*image:.*[/-]kafka(:|\s*$)`)},
-	{fact.OfTopics, regexp.MustCompile(`(?i)replication[._-]?factor|TopicBuilder\b|\bNewTopic\(|` +
-		topicCommand.String() + `|\bKafkaTopic["']?\s*$`)},
-	{fact.OfProducers, regexp.MustCompile(`(?i)(\b|_|required)acks\b["']?\s*[:=,(]|ACKS_CONFIG|enable[._-]?idempotence|` +
-		`SPRING[._]KAFKA[._]PRODUCER[._](RETRIES|PROPERTIES|TRANSACTION)`)},
-	{fact.OfConsumers, regexp.MustCompile(`(?i)auto[._-]?offset[._-]?reset|enable[._-]?auto[._-]?commit|max[._-]?poll[._-]?interval|` +
-		`SPRING[._]KAFKA[._]CONSUMER[._](ISOLATION|PROPERTIES)`)},
-}
-
-// topicCommand matches a command that creates or changes topics.
-var topicCommand = regexp.MustCompile(`kafka-topics.*--(create|alter)|--replication-factor|rpk topic (create|alter)`)
-
-// settingWords has a word of each alternative of settingPatterns. Few lines have one, and the patterns are slow.
-var settingWords = strings.Fields("isr sync unclean factor advertised broker kafka topic acks idempotence offset commit poll")
-
-func hasSettingWord(line string) bool {
-	line = strings.ToLower(line)
-	return slices.ContainsFunc(settingWords, func(word string) bool { return strings.Contains(line, word) })
-}
-
-var otherStore = regexp.MustCompile(`(?i)cassandra|scylla|keyspace|hdfs|hadoop|yugabyte|loki|mimir|ingester|elastic|opensearch`)
-
-// isOfOtherStore reports whether a line is about another system that has a replication factor.
-func isOfOtherStore(line string) bool { return otherStore.MatchString(line) && !MentionsKafka(line) }
-
-var CommentLine = regexp.MustCompile(`^\s*(#|//|\*|;|import |from \S+ import )`)
-
-// label matches the text of a user interface, such as "acks": "Number of acknowledgments".
-var label = regexp.MustCompile(`^\s*"[\w.-]+"\s*:\s*"([^"=:]*[^\x00-\x7f]|\p{Lu}[^"=:]* )[^"=:]*",?\s*$`)
-
-func MentionsKafka(text string) bool {
-	text = strings.ToLower(text)
-	return slices.ContainsFunc([]string{"kafka", "insync", "sarama", "franz-go", "msk", "rpk topic"}, func(word string) bool {
-		return strings.Contains(text, word)
-	})
-}
-
-// clientSigns show a client's settings, which often lack the name of Kafka.
-var clientSigns = strings.Fields("bootstrap.servers bootstrap_servers bootstrap-servers bootstrapservers linger.ms :9092")
-
-// mayHaveSettings also takes a file whose only sign is few acks. Those acks may be another product's, which only the user can say.
-func mayHaveSettings(f File) bool {
-	text := strings.ToLower(f.Text)
-	isInText := func(sign string) bool { return strings.Contains(text, sign) }
-	return MentionsKafka(text) || MentionsKafka(f.Name) || slices.ContainsFunc(clientSigns, isInText) ||
-		matchesNear(text, "acks", fewAcks)
-}
-
-// SettingLineMax leaves out the long lines of generated files.
-const SettingLineMax = 1000
-
-// fewAcks matches the setting of a client that can lose the most.
-var fewAcks = regexp.MustCompile(`(?i)(\b|_|required)acks["']?\s*[:=]\s*["']?(0|1|leader|none)\b`)
-
-// FindSettings returns the first line with one of Kafka's settings, or in a client's file the first with few acks, and what all
-// such lines could set.
-func FindSettings(f File) (first fact.Origin, reach fact.Reach) {
-	if !mayHaveSettings(f) {
-		return first, 0
-	}
-	var read fact.Reach // what another reader finds in this file, or what the file cannot set
-	if IsProgram(f.Name) {
-		read = fact.OfApplications
-	}
-	if IsProgram(f.Name) && !topicCall.MatchString(f.Text) {
-		read |= fact.OfTopics
-	}
-	hasFewAcks := false
-	for i, line := range strings.Split(f.Text, "\n") {
-		if len(line) > SettingLineMax || !hasSettingWord(line) || CommentLine.MatchString(line) || isOfOtherStore(line) ||
-			label.MatchString(line) {
-			continue
-		}
-		for _, s := range settingPatterns {
-			if (reach|read)&s.reach != s.reach && s.pattern.MatchString(line) {
-				first = cmp.Or(first, f.At(i+1))
-				reach |= s.reach
-			}
-		}
-		if reach&fact.OfCluster == 0 && read == 0 && !hasFewAcks && fewAcks.MatchString(line) {
-			first, hasFewAcks = f.At(i+1), true
-		}
-	}
-	return first, reach
-}
-
 // SettingsOf is FindSettings for a file that every import of a tree searches.
 func (r *Set) SettingsOf(f File) (first fact.Origin, reach fact.Reach) {
 	type settings struct {
@@ -165,7 +72,7 @@ func (r *Set) nameUnread(f File) {
 		r.Gap(cmp.Or(at, f.At(0)), cmp.Or(reach, fact.OfCluster), "Ansible's inventories and templates are not read. "+
 			"Give the server.properties that Ansible wrote on each broker, or use --brokers.")
 	case strings.Contains(f.Text, "connector.class") && connectorClass.MatchString(f.Text) &&
-		!IsOnlySearched(f.Name) && !Monitoring.MatchString(f.Text):
+		!isCode(f.Name) && !IsOnlySearched(f) && !Monitoring.MatchString(f.Text):
 		before := f.Text[:connectorClass.FindStringIndex(f.Text)[1]]
 		r.Gap(f.At(1+strings.Count(before, "\n")), 0, ClientsLeftOut, "connector")
 	case reach == 0 || IsScenario(f.Text) && !IsKubernetes(f.Text) || isOnlyDescription(f.Text) || IsForm(f):
@@ -180,9 +87,13 @@ func (r *Set) nameUnread(f File) {
 	}
 }
 
-// NameTopicCommand names the first command in a file that creates topics. It is for a file whose reader skips scripts, such as
-// the user data of a machine in Terraform or CloudFormation.
-func (r *Set) NameTopicCommand(f File) {
+// NameSkippedParts is for Terraform and CloudFormation, whose readers skip scripts and the variables of programs. It names a client's
+// settings, and the first command that creates topics.
+func (r *Set) NameSkippedParts(f File) {
+	hasGap := func(n fact.Note) bool { return n.IsGap() && n.At.File == f.Name && n.Reach&fact.OfApplications != 0 }
+	if _, reach := r.SettingsOf(f); reach&fact.OfApplications != 0 && !slices.ContainsFunc(r.List, hasGap) {
+		r.NameSettings(findSettingsBut(f, fact.OfCluster))
+	}
 	isNamed := func(n fact.Note) bool { return n.Text == TopicsNotRead && n.At.File == f.Name }
 	if !MentionsKafka(f.Text) || slices.ContainsFunc(r.List, isNamed) {
 		return
@@ -222,8 +133,7 @@ func (r *Set) NameSettings(at fact.Origin, reach fact.Reach) {
 
 // SettingsIn searches a value that no reader understands.
 func SettingsIn(t *tree.Node) fact.Reach {
-	_, reach := FindSettings(File{Text: strings.ReplaceAll(t.Inline(), ", ", "\n")})
-	return reach
+	return SettingsInText(strings.ReplaceAll(t.Inline(), ", ", "\n"))
 }
 
 func whyUnused(f File) string {

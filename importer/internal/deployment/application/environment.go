@@ -126,10 +126,10 @@ func (r *Reader) nameOtherVariables() {
 	for _, d := range r.Deployments {
 		var first, firstOfTopics fact.Origin
 		for _, v := range d.Environment {
-			_, inValue := userfile.FindSettings(userfile.File{Text: v.Value}) // as in JAVA_OPTS and SPRING_APPLICATION_JSON
-			var inName fact.Reach                                             // as in APP_KAFKA_ACKS
-			if d.Tool == "" && strings.Contains(v.Name, "KAFKA") {
-				_, inName = userfile.FindSettings(userfile.File{Text: v.Name + "="})
+			inValue := userfile.SettingsInText(v.Value) // as in JAVA_OPTS and SPRING_APPLICATION_JSON
+			var inName fact.Reach                       // as in APP_KAFKA_ACKS
+			if d.Tool == "" {
+				inName = userfile.SettingsInText(v.Name + "=")
 			}
 			switch {
 			case d.Applied[v.Name]:

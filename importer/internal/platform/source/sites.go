@@ -53,7 +53,9 @@ func (x *index) find() *findings {
 	}
 	slices.SortStableFunc(x.sites, func(a, b *site) int { return cmp.Or(strings.Compare(a.at.File, b.at.File), a.at.Line-b.at.Line) })
 	x.nameClientsOfElsewhere(read)
-	x.nameStraySettings(read, collectors)
+	for _, s := range straySettings {
+		x.nameStraySetting(s, read, collectors)
+	}
 	x.nameWithoutImports(read)
 	for _, f := range read { // last, because a gap about topics explains no client
 		x.nameUnreadCreations(f)
@@ -267,6 +269,7 @@ func mayMatter(language program.Language, text string) bool {
 		slices.ContainsFunc(markWords, has) || has("kafkajs") || has(ofCompat) || has("admin.createTopics(") ||
 		family(language) == program.Java && !has("import ") && slices.ContainsFunc(javaClasses, has) ||
 		userfile.MentionsKafka(text) && (slices.ContainsFunc(commitMethods, func(method string) bool { return has("." + method + "(") }) ||
-			slices.ContainsFunc([]*regexp.Regexp{decisiveKey, mayUseWrapper, mayCreateTopic, kafkaAddress},
+			slices.ContainsFunc(straySettings, func(s straySetting) bool { return s.key.MatchString(text) }) ||
+			slices.ContainsFunc([]*regexp.Regexp{mayUseWrapper, mayCreateTopic, kafkaAddress},
 				func(words *regexp.Regexp) bool { return words.MatchString(text) }))
 }

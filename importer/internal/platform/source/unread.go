@@ -117,13 +117,14 @@ func (x *index) nameFrameworks(f *program.File, collectors []*collector) {
 var otherClient = regexp.MustCompile(`\b(Future|Base|Threaded)Producer\b|\b(Stream|Base)Consumer\b|rskafka::|Kafka(Producer|Consumer)\b|` +
 	`(Producer|Consumer)Settings\b|Kafka(Sink|Source|Streams)\b|format\("kafka"\)|\bKafka\.new\b|Rdkafka::Config|WaterDrop::|Karafka::App|` +
 	`RdKafka(\\|::)(Producer|KafkaConsumer|Consumer)|\brd_kafka_new\b|\bbrod[.:]|KafkaEx\.|BroadwayKafka|` +
-	`(Producer|Consumer)Builder\b|resty\.kafka|ACKS_CONFIG|"acks"`)
+	`(Producer|Consumer)Builder\b|resty\.kafka|"acks"`)
 
 var importLine = regexp.MustCompile(`^\s*(use|require) `)
 
 func (x *index) nameOtherLanguage(f userfile.File) {
 	for i, line := range strings.Split(f.Text, "\n") {
-		if !userfile.CommentLine.MatchString(line) && !importLine.MatchString(line) && otherClient.MatchString(line) {
+		isOfClient := userfile.SettingsInText(line)&fact.OfApplications != 0 || otherClient.MatchString(line)
+		if isOfClient && !userfile.CommentLine.MatchString(line) && !importLine.MatchString(line) {
 			x.notes.Gap(f.At(i+1), 0, notRead, "programs in "+userfile.OtherLanguages[strings.ToLower(filepath.Ext(f.Name))], cureIn(0))
 			return
 		}
@@ -184,63 +185,6 @@ func (x *index) nameWithoutImports(read []*program.File) {
 			}
 		}
 	}
-}
-
-// decisiveKey matches the names under which programs set acks.
-var decisiveKey = regexp.MustCompile(`\b(acks|Acks|RequiredAcks|ACKS_CONFIG|SPRING_KAFKA_PRODUCER_ACKS)\b`)
-
-// nameStraySettings names a literal acks that belongs to no client that was found, as in a customizer or in the options of a wrapper.
-func (x *index) nameStraySettings(read []*program.File, collectors []*collector) {
-	for _, f := range read {
-		isExplained := func(c *collector) bool {
-			isInDoubt := c.unread.Exists() || slices.ContainsFunc(c.entries, func(e entry) bool {
-				return decisiveKey.MatchString(e.name) && !c.evaluate(e.value, 0).literal.Exists()
-			})
-			return c.maker.role == producer && family(c.file.Language) == family(f.Language) && isInDoubt
-		}
-		hasGap := slices.ContainsFunc(x.notes.Gaps(), func(n fact.Note) bool { return n.At.File == f.Name })
-		if hasGap || slices.ContainsFunc(collectors, isExplained) {
-			continue
-		}
-		for i := range f.Tokens {
-			isRead := func(c *collector) bool {
-				return slices.ContainsFunc(slices.Concat(c.entries, c.ignored), func(e entry) bool {
-					return e.key.File == f && e.key.Has(i) || e.value.File == f && e.value.Has(i)
-				})
-			}
-			if setsWeakAcks(f, i) && !slices.ContainsFunc(collectors, isRead) {
-				x.notes.Gap(f.Start(i).WholeLine(), strayReach(f), "this sets acks in a way that is not read. %s", cureIn(f.Language))
-				break
-			}
-		}
-	}
-}
-
-// strayReach is that of a program that can change the clients of its framework.
-func strayReach(f *program.File) fact.Reach {
-	if family(f.Language) == program.Java {
-		return fact.OfProducers | fact.Overrides
-	}
-	return 0
-}
-
-var strongAcks = regexp.MustCompile(`(?i)all|-1|^\(?\)?$|^(int|int16|string|number|str)$`)
-
-// setsWeakAcks reports whether a token is the key acks, with a value that may not be all.
-func setsWeakAcks(f *program.File, i int) bool {
-	t := f.At(i)
-	if t.Kind == program.String {
-		t.Text = strings.TrimPrefix(t.Content(), "request.required.")
-	}
-	if len(t.Text) > 30 || decisiveKey.FindString(t.Text) != t.Text || t.Text == "" || isInImport(f, i) {
-		return false
-	}
-	sign := i + 1
-	if f.Is(sign, "]") {
-		sign++
-	}
-	isKey := f.Is(sign, ":", "=", "to") || f.Is(sign, ",") && (t.Kind == program.String || t.Text == "ACKS_CONFIG")
-	return isKey && !strongAcks.MatchString(f.ExprAt(sign+1).Text())
 }
 
 // clientPackage matches a dependency on a client in any language, and any package of npm or Go that is named after Kafka.

@@ -58,10 +58,13 @@ func NamespaceOf(resource *tree.Node) string { return resource.Get("metadata", "
 
 // Closest returns the resource of a name that is in the namespace of another resource, and nearest to its file; or nil.
 func Closest(to *tree.Node, name string, resources []*tree.Node) (best *tree.Node) {
+	bestDepth, own := -1, userfile.Absolute(to.At.File)
 	for _, d := range resources {
-		matches := fact.MayEqual(NameOf(d), name) && fact.MayEqual(NamespaceOf(d), NamespaceOf(to))
-		if matches && (best == nil || userfile.SharedDepth(d.At.File, to.At.File) > userfile.SharedDepth(best.At.File, to.At.File)) {
-			best = d
+		if !fact.MayEqual(NameOf(d), name) || !fact.MayEqual(NamespaceOf(d), NamespaceOf(to)) {
+			continue
+		}
+		if depth := userfile.SharedDepth(d.At.File, own); depth > bestDepth {
+			best, bestDepth = d, depth
 		}
 	}
 	return best

@@ -1,0 +1,88 @@
+package source
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/importer/internal/fact"
+	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// decisiveKey matches the names under which programs set acks.
+var decisiveKey = regexp.MustCompile(`\b(acks|Acks|RequiredAcks|ACKS_CONFIG|SPRING_KAFKA_PRODUCER_ACKS)\b`)
+
+// straySetting is a setting that can lose or duplicate records, also if no client that was found uses it.
+type straySetting struct {
+	name string
+	role clientconfig.Role
+	key  *regexp.Regexp
+	// isWeak takes the text of the value's expression.
+	isWeak func(value string) bool
+}
+
+var straySettings = []straySetting{
+	{"acks", producer, decisiveKey, func(value string) bool { return !harmlessAcks.MatchString(value) }},
+	{"enable.idempotence", producer, regexp.MustCompile(`(?i)enable.?idempotence(_config)?`), regexp.MustCompile(`(?i)\bfalse\b`).MatchString},
+	{"enable.auto.commit", consumer, regexp.MustCompile(`(?i)enable.?auto.?commit(_config)?`), regexp.MustCompile(`(?i)\btrue\b`).MatchString},
+	{"auto.offset.reset", consumer, regexp.MustCompile(`(?i)auto.?offset.?reset(_config)?`), regexp.MustCompile(`(?i)latest`).MatchString},
+}
+
+// nameStraySetting names a weak value that belongs to no client that was found, as in a customizer or in the options of a wrapper.
+func (x *index) nameStraySetting(s straySetting, read []*program.File, collectors []*collector) {
+	for _, f := range read {
+		isExplained := func(c *collector) bool {
+			isInDoubt := c.unread.Exists() || slices.ContainsFunc(c.entries, func(e entry) bool {
+				return s.key.MatchString(e.name) && !c.evaluate(e.value, 0).literal.Exists()
+			})
+			return c.maker.role == s.role && family(c.file.Language) == family(f.Language) && isInDoubt
+		}
+		hasGap := slices.ContainsFunc(x.notes.Gaps(), func(n fact.Note) bool { return n.At.File == f.Name })
+		if hasGap || slices.ContainsFunc(collectors, isExplained) {
+			continue
+		}
+		for i := range f.Tokens {
+			isRead := func(c *collector) bool {
+				return slices.ContainsFunc(slices.Concat(c.entries, c.ignored), func(e entry) bool {
+					return e.key.File == f && e.key.Has(i) || e.value.File == f && e.value.Has(i)
+				})
+			}
+			if s.isWeakAt(f, i) && !slices.ContainsFunc(collectors, isRead) {
+				x.notes.Gap(f.Start(i).WholeLine(), s.reachIn(f), "this sets %s in a way that is not read. %s", s.name, cureIn(f.Language))
+				break
+			}
+		}
+	}
+}
+
+// reachIn is 0 unless a program can change the clients of its framework.
+func (s straySetting) reachIn(f *program.File) fact.Reach {
+	switch {
+	case family(f.Language) != program.Java:
+		return 0
+	case s.role == producer:
+		return fact.OfProducers | fact.Overrides
+	}
+	return fact.OfConsumers | fact.Overrides
+}
+
+// harmlessAcks matches the value all, a type, and a collection, which can only be the acks of another protocol.
+var harmlessAcks = regexp.MustCompile(`(?i)all|-1|^\(?\)?$|^(int|int16|string|number|str)$|^((make|append|set)\(|new \w+<|[\[{])`)
+
+// isWeakAt reports whether a token is the setting's key, with a weak value.
+func (s straySetting) isWeakAt(f *program.File, i int) bool {
+	sign := i + 1
+	if f.Is(sign, "]") {
+		sign++
+	}
+	t := f.At(i)
+	isKey := f.Is(sign, ":", "=", "to") || f.Is(sign, ",") && (t.Kind == program.String || strings.HasSuffix(t.Text, "_CONFIG"))
+	if t.Kind == program.String {
+		t.Text = strings.TrimPrefix(t.Content(), "request.required.")
+	}
+	if !isKey || len(t.Text) > 30 || t.Text == "" || s.key.FindString(t.Text) != t.Text || isInImport(f, i) {
+		return false
+	}
+	return s.isWeak(f.ExprAt(sign + 1).Text())
+}
