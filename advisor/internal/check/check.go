@@ -151,7 +151,7 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	c.replaceUnknowns()
 	c.cured = c.base
 	for _, d := range o.Drills {
-		if _, err := d.Apply(c.base.Scenario); err != nil && !errors.As(err, new(drill.NotApplicable)) {
+		if err := c.bench.Prepare(d, c.base); err != nil && !errors.As(err, new(drill.NotApplicable)) {
 			return nil, err
 		}
 	}

@@ -87,6 +87,12 @@ func Jobs(v *lab.Variant, cases ...Case) (jobs []Job) {
 	return jobs
 }
 
+// Prepare applies a drill to a variant ahead of the drill's runs, and returns the error of [drill.Drill.Apply].
+func (b *Bench) Prepare(d *drill.Drill, v *lab.Variant) error {
+	_, err := b.applied.scenario(drillOnBase{drill: d, base: v.Scenario})
+	return err
+}
+
 // Run returns the outcomes of some cases on a variant, in their order.
 func (b *Bench) Run(v *lab.Variant, cases ...Case) []*Outcome { return b.RunJobs(Jobs(v, cases...)) }
 
@@ -104,7 +110,7 @@ func (b *Bench) RunJobs(jobs []Job) []*Outcome {
 	outcomes := make([]*Outcome, len(jobs))
 	for i, j := range jobs {
 		if outcomes[i] = b.known[j]; outcomes[i] == nil { // it is not remembered, because the limit may rise
-			outcomes[i] = refuse(j)
+			outcomes[i] = b.refuse(j)
 		}
 		if outcomes[i].Doubt == PastLimit {
 			b.Refusals++
@@ -140,9 +146,9 @@ func (b *Bench) affordableJobs() int {
 }
 
 // refuse returns the outcome of a job past the limit of work. A drill that does not apply needs no run.
-func refuse(j Job) *Outcome {
+func (b *Bench) refuse(j Job) *Outcome {
 	if j.Drill != nil {
-		if _, err := j.Drill.Apply(j.Variant.Scenario); errors.As(err, new(drill.NotApplicable)) {
+		if err := b.Prepare(j.Drill, j.Variant); errors.As(err, new(drill.NotApplicable)) {
 			return &Outcome{Case: j.Case, Skipped: err.Error()}
 		}
 	}
