@@ -75,6 +75,11 @@ func TestLibraryRules(t *testing.T) {
 		"sarama fails sends while the leader is dead": {[]string{shop + "client=sarama", killLeader}, failsWith("NETWORK_EXCEPTION", 35, 70)},
 		"kafkajs reorders": {[]string{shop + "client=kafkajs", shop + "rate=5/s", killLeader},
 			func(r *reports.Result) bool { return r.Records.Reordered > 5 }},
+		"kafkajs loses a record that gets a stored record's sequence, and no replica diverges": {[]string{shop + "client=kafkajs",
+			shop + "config.idempotent=true", "expect.loss=predicted", "timeline=[" +
+				"{ at: 8s, for: 5s, fault: partition, between: [[broker-1, broker-2, broker-3], [shop]], direction: from }, " +
+				"{ at: 12900ms, fault: reset_connections, target: { clients: [shop] } }]"},
+			func(r *reports.Result) bool { return r.Records.Lost > 0 && r.Verdict == reports.Pass }},
 		"librdkafka survives a dead leader": {[]string{shop + "client=librdkafka", killLeader}, noErrors},
 		"librdkafka waits a pause out":      {[]string{shop + "client=librdkafka", pauseLeader}, gapWithin(39, 42)},
 		"kafkajs waits a pause out":         {[]string{shop + "client=kafkajs", shop + "rate=5/s", pauseLeader}, gapWithin(39, 43)},

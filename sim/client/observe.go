@@ -28,6 +28,9 @@ type Batch struct {
 	Renumbered bool
 	// Resequenced is set if it got new sequence numbers after an attempt, for any reason. No broker can then tell a repeat.
 	Resequenced bool
+	// SharesSequence is set at the acknowledgement, if another batch may have been sent with the same sequence. A broker that has
+	// stored the other batch takes this batch for a repeat, and responds with the other batch's offset.
+	SharesSequence bool
 	// HeldUpBy is what it had to wait for longest before this attempt: Kafka's name of the error that
 	// an earlier one met, or request.timeout.ms, its own or that of requests before it. Mostly empty.
 	HeldUpBy  string

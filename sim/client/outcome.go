@@ -69,6 +69,7 @@ func (p *Producer) again(q *partitionQueue, b *batch, code int16, logStart int64
 func (p *Producer) ack(q *partitionQueue, b *batch, baseOffset int64) {
 	if p.settings.EnableIdempotence {
 		q.acked(b, baseOffset)
+		b.view.SharesSequence = q.reusedBelow > 0 && b.view.Sequence < q.reusedBelow
 	}
 	p.stats.Acked += int64(b.view.Count)
 	p.observer.Acked(&b.view, baseOffset)

@@ -63,6 +63,7 @@ func (p *Producer) failFirst(q *partitionQueue, reason string) {
 // if the broker may have stored the batch.
 func (p *Producer) rest(q *partitionQueue, b *batch) {
 	if b.hasSequence() {
+		q.reusedBelow = max(q.reusedBelow, q.next)
 		q.remove(b)
 		q.close(b)
 		b.view.Sequence, b.stale = noSequence, true

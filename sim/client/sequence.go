@@ -38,6 +38,8 @@ type sequences struct {
 	unresolved int32    // the sequence behind a batch that was given up; -1 is none
 	// followsExpiry is set once a batch that exceeded delivery.timeout.ms has left a gap in these sequences, or has moved lastAcked.
 	followsExpiry bool
+	// reusedBelow ends the sequences that two batches may have been sent with. It is 0 unless the library hands sequences back.
+	reusedBelow int32
 }
 
 func newSequences() sequences {

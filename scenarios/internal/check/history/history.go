@@ -54,6 +54,9 @@ type Config struct {
 
 // History is everything that the clients of one run have observed.
 type History struct {
+	// SharesSequences is set once a batch was acknowledged whose sequence another batch may have had too.
+	SharesSequences bool
+
 	Resampler Resampler // nil in an exact run
 
 	Config

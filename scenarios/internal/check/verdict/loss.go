@@ -25,7 +25,8 @@ func (d *decision) checkLoss() {
 		}
 	}
 	// No election explains what acks=0 loses on the way to a broker, or what a broker takes for a duplicate.
-	predictable := d.Inside != nil && !h.AnyReissued() && !slices.ContainsFunc(h.Topics, func(t history.Topic) bool { return t.NoAcks })
+	hasFalseDuplicates := h.AnyReissued() || h.SharesSequences
+	predictable := d.Inside != nil && !hasFalseDuplicates && !slices.ContainsFunc(h.Topics, func(t history.Topic) bool { return t.NoAcks })
 	if predictable && predicted != observed && !d.Partial && d.log.Unverified == 0 {
 		d.fail(reports.LossMispredicted, fmt.Sprintf("the leader elections explain the loss of %d acknowledged records, but %d were lost", predicted, observed))
 	}

@@ -177,6 +177,10 @@ func (o *Observer) ackOf(b *client.Batch, batch *history.Batch, base int64) hist
 		mark.Hit("unaccounted-after-a-reused-epoch")
 		ack.Overruled = true // the leader took it for a repeat of an older batch, and has not stored it
 	}
+	if b.SharesSequence { // the offset may be another batch's, so only a read can tell where this batch is, if it is stored at all
+		ack.Reported = -1
+		o.history.SharesSequences = true
+	}
 	c.Invariants.Acked(c.InvariantName(batch.Partition), ack.Base, b.Count, batch.AcksAll, b.Now)
 	return ack
 }
