@@ -3,7 +3,6 @@ package repofile
 import (
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -49,15 +48,16 @@ func (f *File) GapName(file string, line int, text string) string {
 	for _, name := range moduleOf(file) {
 		covered = append(covered, linesLike(f.linesOf(name), isSetting)...)
 	}
-	return f.Own(file) + "#" + hashOf(append(covered, f.settingsOfProject(file, clientLine)...))
+	return f.Own(file) + "#" + hashOf(slices.Concat(covered, f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, clientKey)))
 }
 
-// ClientName returns FILE#HASH for a client whose values the program computes. The hash covers the settings of the client's project.
+// ClientName returns FILE#HASH for a client whose values the program computes. The hash covers the settings of the client's project,
+// and the lines from which the client's file takes its values.
 func (f *File) ClientName(file string) string {
 	if f.projectOf(file) == "" {
 		return f.Own(file)
 	}
-	return f.Own(file) + "#" + hashOf(f.settingsOfProject(file, clientLine))
+	return f.Own(file) + "#" + hashOf(slices.Concat(f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, clientKey)))
 }
 
 // TopicName returns TOPIC#HASH for a topic whose values a program computes. One such topic can stand for all that a function creates,
@@ -66,74 +66,32 @@ func (f *File) TopicName(topic, file string) string {
 	if f.projectOf(file) == "" {
 		return topic
 	}
-	return topic + "#" + hashOf(f.settingsOfProject(file, topicLine))
-}
-
-var (
-	programName  = regexp.MustCompile(`\.(go|java|kt|scala|py|[cm]?[jt]s|cs|rb|rs|php|exs?|clj)$`)
-	settingsName = regexp.MustCompile(`\.(ya?ml|json|toml|ini|conf|properties|env)$`)
-	manifestName = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
-	// asideName matches tests, and what differs between a developer's directory and a fresh clone.
-	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|env|tests?|testdata|test_.*)$|` +
-		`(_test|Tests?|[.-]test|\.spec)\.\w+$`)
-)
-
-// projectOf returns the directory of a program's project, or the top of the repository. It returns "" for a file that is no program.
-func (f *File) projectOf(file string) string {
-	top := absolute(filepath.Dir(f.Path))
-	if !programName.MatchString(file) || !exists(file) || !isWithin(file, top) {
-		return ""
-	}
-	for dir := filepath.Dir(absolute(file)); dir != top; dir = filepath.Dir(dir) {
-		entries, _ := os.ReadDir(dir) // a directory that cannot be listed shows no project
-		if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return manifestName.MatchString(e.Name()) }) {
-			return dir
-		}
-	}
-	return top
-}
-
-// settingsOfProject returns the lines that match a pattern in a program's project, which the program may import or load.
-func (f *File) settingsOfProject(file string, pattern *regexp.Regexp) []string {
-	project := f.projectOf(file)
-	search := project + " " + pattern.String()
-	if found, isKnown := f.projects[search]; isKnown || project == "" {
-		return found
-	}
-	var found []string
-	_ = filepath.WalkDir(project, func(name string, entry fs.DirEntry, err error) error { // the import names what cannot be read
-		isAside := err != nil || name != project && asideName.MatchString(entry.Name())
-		switch {
-		case entry == nil, entry.IsDir() && (isAside || name != project && exists(filepath.Join(name, "report.html"))):
-			return fs.SkipDir
-		case !isAside && (programName.MatchString(name) || settingsName.MatchString(name)):
-			found = append(found, settingsIn(name, pattern)...)
-		}
-		return nil
-	})
-	if f.projects == nil {
-		f.projects = map[string][]string{}
-	}
-	f.projects[search] = found
-	return found
+	return topic + "#" + hashOf(slices.Concat(f.settingsOfProject(file, topicLine), f.sourcesOfValues(file, topicKey)))
 }
 
 // settingWords has a word of each alternative of clientLine and topicLine. Few lines have one, and the patterns are slow.
 var settingWords = strings.Fields("ack idempot offset beginning commit replica retr attempts timeout flight topic")
 
-// settingsIn returns nothing for the output of simrun, which quotes settings.
-func settingsIn(name string, pattern *regexp.Regexp) []string {
-	const bytesMax, lineMax = 1 << 20, 1000
-	lines := readLines(name, bytesMax)
+// sourceBytesMax is far above the size of a file that people write.
+const sourceBytesMax = 1 << 20
+
+// linesOfSource returns nothing for the output of simrun, which quotes settings. It leaves out the long lines of generated files.
+func linesOfSource(name string) []string {
+	const lineMax = 1000
+	lines := readLines(name, sourceBytesMax)
 	if slices.ContainsFunc(lines, func(l string) bool {
 		return strings.HasPrefix(l, "# Written by simrun") || strings.HasPrefix(l, `"verdict":`)
 	}) {
 		return nil
 	}
-	return linesLike(lines, func(line string) bool {
+	return slices.DeleteFunc(lines, func(line string) bool { return len(line) >= lineMax })
+}
+
+func settingsIn(name string, pattern *regexp.Regexp) []string {
+	return linesLike(linesOfSource(name), func(line string) bool {
 		lower := strings.ToLower(line)
 		hasWord := slices.ContainsFunc(settingWords, func(word string) bool { return strings.Contains(lower, word) })
-		return len(line) < lineMax && hasWord && pattern.MatchString(line)
+		return hasWord && pattern.MatchString(line)
 	})
 }
 
@@ -144,25 +102,23 @@ func hashOf(lines []string) string {
 
 func (f *File) linesOf(name string) []string {
 	const bytesMax = 16 << 20
-	if f.lines == nil {
-		f.lines = map[string][]string{}
-	}
-	if _, isKnown := f.lines[name]; !isKnown {
-		f.lines[name] = readLines(name, bytesMax)
-	}
-	return f.lines[name]
+	return remembered(&f.lines, name, func() []string { return readLines(name, bytesMax) })
 }
 
 // readLines ignores a file's encoding, its line ends and its spacing.
 func readLines(name string, bytesMax int64) (lines []string) {
-	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
-		return nil
-	}
-	data, _ := fileio.ReadStart(name, bytesMax) // the gap may be that the file cannot be read
-	for line := range strings.Lines(properties.Decode(data)) {
+	for line := range strings.Lines(textOf(name, bytesMax)) {
 		lines = append(lines, strings.Join(strings.Fields(line), " "))
 	}
 	return lines
+}
+
+func textOf(name string, bytesMax int64) string {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	data, _ := fileio.ReadStart(name, bytesMax) // the gap may be that the file cannot be read
+	return properties.Decode(data)
 }
 
 func isSetting(line string) bool {

@@ -40,6 +40,11 @@ type File struct {
 	text []byte
 	// lines has the files from which the names of gaps were computed, and projects the settings in each project.
 	lines, projects map[string][]string
+	// These remember the searches of directories. definitions is by directory, and then by name.
+	listings           map[string][]string
+	projectOfDirectory map[string]string
+	kafkaUsers         map[string]bool
+	definitions        map[string]map[string][]definition
 }
 
 // Word is one text of the file.

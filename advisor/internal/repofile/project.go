@@ -1,0 +1,98 @@
+package repofile
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	programName  = regexp.MustCompile(`\.(go|java|kt|scala|py|[cm]?[jt]s|cs|rb|rs|php|exs?|clj)$`)
+	settingsName = regexp.MustCompile(`\.(ya?ml|json|toml|ini|cfg|conf|config|properties|env|xml|sh|tf|tfvars)$|Dockerfile[\w.-]*$`)
+	manifestName = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
+	// asideName matches tests, and what differs between a developer's directory and a fresh clone.
+	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|env|tests?|testdata|test_.*)$|` +
+		`(_test|Tests?|[.-]test|\.spec)\.\w+$`)
+)
+
+// projectOf returns the directory of a program's project, or the top of the repository. It returns "" for a file that is no program.
+func (f *File) projectOf(file string) string {
+	if !programName.MatchString(file) || !exists(file) || !isWithin(file, f.top()) {
+		return ""
+	}
+	return f.projectAround(file)
+}
+
+func (f *File) top() string { return absolute(filepath.Dir(f.Path)) }
+
+// projectAround takes a file or a directory below the top of the repository.
+func (f *File) projectAround(name string) string {
+	dir := filepath.Dir(absolute(name))
+	return remembered(&f.projectOfDirectory, dir, func() string {
+		entries, _ := os.ReadDir(dir) // a directory that cannot be listed shows no project
+		if dir == f.top() || slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return manifestName.MatchString(e.Name()) }) {
+			return dir
+		}
+		return f.projectAround(dir)
+	})
+}
+
+// settingsOfProject returns the lines that match a pattern in a program's project, which the program may import or load.
+// It leaves out an inner project that has nothing to do with Kafka.
+func (f *File) settingsOfProject(file string, pattern *regexp.Regexp) []string {
+	project := f.projectOf(file)
+	if project == "" {
+		return nil
+	}
+	return remembered(&f.projects, project+" "+pattern.String(), func() (found []string) {
+		for _, name := range f.filesBelow(project) {
+			if own := f.projectAround(name); own == project || f.usesKafka(own) {
+				found = append(found, settingsIn(name, pattern)...)
+			}
+		}
+		return found
+	})
+}
+
+// usesKafka reports whether any file of a project mentions Kafka or one of its libraries.
+func (f *File) usesKafka(project string) bool {
+	return remembered(&f.kafkaUsers, project, func() bool {
+		return slices.ContainsFunc(f.filesBelow(project), func(name string) bool {
+			text := lettersOfFile(name)
+			return strings.Contains(text, "kafka") || strings.Contains(text, "sarama") || strings.Contains(text, "franzgo")
+		})
+	})
+}
+
+// filesBelow returns the programs and the files of settings below a directory.
+func (f *File) filesBelow(dir string) []string {
+	return remembered(&f.listings, dir, func() (files []string) {
+		_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error { // the import names what cannot be read
+			isAside := err != nil || name != dir && asideName.MatchString(entry.Name())
+			switch {
+			case entry == nil, entry.IsDir() && (isAside || name != dir && exists(filepath.Join(name, "report.html"))):
+				return fs.SkipDir
+			case !isAside && !entry.IsDir() && (programName.MatchString(name) || settingsName.MatchString(name)):
+				files = append(files, name)
+			}
+			return nil
+		})
+		return files
+	})
+}
+
+// remembered computes the value of a key only once. The map may be nil.
+func remembered[T any](known *map[string]T, key string, compute func() T) T {
+	if value, isKnown := (*known)[key]; isKnown {
+		return value
+	}
+	value := compute()
+	if *known == nil {
+		*known = map[string]T{}
+	}
+	(*known)[key] = value
+	return value
+}

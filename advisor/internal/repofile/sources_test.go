@@ -1,0 +1,69 @@
+package repofile
+
+import (
+	"maps"
+	"strings"
+	"testing"
+)
+
+// Goal: a fact about a client stops counting when the source of a value changes, whatever that source is named. Other changes keep it.
+func TestNamesCoverTheSourcesOfValues(t *testing.T) {
+	const fromField = "c.Producer.Retry.Max = cfg.Broker.Tries"
+	for name, c := range map[string]struct {
+		client string
+		others map[string]string
+		// In the text of the changed file, @ is a number that changes.
+		changed, text string
+		reopens       bool
+	}{
+		"a constant":       {"P(retries=c.SEND_TRIES)", nil, "app/c.py", "SEND_TRIES = @", true},
+		"a typed constant": {"P(retries=TRIES)", nil, "app/c.py", "TRIES: int = @", true},
+		"a getter":         {"p.setRetries(first, c.getSendTries())", nil, "app/C.java", "int sendTries = @;", true},
+		"the setting":      {"", nil, "app/main.py", "W{MaxAttempts: n@}", true},
+		"an override": {"C(auto_offset_reset=s['BEGIN_AT'])", map[string]string{"app/s.py": "BEGIN_AT = 1"},
+			"ops/s.py", "BEGIN_AT = @", true},
+		"a Dockerfile":      {"var n, _ = Atoi(Getenv(\"N_TRIES\"))\nW{MaxAttempts: n}", nil, "Dockerfile", "ENV N_TRIES @", true},
+		"a deployment":      {"P(retries=env('N_TRIES'))", nil, "ops/pod.yaml", "- name: APP_N_TRIES\n  value: '@'", true},
+		"a key of TOML":     {fromField, nil, "app/a.toml", "[broker]\ntries = @", true},
+		"a key of XML":      {fromField, nil, "app/a.xml", `<add key="Broker.Tries" value="@"/>`, true},
+		"an element of XML": {fromField, nil, "app/a.xml", "<tries>@</tries>", true},
+		"a tag":             {"Tries int `toml:\"again\"`\n" + fromField, nil, "app/a.toml", "again = @", true},
+		"a plain setting":   {"W{MaxAttempts: o.attempts}", nil, "app/o.py", "attempts = @", true},
+		"three steps":       {"P(retries=A)\nA = B\nB = C", nil, "app/c.py", "C = @", true},
+		"a library":         {"P(retries=SEND_TRIES)", nil, "other/c.py", "SEND_TRIES = @", true},
+		"a default":         {"P(retries=env('A', SEND_TRIES), x=1)", nil, "app/c.py", "SEND_TRIES = @", true},
+		"an inner client":   {"P()", map[string]string{"app/in/go.mod": "", "app/in/k.go": "import sarama"}, "app/in/a.go", "acks = @", true},
+
+		"four steps":                 {"P(retries=A)\nA = B\nB = C\nC = D", nil, "app/c.py", "D = @", false},
+		"the next argument":          {"P(retries=1, name=THE_NAME)", nil, "app/c.py", "THE_NAME = @", false},
+		"a name behind the call":     {"P(retries=1).run(THE_NAME)", nil, "app/c.py", "THE_NAME = @", false},
+		"a use of the name":          {"P(retries=SEND_TRIES)", nil, "app/c.py", "show(SEND_TRIES, @)", false},
+		"another project's constant": {"SEND_TRIES = 1\nP(retries=SEND_TRIES)", nil, "other/c.py", "SEND_TRIES = @", false},
+		"a plain name in other code": {"P(retries=count)", nil, "app/c.py", "count = @", false},
+		"a plain name outside":       {"P(retries=count)", nil, "ops/a.yaml", "count: @", false},
+		"the end of a longer name":   {"P(retries=n)", nil, "app/a.yaml", "version: @", false},
+		"an inner project":           {"P()", map[string]string{"app/in/go.mod": ""}, "app/in/a.go", "acks = @", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files := map[string]string{"app/requirements.txt": "", "app/main.py": c.client, "other/requirements.txt": ""}
+			maps.Copy(files, c.others)
+			files[c.changed] = strings.Replace(c.text, "@", "30", 1)
+			before := inRepository(t, files)
+			client, gap := before.ClientName("app/main.py"), before.GapName("app/main.py", 0, "")
+			write(t, c.changed, strings.Replace(c.text, "@", "10", 1))
+			after := findAgain(t)
+			if (after.ClientName("app/main.py") != client) != c.reopens || (after.GapName("app/main.py", 0, "") != gap) != c.reopens {
+				t.Errorf("want a change of both names: %t", c.reopens)
+			}
+		})
+	}
+}
+
+// Goal: a fact about a topic stops counting when a constant in the call that creates the topic changes.
+func TestTopicNameCoversItsConstants(t *testing.T) {
+	before := inRepository(t, map[string]string{"a.py": "NewTopic(name, 3, COPIES)", "c.py": "COPIES = 3"}).TopicName("t", "a.py")
+	write(t, "c.py", "COPIES = 1")
+	if findAgain(t).TopicName("t", "a.py") == before {
+		t.Error("the name is the same")
+	}
+}
