@@ -116,6 +116,9 @@ func (l *Library) VersionAt(files *userfile.Set, path string) Version {
 		all := strings.Join(texts, "\n")
 		for _, s := range l.sources {
 			for _, text := range texts {
+				if s.dependsOnProfile(text, all) {
+					return Version{}
+				}
 				if v := s.versionIn(text, all); v.IsKnown() {
 					return v
 				}
@@ -189,6 +192,20 @@ func withoutTestScope(text string) string {
 		}
 		return ""
 	})
+}
+
+// dependsOnProfile reports whether the profiles of a POM name several versions. Only the build knows which profile is active.
+func (s source) dependsOnProfile(text, all string) bool {
+	if !strings.Contains(text, "<profile>") {
+		return false
+	}
+	versions := map[string]bool{}
+	for part := range strings.SplitSeq(text, "<profile>") {
+		if v := s.versionIn(part, all); v.IsKnown() {
+			versions[v.Text] = true
+		}
+	}
+	return len(versions) > 1
 }
 
 // versionIn looks in all dependency files for a variable that one file uses.

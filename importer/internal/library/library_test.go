@@ -38,6 +38,8 @@ func TestDefaultsByVersion(t *testing.T) {
 		library          *Library
 		file, text, want string
 	}{
+		{Java, "pom.xml", "<profile>" + newClient + "<profile>" + newClient, "acks=all"},
+		{Java, "pom.xml", "<profile>" + newClient + "<profile>" + strings.Replace(newClient, "3.7.1", "2.7.0", 1), "acks=all?"},
 		{Java, "pom.xml", parent + "<kafka.version>2.0.1</kafka.version>", "enable.idempotence=false acks=1 retries=0"},
 		{Java, "pom.xml", parent + "<kafka.version>0.11.0.2</kafka.version>", "enable.idempotence=false acks=1? retries=0"},
 		{Java, "pom.xml", parent + "<kafka.version>6.2.0-ccs</kafka.version>", "enable.idempotence=false acks=1"},
