@@ -77,3 +77,42 @@ func TestEverySettingHasSearchableNames(t *testing.T) {
 		}
 	}
 }
+
+// The search of a directory keeps a text with a setting, up to the size that its kind of file may have.
+func TestFilesThatTheSearchKeeps(t *testing.T) {
+	const setting = "enable.auto.commit=true\n"
+	padded := func(text string, size int) string { return strings.Repeat("\n", size-len(text)) + text }
+	for _, c := range []struct {
+		name, text string
+		isKept     bool
+	}{
+		{"a.xml", padded(setting, searchedBytesMax), true},
+		{"a.xml", padded(setting, searchedBytesMax+1), false},
+		{"a.xml", "\xff\xfe" + strings.Join(strings.Split(setting, ""), "\x00") + "\x00", true},
+		{"a.bin", setting + "\x00", false},
+		{"a.json", `{"enableAutoCommit": true}`, true},
+		{"a.json", padded(`{"kafka": 1}`, 2*searchedBytesMax), true},
+		{"a.py", padded("KafkaProducer()", 2*searchedBytesMax), true},
+		{"package.json", padded(`{"kafkajs": "2"}`, 2*searchedBytesMax), true},
+		{"go.mod", padded("require github.com/IBM/sarama", 2*searchedBytesMax), true},
+		{"kafka.py", "send()", true},
+		{"a.py", "send()", false},
+	} {
+		writeTree(t, c.text, c.name)
+		if found, err := new(Disk).list("."); err != nil || (len(found.files) == 1) != c.isKept {
+			t.Errorf("%s of %d bytes: got %q and %v", c.name, len(c.text), found.files, err)
+		}
+	}
+}
+
+// Only a file with a format of configuration, or one that the user has named, goes to the readers.
+func TestIsOnlySearched(t *testing.T) {
+	for f, want := range map[File]bool{
+		{Name: "a.yaml", Found: true}: false, {Name: "a.xml", Found: true}: true,
+		{Name: "package.json", Found: true}: true, {Name: "a.xml"}: false,
+	} {
+		if IsOnlySearched(f) != want {
+			t.Errorf("%+v: want %t", f, want)
+		}
+	}
+}

@@ -47,3 +47,20 @@ func TestResourcesOfOperators(t *testing.T) {
 		}
 	}
 }
+
+// Goal: of the resources with a name, the first that is nearest to the file wins, unless it is in another namespace.
+func TestClosest(t *testing.T) {
+	in := func(file, metadata string) *tree.Node {
+		resource := parse(t, "metadata: { "+metadata+" }")
+		resource.At.File = file
+		return resource
+	}
+	want := in("a/b/first.yaml", "name: m")
+	resources := []*tree.Node{
+		in("far.yaml", "name: m"), in("a/b/c/other.yaml", "name: m, namespace: other"), in("a/b/c/name.yaml", "name: n"),
+		want, in("a/b/second.yaml", "name: m"), in("a/later.yaml", "name: m"),
+	}
+	if got := kubernetes.Closest(in("a/b/c/pod.yaml", "namespace: own"), "m", resources); got != want {
+		t.Errorf("got the resource in %s", got.At.File)
+	}
+}
