@@ -53,7 +53,7 @@ func ApplyRepository(repository *Repository, tree *importer.Tree, given []string
 		tree.Deployments[i].Scenario = append([]byte(heading), scenarios.Marshal(s)...)
 	}
 	tree.Unread = slices.DeleteFunc(tree.Unread, func(gap reports.Note) bool {
-		return repository.Accepts(repository.Accept, repository.GapName(gap.File, gap.Line, gap.Text)) != ""
+		return repository.AcceptsGap(repository.Accept, gap.File, gap.Line, gap.Text) != ""
 	})
 	return nil
 }

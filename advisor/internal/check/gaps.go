@@ -82,7 +82,7 @@ func withAcceptedGaps(from *scenarios.Scenario, entries *repofile.Entries) *scen
 	s := *from
 	s.Notes, s.Origins = slices.Clone(s.Notes), slices.Clone(s.Origins)
 	for _, gap := range gapsOf(from.ImportNotes()) {
-		why := entries.Accepts(entries.Accepted, entries.GapName(gap.File, gap.Line, gap.Text))
+		why := entries.AcceptsGap(entries.Accepted, gap.File, gap.Line, gap.Text)
 		if why == "" {
 			continue
 		}

@@ -91,12 +91,12 @@ func (c *Check) doubtOf(u *unknown, one setting.Setting, cluster repofile.Scope)
 	d := doubt{scope: cluster, text: fmt.Sprintf(u.question, name)}
 	switch o := ownerOf(c.Files, one); {
 	case o.topic != "":
-		d.scope = repofile.Scope{Key: "topic", Names: []string{nameOfTopic(c.Files, c.options.Entries.File, o.topic)}}
+		d.scope = repofile.Scope{Key: "topic", Names: []string{nameOfTopic(c.Files, c.options.Entries.ForQuestions(), o.topic)}}
 		d.text = "Which values do these topics have in production?"
 	case len(o.files) > 0:
 		d.scope, d.text = repofile.Scope{Key: "client"}, "Which values do these clients have in production? The draft has only their defaults."
 		for _, file := range o.files {
-			d.scope.Names = append(d.scope.Names, c.options.Entries.ClientName(file))
+			d.scope.Names = append(d.scope.Names, c.options.Entries.ForQuestions().ClientName(file))
 		}
 	}
 	d.answers = []repofile.Answer{{Key: u.key, Value: one.Value}}
@@ -150,6 +150,7 @@ func someOf(sentences []string) string {
 // AskAboutGaps returns a question for each kind of gap. Gaps are of one kind if their texts begin with the same four words.
 func AskAboutGaps(file *repofile.File, gaps []reports.Note) (questions []repofile.Question) {
 	const wordsOfKind = 4
+	file = file.ForQuestions()
 	var kinds, named []string
 	byKind := map[string][]reports.Note{}
 	for _, gap := range gaps {

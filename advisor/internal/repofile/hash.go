@@ -32,6 +32,25 @@ var (
 	commentLine = regexp.MustCompile(`^(#|//|/?\*)`)
 )
 
+// AcceptsGap is [File.Accepts] for a gap. It computes the gap's name only if an entry is about the gap's file, because a hash
+// reads the whole project.
+func (f *File) AcceptsGap(entries []Acceptance, file string, line int, text string) string {
+	isOfFile := func(w *Word) bool { return !exists(file) || strings.HasPrefix(w.Text, f.Own(file)+"#") }
+	if !slices.ContainsFunc(entries, func(a Acceptance) bool { return slices.ContainsFunc(slices.Concat(a.Risk, a.Gap), isOfFile) }) {
+		return ""
+	}
+	return f.Accepts(entries, f.GapName(file, line, text))
+}
+
+// ForQuestions returns the file that names the gaps, clients and topics in questions. If the questions are only counted, their
+// hashes leave out the project.
+func (f *File) ForQuestions() *File {
+	if !f.OnlyCountsQuestions {
+		return f
+	}
+	return &File{Path: f.Path, ignoresProjects: true}
+}
+
 // GapName returns FILE#HASH for a gap. The hash covers the gap's own line and each line that may hold a setting of Kafka, in the file
 // or in its chart, Terraform module or project. It covers no line number. So the name survives moved lines, and changes with a setting
 // that the import cannot read. A gap without a file is named by its text.
@@ -48,7 +67,7 @@ func (f *File) GapName(file string, line int, text string) string {
 	for _, name := range moduleOf(file) {
 		covered = append(covered, linesLike(f.linesOf(name), isSetting)...)
 	}
-	return f.Own(file) + "#" + hashOf(slices.Concat(covered, f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, clientKey)))
+	return f.Own(file) + "#" + hashOf(slices.Concat(covered, f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, ofClient)))
 }
 
 // ClientName returns FILE#HASH for a client whose values the program computes. The hash covers the settings of the client's project,
@@ -57,7 +76,7 @@ func (f *File) ClientName(file string) string {
 	if f.projectOf(file) == "" {
 		return f.Own(file)
 	}
-	return f.Own(file) + "#" + hashOf(slices.Concat(f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, clientKey)))
+	return f.Own(file) + "#" + hashOf(slices.Concat(f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, ofClient)))
 }
 
 // TopicName returns TOPIC#HASH for a topic whose values a program computes. One such topic can stand for all that a function creates,
@@ -66,7 +85,7 @@ func (f *File) TopicName(topic, file string) string {
 	if f.projectOf(file) == "" {
 		return topic
 	}
-	return topic + "#" + hashOf(slices.Concat(f.settingsOfProject(file, topicLine), f.sourcesOfValues(file, topicKey)))
+	return topic + "#" + hashOf(slices.Concat(f.settingsOfProject(file, topicLine), f.sourcesOfValues(file, ofTopic)))
 }
 
 // settingWords has a word of each alternative of clientLine and topicLine. Few lines have one, and the patterns are slow.
@@ -84,7 +103,21 @@ func linesOfSource(name string) []string {
 	}) {
 		return nil
 	}
-	return slices.DeleteFunc(lines, func(line string) bool { return len(line) >= lineMax })
+	return slices.DeleteFunc(withoutHealthChecks(lines), func(line string) bool { return len(line) >= lineMax })
+}
+
+var healthCheckKey = regexp.MustCompile(`^(test|interval|timeout|retries|start_period|start_interval):|^[-\[\]"]`)
+
+// withoutHealthChecks empties the lines of Compose's health checks, whose retries and timeout are not a client's.
+func withoutHealthChecks(lines []string) []string {
+	isInCheck := false
+	for i, line := range lines {
+		isInCheck = line == "healthcheck:" || isInCheck && healthCheckKey.MatchString(line)
+		if isInCheck {
+			lines[i] = ""
+		}
+	}
+	return lines
 }
 
 func settingsIn(name string, pattern *regexp.Regexp) []string {

@@ -7,11 +7,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/lists"
 )
 
 var (
 	programName  = regexp.MustCompile(`\.(go|java|kt|scala|py|[cm]?[jt]s|cs|rb|rs|php|exs?|clj)$`)
-	settingsName = regexp.MustCompile(`\.(ya?ml|json|toml|ini|cfg|conf|config|properties|env|xml|sh|tf|tfvars)$|Dockerfile[\w.-]*$`)
+	settingsName = regexp.MustCompile(`\.(ya?ml|json|toml|ini|cfg|conf|config|hocon|edn|properties|env|xml|sh|tf|tfvars|j2|tpl)$|` +
+		`Dockerfile[\w.-]*$`)
 	manifestName = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
 	// asideName matches tests, and what differs between a developer's directory and a fresh clone.
 	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|env|tests?|testdata|test_.*)$|` +
@@ -20,7 +23,7 @@ var (
 
 // projectOf returns the directory of a program's project, or the top of the repository. It returns "" for a file that is no program.
 func (f *File) projectOf(file string) string {
-	if !programName.MatchString(file) || !exists(file) || !isWithin(file, f.top()) {
+	if f.ignoresProjects || !programName.MatchString(file) || !exists(file) || !isWithin(file, f.top()) {
 		return ""
 	}
 	return f.projectAround(file)
@@ -41,19 +44,24 @@ func (f *File) projectAround(name string) string {
 }
 
 // settingsOfProject returns the lines that match a pattern in a program's project, which the program may import or load.
-// It leaves out an inner project that has nothing to do with Kafka.
 func (f *File) settingsOfProject(file string, pattern *regexp.Regexp) []string {
 	project := f.projectOf(file)
 	if project == "" {
 		return nil
 	}
 	return remembered(&f.projects, project+" "+pattern.String(), func() (found []string) {
-		for _, name := range f.filesBelow(project) {
-			if own := f.projectAround(name); own == project || f.usesKafka(own) {
-				found = append(found, settingsIn(name, pattern)...)
-			}
+		for _, name := range f.filesOfProject(project) {
+			found = append(found, settingsIn(name, pattern)...)
 		}
 		return found
+	})
+}
+
+// filesOfProject leaves out an inner project that has nothing to do with Kafka.
+func (f *File) filesOfProject(project string) []string {
+	return lists.Filter(f.filesBelow(project), func(name string) bool {
+		own := f.projectAround(name)
+		return own == project || f.usesKafka(own)
 	})
 }
 

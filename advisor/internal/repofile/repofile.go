@@ -36,13 +36,20 @@ type File struct {
 	CoversMore bool
 	// Today decides which entries have ended.
 	Today time.Time
+	// OnlyCountsQuestions is set if no question will be drafted.
+	OnlyCountsQuestions bool
 
 	text []byte
+	// ignoresProjects is set only by [File.ForQuestions].
+	ignoresProjects bool
 	// lines has the files from which the names of gaps were computed, and projects the settings in each project.
 	lines, projects map[string][]string
 	// These remember the searches of directories. definitions is by directory, and then by name.
 	listings           map[string][]string
 	projectOfDirectory map[string]string
+	values             map[string][]definition
+	sources            map[string][]string
+	lettered           map[string][]lettered
 	kafkaUsers         map[string]bool
 	definitions        map[string]map[string][]definition
 }

@@ -1,6 +1,7 @@
 package repofile
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,53 +13,97 @@ import (
 // not look like a setting of Kafka. A hash therefore follows each value by its names, from one definition to the next.
 
 // keyEnd is what stands between the name of a setting and its value.
-const keyEnd = `[\w.]*["'\]]* ?(:=|[:=,(])`
+const keyEnd = `[\w.]*["'\]]* ?(:=|->|=>|[:=,(])`
+
+// subject is what a hash is about.
+type subject struct {
+	// line finds its settings anywhere in a project. key also matches common names, and ends where the value begins.
+	line, key *regexp.Regexp
+}
 
 var (
-	clientKey = regexp.MustCompile(`(?i)(acks|idempoten|retr(y|ies)|attempts|flight|open.?requests|auto.?commit|from.?beginning|isolation|` +
-		`(delivery|message|session|request|write).?timeout|max.?(poll|block)|offsets?.?(reset|initial)|(start|reset).?offset)` + keyEnd)
-	topicKey = regexp.MustCompile(`(?i)(replica|partitions|unclean|newtopic)` + keyEnd)
+	ofClient, ofTopic = subject{clientLine, clientKey}, subject{topicLine, topicKey}
+
+	clientKey = regexp.MustCompile(`(?i)((\b|_|required)acks|idempoten|retr(y|ies)|attempts|flight|open.?requests|auto.?commit|` +
+		`from.?beginning|isolation|(delivery|message|session|request|write).?timeout|max.?(poll|block)|` +
+		`offsets?.?(reset|initial)|(start|reset).?offset)` + keyEnd)
+	topicKey = regexp.MustCompile(`(?i)(replication.?factor|replicas|unclean|newtopic)` + keyEnd)
 	// definitionForm matches a name that gets a value: in an assignment, a mapping, a tag of Go, a Dockerfile, XML or Kubernetes.
 	// Any of its groups may be the name, because a type stands before the name in Java, and behind the name in Go.
 	definitionForm = regexp.MustCompile(`^(?:ENV|ARG) (\w+)|name: ["']?(\w+)["']?,? ?value:|(?:name|key)="([\w.:-]+)" value=|<([\w.-]+)>|` +
 		"^(\\w+) \\S+ `|" + `(\w[\w.-]*)["'\]]*(?:, (\w+))*(?: (\w+))? ?(?::=|[:=])`)
-	// valueName matches a path, such as cfg.Broker.MaxRetries. Its group is the path's last name, without the get of a getter.
-	valueName = regexp.MustCompile(`(?:[\w-]+\.)*(?:[gG]et_?)?([A-Za-z][\w-]*)`)
+	// valueName matches a sentence in quotes, or a path such as cfg.Broker.MaxRetries. The first group is the path's last name, without
+	// the get of a getter. The second group shows that the path is only a function or a container of what follows.
+	valueName = regexp.MustCompile(`"\w+ [^"]*"|(?:[\w-]+\.)*(?:[gG]et_?)?([A-Za-z][\w-]*)(\(\)|\(|\[)?`)
 	// distinctName matches a constant, and a name of several words. Other names, such as count, mean something else in each file.
 	distinctName = regexp.MustCompile(`[a-z][A-Z]|[_-]\w|^[A-Z\d]+$`)
 )
 
-// stepsMax bounds a chain of definitions, such as a field, its tag and a variable of the environment.
-const stepsMax = 4
+const (
+	// stepsMax bounds a chain of definitions, such as a field, its tag and a variable of the environment.
+	stepsMax = 4
+	// A name with more definitions than meaningsMax is in common use. To follow them all would cover most of a program.
+	meaningsMax = 4
+)
 
 // definition is a line that gives a name a value.
 type definition struct{ file, line, value string }
 
-// sourcesOfValues returns the lines of a program that set a key, and the lines that define the names in those values.
-func (f *File) sourcesOfValues(file string, key *regexp.Regexp) []string {
+// sourcesOfValues returns the lines that set a key for a program, and the lines that define the names in those values.
+func (f *File) sourcesOfValues(file string, about subject) []string {
 	project := f.projectOf(file)
 	if project == "" {
 		return nil
 	}
-	var step []definition
-	for _, line := range linesLike(linesOfSource(file), key.MatchString) {
+	return remembered(&f.sources, absolute(file)+" "+about.key.String(), func() (lines []string) {
+		own := valuesIn(absolute(file), linesLike(linesOfSource(file), about.key.MatchString), about.key)
+		step, seen := slices.Concat(own, f.valuesOfProject(project, about)), map[definition]bool{}
+		for i := range stepsMax {
+			if i > 0 {
+				step = f.definitionsBehind(step, project, about.key)
+			}
+			step = slices.DeleteFunc(step, func(d definition) bool {
+				isKnown := seen[d]
+				seen[d] = true
+				return isKnown
+			})
+			for _, d := range step {
+				lines = append(lines, d.line)
+			}
+		}
+		return lines
+	})
+}
+
+// valuesOfProject returns the settings in a project's other programs. It adds the keys in each file of settings that one of those
+// programs names, because a program may pass all keys of such a file to its client.
+func (f *File) valuesOfProject(project string, about subject) []definition {
+	return remembered(&f.values, project+" "+about.key.String(), func() (found []definition) {
+		files := f.filesOfProject(project)
+		unnamed := lists.Filter(files, func(name string) bool { return !programName.MatchString(name) })
+		for _, program := range lists.Filter(files, programName.MatchString) {
+			text := textOf(program, sourceBytesMax)
+			if strings.Contains(text, "DO NOT EDIT") { // generated code, such as that of Protocol Buffers
+				continue
+			}
+			found = append(found, valuesIn(program, settingsIn(program, about.line), about.key)...)
+			isNamed := func(name string) bool { return strings.Contains(text, filepath.Base(name)) }
+			for _, name := range lists.Filter(unnamed, isNamed) {
+				found = append(found, valuesIn(name, linesLike(linesOfSource(name), about.key.MatchString), about.key)...)
+			}
+			unnamed = slices.DeleteFunc(unnamed, isNamed)
+		}
+		return found
+	})
+}
+
+func valuesIn(file string, lines []string, key *regexp.Regexp) (found []definition) {
+	for _, line := range lines {
 		for _, span := range key.FindAllStringIndex(line, -1) {
-			step = append(step, definition{absolute(file), line, valueAt(line, span[1])})
+			found = append(found, definition{file, line, valueAt(line, span[1])})
 		}
 	}
-	seen := map[definition]bool{}
-	for range stepsMax {
-		step = slices.DeleteFunc(step, func(d definition) bool { return seen[d] })
-		for _, d := range step {
-			seen[d] = true
-		}
-		step = f.definitionsBehind(step, project, key)
-	}
-	var lines []string
-	for d := range seen { // the hash sorts the lines
-		lines = append(lines, d.line)
-	}
-	return lines
+	return found
 }
 
 // valueAt returns the expression that begins at an index. After an opening bracket, that is all arguments of the call.
@@ -78,6 +123,16 @@ func valueAt(line string, start int) string {
 	return line[start:]
 }
 
+// namesIn returns the variables, keys and getters in an expression.
+func namesIn(value string) (names []string) {
+	for _, match := range valueName.FindAllStringSubmatch(value, -1) {
+		if isOnlyAround := match[2] == "(" || match[2] == "["; match[1] != "" && !isOnlyAround {
+			names = append(names, match[1])
+		}
+	}
+	return names
+}
+
 // use is a name in a value.
 type use struct {
 	file, letters string
@@ -89,27 +144,34 @@ type use struct {
 // definitionsBehind returns the definitions of the names in some values.
 func (f *File) definitionsBehind(values []definition, project string, key *regexp.Regexp) (found []definition) {
 	var uses []use
-	var names, distinctNames []string
+	var names, farNames []string
 	for _, d := range values {
-		for _, match := range valueName.FindAllStringSubmatch(d.value, -1) {
-			u := use{d.file, lettersOf(match[1]), distinctName.MatchString(match[1]), key.MatchString(match[1] + "=")}
+		for _, name := range namesIn(d.value) {
+			u := use{d.file, lettersOf(name), distinctName.MatchString(name), key.MatchString(name + "=")}
 			uses, names = lists.AppendNew(uses, u), lists.AppendNew(names, u.letters)
-			if u.isDistinct {
-				distinctNames = lists.AppendNew(distinctNames, u.letters)
+			if u.isDistinct || u.isOfSetting {
+				farNames = lists.AppendNew(farNames, u.letters)
 			}
 		}
 	}
-	inProject, inRepository := f.definitionsBelow(project, names), f.definitionsBelow(f.top(), distinctNames)
+	inProject, inRepository := f.definitionsBelow(project, names), f.definitionsBelow(f.top(), farNames)
 	for _, u := range uses {
 		near := lists.Filter(inProject[u.letters], func(d definition) bool {
 			return u.isDistinct || u.isOfSetting || !programName.MatchString(d.file)
 		})
-		near = append(near, definitionsIn(u.file, u.letters)...)
+		for _, d := range f.definitionsIn(u.file, u.letters) {
+			near = lists.AppendNew(near, d)
+		}
 		// A file outside every project may deploy the program. Another project may be its library, if its own project lacks the name.
 		far := lists.Filter(inRepository[u.letters], func(d definition) bool {
-			return u.isDistinct && (len(near) == 0 || f.projectAround(d.file) == f.top())
+			deploys := f.projectAround(d.file) == f.top() && (u.isDistinct || u.isOfSetting && !programName.MatchString(d.file))
+			return deploys || u.isDistinct && len(near) == 0
 		})
-		found = slices.Concat(found, near, far)
+		isCommon := len(near) > meaningsMax
+		if isCommon && !u.isDistinct && !u.isOfSetting {
+			continue
+		}
+		found = append(append(found, near...), far...)
 	}
 	return found
 }
@@ -128,7 +190,7 @@ func (f *File) definitionsBelow(dir string, names []string) map[string][]definit
 		letters := lettersOfFile(file)
 		for _, name := range names {
 			if strings.Contains(letters, name) {
-				known[name] = append(known[name], definitionsIn(file, name)...)
+				known[name] = append(known[name], f.definitionsIn(file, name)...)
 			}
 		}
 	}
@@ -136,12 +198,16 @@ func (f *File) definitionsBelow(dir string, names []string) map[string][]definit
 }
 
 // definitionsIn takes the letters of a name. A definition may have a prefix, as APP_MAX_RETRIES has for the field MaxRetries.
-func definitionsIn(file, name string) (found []definition) {
+func (f *File) definitionsIn(file, name string) (found []definition) {
 	const suffixMin = 4 // a shorter name is the end of too many others
 	isName := func(word string) bool {
 		return lettersOf(word) == name || len(name) >= suffixMin && strings.HasSuffix(lettersOf(word), name)
 	}
-	for _, line := range linesLike(linesOfSource(file), func(line string) bool { return strings.Contains(lettersOf(line), name) }) {
+	for _, l := range f.letteredLines(file) {
+		if !strings.Contains(l.letters, name) {
+			continue
+		}
+		line := l.line
 		spans := definitionForm.FindAllStringIndex(line, -1)
 		for i, match := range definitionForm.FindAllStringSubmatch(line, -1) {
 			if slices.ContainsFunc(match[1:], isName) {
@@ -150,6 +216,18 @@ func definitionsIn(file, name string) (found []definition) {
 		}
 	}
 	return found
+}
+
+// lettered is a line with its [lettersOf].
+type lettered struct{ line, letters string }
+
+func (f *File) letteredLines(file string) []lettered {
+	return remembered(&f.lettered, file, func() (lines []lettered) {
+		for _, line := range linesLike(linesOfSource(file), func(string) bool { return true }) {
+			lines = append(lines, lettered{line, lettersOf(line)})
+		}
+		return lines
+	})
 }
 
 var separators = strings.NewReplacer(".", "", "_", "", "-", "")

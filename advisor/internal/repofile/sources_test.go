@@ -22,18 +22,33 @@ func TestNamesCoverTheSourcesOfValues(t *testing.T) {
 		"the setting":      {"", nil, "app/main.py", "W{MaxAttempts: n@}", true},
 		"an override": {"C(auto_offset_reset=s['BEGIN_AT'])", map[string]string{"app/s.py": "BEGIN_AT = 1"},
 			"ops/s.py", "BEGIN_AT = @", true},
-		"a Dockerfile":      {"var n, _ = Atoi(Getenv(\"N_TRIES\"))\nW{MaxAttempts: n}", nil, "Dockerfile", "ENV N_TRIES @", true},
-		"a deployment":      {"P(retries=env('N_TRIES'))", nil, "ops/pod.yaml", "- name: APP_N_TRIES\n  value: '@'", true},
-		"a key of TOML":     {fromField, nil, "app/a.toml", "[broker]\ntries = @", true},
-		"a key of XML":      {fromField, nil, "app/a.xml", `<add key="Broker.Tries" value="@"/>`, true},
-		"an element of XML": {fromField, nil, "app/a.xml", "<tries>@</tries>", true},
-		"a tag":             {"Tries int `toml:\"again\"`\n" + fromField, nil, "app/a.toml", "again = @", true},
-		"a plain setting":   {"W{MaxAttempts: o.attempts}", nil, "app/o.py", "attempts = @", true},
-		"three steps":       {"P(retries=A)\nA = B\nB = C", nil, "app/c.py", "C = @", true},
-		"a library":         {"P(retries=SEND_TRIES)", nil, "other/c.py", "SEND_TRIES = @", true},
-		"a default":         {"P(retries=env('A', SEND_TRIES), x=1)", nil, "app/c.py", "SEND_TRIES = @", true},
-		"an inner client":   {"P()", map[string]string{"app/in/go.mod": "", "app/in/k.go": "import sarama"}, "app/in/a.go", "acks = @", true},
+		"a Dockerfile":          {"var n, _ = Atoi(Getenv(\"N_TRIES\"))\nW{MaxAttempts: n}", nil, "Dockerfile", "ENV N_TRIES @", true},
+		"a deployment":          {"P(retries=env('N_TRIES'))", nil, "ops/pod.yaml", "- name: APP_N_TRIES\n  value: '@'", true},
+		"a key of TOML":         {fromField, nil, "app/a.toml", "[broker]\ntries = @", true},
+		"a key of XML":          {fromField, nil, "app/a.xml", `<add key="Broker.Tries" value="@"/>`, true},
+		"an element of XML":     {fromField, nil, "app/a.xml", "<tries>@</tries>", true},
+		"a tag":                 {"Tries int `toml:\"again\"`\n" + fromField, nil, "app/a.toml", "again = @", true},
+		"a plain setting":       {"W{MaxAttempts: o.attempts}", nil, "app/o.py", "attempts = @", true},
+		"three steps":           {"P(retries=A)\nA = B\nB = C", nil, "app/c.py", "C = @", true},
+		"a library":             {"P(retries=SEND_TRIES)", nil, "other/c.py", "SEND_TRIES = @", true},
+		"a default":             {"P(retries=env('A', SEND_TRIES), x=1)", nil, "app/c.py", "SEND_TRIES = @", true},
+		"an inner client":       {"P()", map[string]string{"app/in/go.mod": "", "app/in/k.go": "import sarama"}, "app/in/a.go", "acks = @", true},
+		"an inner Kafka":        {"P()", map[string]string{"app/in/go.mod": "", "app/in/k.go": "import kafka"}, "app/in/a.go", "acks = @", true},
+		"one of four meanings":  {"", nil, "app/main.py", "P(retries=n)\nn = 1\nn = 2\nn = 3\nn = @", true},
+		"one of many constants": {"P(retries=N)", nil, "app/c.py", "N = 1\nN = 2\nN = 3\nN = 4\nN = @", true},
+		"one of many settings": {"P(retries=c.retries)", nil, "app/c.ini",
+			"a.retries=1\nb.retries=2\nc.retries=3\nd.retries=4\ne.retries=@", true},
+		"a pair of Scala":       {"", map[string]string{"app/S.scala": `"retries" -> conf.getString("tries")`}, "app/a.hocon", "tries = @", true},
+		"a deployed setting":    {"P(retries=c.retries)", nil, "ops/prod.hocon", "retries = @", true},
+		"a file that is loaded": {"P(read('bus.ini'))", nil, "app/bus.ini", "retries = @", true},
+		"behind a health check": {"P(retries=c.retries)", nil, "app/c.yaml", "healthcheck:\n  test: a\nbus:\n  retries: @", true},
 
+		"a health check":             {"P(retries=c.retries)", nil, "app/c.yaml", "healthcheck:\n  test:\n  - a\n  retries: @", false},
+		"a file that is not loaded":  {"P(read('bus.ini'))", nil, "app/http.ini", "retries = @", false},
+		"a setting of other code":    {"P(retries=c.retries)", nil, "ops/tool.py", "retries = @", false},
+		"a common name":              {"", nil, "app/main.py", "P(retries=n)\nn = 1\nn = 2\nn = 3\nn = 4\nn = @", false},
+		"a container":                {"P(retries=the_keys['A'])", nil, "app/c.py", "the_keys = @", false},
+		"generated code":             {"P()", map[string]string{"app/g.py": "# DO NOT EDIT\nacks = N_ACK"}, "app/c.py", "N_ACK = @", false},
 		"four steps":                 {"P(retries=A)\nA = B\nB = C\nC = D", nil, "app/c.py", "D = @", false},
 		"the next argument":          {"P(retries=1, name=THE_NAME)", nil, "app/c.py", "THE_NAME = @", false},
 		"a name behind the call":     {"P(retries=1).run(THE_NAME)", nil, "app/c.py", "THE_NAME = @", false},
@@ -65,5 +80,24 @@ func TestTopicNameCoversItsConstants(t *testing.T) {
 	write(t, "c.py", "COPIES = 1")
 	if findAgain(t).TopicName("t", "a.py") == before {
 		t.Error("the name is the same")
+	}
+}
+
+// Goal: an entry accepts a gap by its whole name, also in a check that only counts its questions. Those questions read no project.
+func TestNamesWhenQuestionsAreOnlyCounted(t *testing.T) {
+	f := inRepository(t, map[string]string{"a.py": "P()\nQ()", "c.py": "acks = 1"})
+	name := f.GapName("a.py", 1, "")
+	if f.ForQuestions().GapName("a.py", 1, "") != name {
+		t.Error("a drafted question has another name than the gap")
+	}
+	write(t, Name, "accept: [{ gap: ['"+name+"', '"+f.GapName("", 0, "text")+"'], reason: fine }]")
+	f = findAgain(t)
+	f.OnlyCountsQuestions = true
+	accepts := func(file string, line int) bool { return f.AcceptsGap(f.Accept, file, line, "text") != "" }
+	if !accepts("a.py", 1) || !accepts("", 0) || accepts("a.py", 2) || accepts("c.py", 1) {
+		t.Error("the entry must accept exactly its two gaps")
+	}
+	if counted := f.ForQuestions().GapName("a.py", 1, ""); counted == name || counted == f.ForQuestions().GapName("a.py", 2, "") {
+		t.Errorf("%s must leave out the project, and tell the lines apart", counted)
 	}
 }

@@ -114,6 +114,7 @@ func (a *App) checkOnce(cmd *cobra.Command, f *checkFlags, paths []string) (*adv
 		return nil, err
 	}
 	f.input.repository.CoversMore = f.input.repository.CoversMore || len(f.drills) > 0
+	f.input.repository.OnlyCountsQuestions = !f.drafts
 	status := a.newStatusLine(&f.outputFlags)
 	f.input.status, f.input.readsAll = status, f.all
 	options := f.options(cmd)
