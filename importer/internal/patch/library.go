@@ -99,7 +99,7 @@ func (c change) line() string {
 	case strings.HasSuffix(kv.Name, "Rebalance.Strategy"): // sarama's deprecated field wins over its successor
 		return "config.Consumer.Group.Rebalance.Strategy = nil; " + language.line(c.kind, written)
 	case kv == scenarios.KV{Name: "Producer.Idempotent", Value: "true"}: // Config.Validate refuses it otherwise
-		return language.line(c.kind, written) + " " + c.comment("config.Version must be V0_11_0_0 or later")
+		return language.line(c.kind, written) + " " + c.comment("needs sarama 1.20, and a config.Version of V0_11_0_0 or later")
 	case own.Name == "group.protocol":
 		return c.comment("use the group protocol " + strconv.Quote(own.Value))
 	}

@@ -46,7 +46,8 @@ var settings = []setting{
 	{reach: fact.OfProducers, names: []string{"acks"},
 		shape: regexp.MustCompile(acksKey + `(["']?\s*[:=,(]|` + acksAfterSpace + `)|ACKS_CONFIG|_ACKS["']?\s*$`)},
 	{reach: fact.OfProducers, names: strings.Fields(`enableidempotence deliverytimeoutms messagetimeoutms messagesendmaxretries
-		maxinflightrequestsperconnection springkafkaproducerproperties springkafkaproducertransaction springkafkaproducerretries`)},
+		maxinflightrequestsperconnection springkafkaproducerproperties springkafkaproducertransaction springkafkaproducerretries
+		producerconfigretries`)},
 	{reach: fact.OfProducers, names: []string{"ack:", "ack=", `ack"`, "ack ="}, needs: inSectionOfClient,
 		shape: regexp.MustCompile(`(?i)(\b|_)ack["']?\s*[:=]`)},
 	{reach: fact.OfProducers, names: strings.Fields("retries idempoten inflight"), needs: inSectionOfClient,

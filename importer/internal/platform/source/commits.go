@@ -19,7 +19,7 @@ var commitMethods = strings.Fields(`acknowledge commitSync commitAsync commitOff
 
 // noWork matches the functions that log, count, wait, clean up or make an error, and the keywords that look like calls.
 var noWork = regexp.MustCompile(`(?i)^(` +
-	`(log_?)?(trace|debug|info|information|warn|warning|error|fatal|exception|log|print)(f|w|ln|context)?|` +
+	`(log_?)?(trace|debug|info|information|warn|warning|error|fatal|exception|log|print)(f|w|ln|context|msg)?|` +
 	`writeline|sprintf|msgf?|panic|wrapf?|\w*exception|inc|increment\w*|countdown|sleep|delay|heartbeat|clear|close|stop|unlock|done|` +
 	`len|if|for|foreach|while|switch|catch|return|func|function)$`)
 

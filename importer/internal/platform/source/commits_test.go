@@ -31,6 +31,7 @@ func TestEarlyCommits(t *testing.T) {
 		"a.acknowledge(); store(r);", "store",
 		"a.acknowledge(); orders.store(r);\nsend(r);", "store, send",
 		"store(r); a.acknowledge(); log.info(\"done\", r.key()); buffer.clear(); throw new IllegalStateException(r.key());", "none",
+		"a.acknowledge(); log.warnMsg(r);", "none",
 		"a.acknowledge(); if (isNew(r)) {\nstore(r); }", "isNew, store",
 		"try { store(r); a.acknowledge(); } catch (E e) { retry(r); }", "none",
 		"try { a.acknowledge(); } catch (E e) { retry(r); }\nstore(r);", "store",

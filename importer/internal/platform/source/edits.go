@@ -90,7 +90,7 @@ func (ed *editor) wouldFail(l clientconfig.Library, kv clientconfig.KV) bool {
 		if ed.protocol == "" {
 			return !version.IsSince("1.28")
 		}
-		return !takesIdempotence.MatchString(ed.protocol)
+		return version.IsBefore("1.20") || !takesIdempotence.MatchString(ed.protocol)
 	case row.Name == "max.in.flight.requests.per.connection": // only 1 keeps the order, and 5 is the limit of idempotence
 		return !slices.Contains([]string{"1", "5", removed}, row.Value)
 	case row.Name == "retries" && l.Foreign == clientconfig.OldKafkaPython: // no delivery timeout would end them

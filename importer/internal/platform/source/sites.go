@@ -269,7 +269,7 @@ func mayMatter(language program.Language, text string) bool {
 		slices.ContainsFunc(markWords, has) || has("kafkajs") || has(ofCompat) || has("admin.createTopics(") ||
 		family(language) == program.Java && !has("import ") && slices.ContainsFunc(javaClasses, has) ||
 		userfile.MentionsKafka(text) && (slices.ContainsFunc(commitMethods, func(method string) bool { return has("." + method + "(") }) ||
-			slices.ContainsFunc(straySettings, func(s straySetting) bool { return s.key.MatchString(text) }) ||
-			slices.ContainsFunc([]*regexp.Regexp{mayUseWrapper, mayCreateTopic, kafkaAddress},
+			userfile.SettingsInText(text)&fact.OfApplications != 0 ||
+			slices.ContainsFunc([]*regexp.Regexp{decisiveKey, mayUseWrapper, mayCreateTopic, kafkaAddress},
 				func(words *regexp.Regexp) bool { return words.MatchString(text) }))
 }

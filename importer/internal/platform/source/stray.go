@@ -24,9 +24,18 @@ type straySetting struct {
 
 var straySettings = []straySetting{
 	{"acks", producer, decisiveKey, func(value string) bool { return !harmlessAcks.MatchString(value) }},
-	{"enable.idempotence", producer, regexp.MustCompile(`(?i)enable.?idempotence(_config)?`), regexp.MustCompile(`(?i)\bfalse\b`).MatchString},
-	{"enable.auto.commit", consumer, regexp.MustCompile(`(?i)enable.?auto.?commit(_config)?`), regexp.MustCompile(`(?i)\btrue\b`).MatchString},
-	{"auto.offset.reset", consumer, regexp.MustCompile(`(?i)auto.?offset.?reset(_config)?`), regexp.MustCompile(`(?i)latest`).MatchString},
+	newStray("enable.idempotence", producer, `enable.?idempotence`, `\bfalse\b`),
+	newStray("retries", producer, `retries_config|message.send.max.retries`, `\d`),
+	newStray("the delivery timeout", producer, `(delivery|message).?timeout.?ms`, `\d`),
+	newStray("the requests in flight", producer, `max.?in.?flight.?requests.?per.?connection`, `\d`),
+	newStray("enable.auto.commit", consumer, `enable.?auto.?(commit|offset.?store)`, `\btrue\b`),
+	newStray("auto.offset.reset", consumer, `auto.?offset.?reset`, `latest`),
+	newStray("max.poll.interval.ms", consumer, `max.?poll.?interval.?ms`, `\d`),
+}
+
+// newStray takes the patterns of a key and of a value that may be weak.
+func newStray(name string, role clientconfig.Role, key, weak string) straySetting {
+	return straySetting{name, role, regexp.MustCompile(`(?i)(` + key + `)(_config)?`), regexp.MustCompile(`(?i)` + weak).MatchString}
 }
 
 // nameStraySetting names a weak value that belongs to no client that was found, as in a customizer or in the options of a wrapper.
@@ -72,6 +81,7 @@ var harmlessAcks = regexp.MustCompile(`(?i)all|-1|^\(?\)?$|^(int|int16|string|nu
 
 // isWeakAt reports whether a token is the setting's key, with a weak value.
 func (s straySetting) isWeakAt(f *program.File, i int) bool {
+	const keyBytesMax = 50
 	sign := i + 1
 	if f.Is(sign, "]") {
 		sign++
@@ -81,7 +91,7 @@ func (s straySetting) isWeakAt(f *program.File, i int) bool {
 	if t.Kind == program.String {
 		t.Text = strings.TrimPrefix(t.Content(), "request.required.")
 	}
-	if !isKey || len(t.Text) > 30 || t.Text == "" || s.key.FindString(t.Text) != t.Text || isInImport(f, i) {
+	if !isKey || len(t.Text) > keyBytesMax || t.Text == "" || s.key.FindString(t.Text) != t.Text || isInImport(f, i) {
 		return false
 	}
 	return s.isWeak(f.ExprAt(sign + 1).Text())
