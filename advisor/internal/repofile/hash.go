@@ -17,19 +17,24 @@ import (
 // An entry about something that the import cannot read would hide each later change of it. So its name has a hash of the lines that
 // could make such a change.
 
+// kafkaSwitch matches a number or a switch on a line about Kafka, which may be the option of a framework.
+const kafkaSwitch = `kafka.*(= ?|: )["']?(true|false|-?\d+)(["',;\s]|$)`
+
 // Users' files store the names of gaps, so these patterns are part of the format: a change reopens the gaps that teams have accepted.
 var (
 	settingLine = regexp.MustCompile(`(?i)(^|[^a-z]|required)acks|ack.?mode|replic|in.?sync|isr\b|unclean|idempot|retries|retry|in.?flight|` +
 		`offset|commit|beginning|timeout|retention|persist|emptydir|ephemeral|(^|[^a-z])(rack|zone)|quorum|brokers?.?(count|nodes)|` +
-		`guarantee|subnet|topic.*[(, :=]\d\b|(^| )(--set\S*|--values|-f)[ =]|starting.?position`)
+		`guarantee|subnet|topic.*[(, :=]\d\b|(^| )(--set\S*|--values|-f)[ =]|starting.?position|` +
+		kafkaSwitch)
 	// clientLine is narrower than settingLine, because it applies to a whole project.
 	clientLine = regexp.MustCompile(`(?i)(^|[^a-z]|required|kafka|producer)acks|ack.?mode|idempoten(ce|t\W{0,2} ?[:=(]|twrite)|` +
 		`offsets?.?(reset|initial)|(start|reset).?offset|from.?beginning|auto.?commit|in.?sync.?replicas|replication.?factor|` +
-		`(kafka|producer|consumer|record).*(retries|retry|attempts)|retries(_config|["'])|(delivery|message|session).?timeout|max.?in.?flight`)
+		`(kafka|producer|consumer|record).*(retries|retry|attempts)|retries(_config|["'])|(delivery|message|session).?timeout|max.?in.?flight|` +
+		kafkaSwitch)
 	// topicLine matches the calls that may create a topic, also through a function of the project.
 	topicLine   = regexp.MustCompile(`(?i)(create|ensure|new|add|make|declare|init|setup) ?\w*topic|topic.*[(, :=]\d\b|replica`)
 	smallValue  = regexp.MustCompile(`(?i)^[\s-]*[\w."-]+ *[:=] *["']?(-?\d|true|false|all)["']?,?$`)
-	commentLine = regexp.MustCompile(`^(#|//|/?\*)`)
+	commentLine = regexp.MustCompile(`^(#($|[^\[])|//|/?\*)`)
 )
 
 // AcceptsGap is [File.Accepts] for a gap. It computes the gap's name only if an entry is about the gap's file, because a hash
@@ -67,7 +72,8 @@ func (f *File) GapName(file string, line int, text string) string {
 	for _, name := range moduleOf(file) {
 		covered = append(covered, linesLike(f.linesOf(name), isSetting)...)
 	}
-	return f.Own(file) + "#" + hashOf(slices.Concat(covered, f.settingsOfProject(file, clientLine), f.sourcesOfValues(file, ofClient)))
+	sources := slices.Concat(f.sourcesOfValues(file, ofClient), f.sourcesOfValues(file, subject{key: topicKey}))
+	return f.Own(file) + "#" + hashOf(slices.Concat(covered, f.settingsOfProject(file, clientLine), sources))
 }
 
 // ClientName returns FILE#HASH for a client whose values the program computes. The hash covers the settings of the client's project,
@@ -89,7 +95,7 @@ func (f *File) TopicName(topic, file string) string {
 }
 
 // settingWords has a word of each alternative of clientLine and topicLine. Few lines have one, and the patterns are slow.
-var settingWords = strings.Fields("ack idempot offset beginning commit replica retr attempts timeout flight topic")
+var settingWords = strings.Fields("ack idempot offset beginning commit replica retr attempts timeout flight topic kafka")
 
 // sourceBytesMax is far above the size of a file that people write.
 const sourceBytesMax = 1 << 20

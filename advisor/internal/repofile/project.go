@@ -13,9 +13,11 @@ import (
 
 var (
 	programName  = regexp.MustCompile(`\.(go|java|kt|scala|py|[cm]?[jt]s|cs|rb|rs|php|exs?|clj)$`)
-	settingsName = regexp.MustCompile(`\.(ya?ml|json|toml|ini|cfg|conf|config|hocon|edn|properties|env|xml|sh|tf|tfvars|j2|tpl)$|` +
-		`Dockerfile[\w.-]*$`)
-	manifestName = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
+	settingsName = regexp.MustCompile(`\.(ya?ml|json|jsonnet|toml|ini|cfg|conf|config|hocon|edn|properties|env|xml|sh|bat|ps1|service|` +
+		`tf|tfvars|hcl|nomad|j2|tpl)$|(Dockerfile|Procfile|\.env\.prod)[\w.-]*$`)
+	// deploymentName matches the hidden files and directories that a fresh clone has too.
+	deploymentName = regexp.MustCompile(`^\.(env\.prod|helm|deploy|k8s|kube|docker|infra|nais|openshift|pipeline|github|ebextensions)`)
+	manifestName   = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
 	// asideName matches tests, and what differs between a developer's directory and a fresh clone.
 	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|env|tests?|testdata|test_.*)$|` +
 		`(_test|Tests?|[.-]test|\.spec)\.\w+$`)
@@ -23,10 +25,14 @@ var (
 
 // projectOf returns the directory of a program's project, or the top of the repository. It returns "" for a file that is no program.
 func (f *File) projectOf(file string) string {
-	if f.ignoresProjects || !programName.MatchString(file) || !exists(file) || !isWithin(file, f.top()) {
+	if !programName.MatchString(file) || !f.searchesAround(file) {
 		return ""
 	}
 	return f.projectAround(file)
+}
+
+func (f *File) searchesAround(file string) bool {
+	return !f.ignoresProjects && exists(file) && isWithin(file, f.top())
 }
 
 func (f *File) top() string { return absolute(filepath.Dir(f.Path)) }
@@ -79,7 +85,7 @@ func (f *File) usesKafka(project string) bool {
 func (f *File) filesBelow(dir string) []string {
 	return remembered(&f.listings, dir, func() (files []string) {
 		_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error { // the import names what cannot be read
-			isAside := err != nil || name != dir && asideName.MatchString(entry.Name())
+			isAside := err != nil || name != dir && asideName.MatchString(entry.Name()) && !deploymentName.MatchString(entry.Name())
 			switch {
 			case entry == nil, entry.IsDir() && (isAside || name != dir && exists(filepath.Join(name, "report.html"))):
 				return fs.SkipDir

@@ -1,6 +1,7 @@
 package repofile
 
 import (
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,11 +14,11 @@ import (
 // not look like a setting of Kafka. A hash therefore follows each value by its names, from one definition to the next.
 
 // keyEnd is what stands between the name of a setting and its value.
-const keyEnd = `[\w.]*["'\]]* ?(:=|->|=>|[:=,(])`
+const keyEnd = `[\w.]*["'\]]* ?(:=|->|=>|value=|[:=,(>])`
 
 // subject is what a hash is about.
 type subject struct {
-	// line finds its settings anywhere in a project. key also matches common names, and ends where the value begins.
+	// line finds its settings anywhere in a program's project, and may be nil. key also matches common names, and ends before the value.
 	line, key *regexp.Regexp
 }
 
@@ -32,9 +33,11 @@ var (
 	// Any of its groups may be the name, because a type stands before the name in Java, and behind the name in Go.
 	definitionForm = regexp.MustCompile(`^(?:ENV|ARG) (\w+)|name: ["']?(\w+)["']?,? ?value:|(?:name|key)="([\w.:-]+)" value=|<([\w.-]+)>|` +
 		"^(\\w+) \\S+ `|" + `(\w[\w.-]*)["'\]]*(?:, (\w+))*(?: (\w+))? ?(?::=|[:=])`)
-	// valueName matches a sentence in quotes, or a path such as cfg.Broker.MaxRetries. The first group is the path's last name, without
-	// the get of a getter. The second group shows that the path is only a function or a container of what follows.
-	valueName = regexp.MustCompile(`"\w+ [^"]*"|(?:[\w-]+\.)*(?:[gG]et_?)?([A-Za-z][\w-]*)(\(\)|\(|\[)?`)
+	// valueName matches a sentence in quotes, or a path such as cfg.Broker.MaxRetries. Its groups are the path's last two names, the get
+	// of a getter between them, and a bracket that follows.
+	valueName = regexp.MustCompile(`"\w+ [^"]*"|(?:([\w-]+)\.)*([gG]et_?)?([A-Za-z][\w-]*)(\(\)|\(|\[)?`)
+	// A match of wordStart begins with the last character before a further word of a name.
+	wordStart = regexp.MustCompile(`[._:-]|[a-z\d][A-Z]`)
 	// distinctName matches a constant, and a name of several words. Other names, such as count, mean something else in each file.
 	distinctName = regexp.MustCompile(`[a-z][A-Z]|[_-]\w|^[A-Z\d]+$`)
 )
@@ -49,15 +52,17 @@ const (
 // definition is a line that gives a name a value.
 type definition struct{ file, line, value string }
 
-// sourcesOfValues returns the lines that set a key for a program, and the lines that define the names in those values.
+// sourcesOfValues returns the lines that set a key for a file, and the lines that define the names in those values.
 func (f *File) sourcesOfValues(file string, about subject) []string {
-	project := f.projectOf(file)
-	if project == "" {
+	if !f.searchesAround(file) {
 		return nil
 	}
-	return remembered(&f.sources, absolute(file)+" "+about.key.String(), func() (lines []string) {
-		own := valuesIn(absolute(file), linesLike(linesOfSource(file), about.key.MatchString), about.key)
-		step, seen := slices.Concat(own, f.valuesOfProject(project, about)), map[definition]bool{}
+	return remembered(&f.sources, fmt.Sprint(absolute(file), about.line, about.key), func() (lines []string) {
+		project, seen := f.projectAround(file), map[definition]bool{}
+		step := valuesIn(absolute(file), linesLike(linesOfSource(file), about.key.MatchString), about.key)
+		if about.line != nil && programName.MatchString(file) {
+			step = append(step, f.valuesOfProject(project, about)...)
+		}
 		for i := range stepsMax {
 			if i > 0 {
 				step = f.definitionsBehind(step, project, about.key)
@@ -126,8 +131,12 @@ func valueAt(line string, start int) string {
 // namesIn returns the variables, keys and getters in an expression.
 func namesIn(value string) (names []string) {
 	for _, match := range valueName.FindAllStringSubmatch(value, -1) {
-		if isOnlyAround := match[2] == "(" || match[2] == "["; match[1] != "" && !isOnlyAround {
-			names = append(names, match[1])
+		receiver, getter, name, bracket := match[1], match[2], match[3], match[4]
+		if isConversion := bracket == "()" && getter == "" && receiver != ""; isConversion { // as in timeout.toMillis()
+			names = append(names, receiver)
+		}
+		if isFunctionOrContainer := bracket == "(" || bracket == "["; name != "" && !isFunctionOrContainer {
+			names = append(names, name)
 		}
 	}
 	return names
@@ -197,34 +206,42 @@ func (f *File) definitionsBelow(dir string, names []string) map[string][]definit
 	return known
 }
 
-// definitionsIn takes the letters of a name. A definition may have a prefix, as APP_MAX_RETRIES has for the field MaxRetries.
+// definitionsIn takes the letters of a name.
 func (f *File) definitionsIn(file, name string) (found []definition) {
-	const suffixMin = 4 // a shorter name is the end of too many others
-	isName := func(word string) bool {
-		return lettersOf(word) == name || len(name) >= suffixMin && strings.HasSuffix(lettersOf(word), name)
-	}
 	for _, l := range f.letteredLines(file) {
 		if !strings.Contains(l.letters, name) {
 			continue
 		}
-		line := l.line
-		spans := definitionForm.FindAllStringIndex(line, -1)
-		for i, match := range definitionForm.FindAllStringSubmatch(line, -1) {
-			if slices.ContainsFunc(match[1:], isName) {
-				found = append(found, definition{file, line, valueAt(line, spans[i][1])})
+		spans := definitionForm.FindAllStringIndex(l.line, -1)
+		for i, match := range definitionForm.FindAllStringSubmatch(l.line, -1) {
+			if slices.ContainsFunc(match[1:], func(word string) bool { return endsWithName(word, name) }) {
+				found = append(found, definition{file, l.annotation + l.line, l.annotation + valueAt(l.line, spans[i][1])})
 			}
 		}
 	}
 	return found
 }
 
-// lettered is a line with its [lettersOf].
-type lettered struct{ line, letters string }
+// endsWithName allows further words before the letters of a name, as APP_MAX_RETRIES has for the field MaxRetries.
+func endsWithName(word, name string) bool {
+	const suffixMin = 4 // a shorter name is the end of too many others
+	beginsName := func(span []int) bool { return lettersOf(word[span[0]+1:]) == name }
+	return lettersOf(word) == name || len(name) >= suffixMin && slices.ContainsFunc(wordStart.FindAllStringIndex(word, -1), beginsName)
+}
+
+// lettered is a line with its [lettersOf], and with the annotations above it, which may hold a field's default.
+type lettered struct{ line, letters, annotation string }
 
 func (f *File) letteredLines(file string) []lettered {
 	return remembered(&f.lettered, file, func() (lines []lettered) {
+		annotation := ""
 		for _, line := range linesLike(linesOfSource(file), func(string) bool { return true }) {
-			lines = append(lines, lettered{line, lettersOf(line)})
+			lines = append(lines, lettered{line, lettersOf(line), annotation})
+			if strings.HasPrefix(line, "@") || strings.HasPrefix(line, "#[") {
+				annotation += line + " "
+			} else {
+				annotation = ""
+			}
 		}
 		return lines
 	})

@@ -38,6 +38,12 @@ func TestNamesCoverTheSourcesOfValues(t *testing.T) {
 		"one of many constants": {"P(retries=N)", nil, "app/c.py", "N = 1\nN = 2\nN = 3\nN = 4\nN = @", true},
 		"one of many settings": {"P(retries=c.retries)", nil, "app/c.ini",
 			"a.retries=1\nb.retries=2\nc.retries=3\nd.retries=4\ne.retries=@", true},
+		"an attribute of Rust": {`set("message.timeout.ms", v.wait_ms.to_string())`, nil, "app/v.rs",
+			"#[env(default=\"@\")]\nwait_ms: u32,", true},
+		"a conversion":          {"P(delivery_timeout=a.SendWait.Millis())", nil, "app/prod.env", "APP_SEND_WAIT=@", true},
+		"a unit of systemd":     {"P(retries=env('N_TRIES'))", nil, "a.service", "Environment=N_TRIES=@", true},
+		"a hidden pipeline":     {"P(retries=env('N_TRIES'))", nil, ".pipeline/a.yaml", "N_TRIES: @", true},
+		"a framework's option":  {"P()", nil, "app/Dockerfile", "ENV KAFKA_MODE=@", true},
 		"a pair of Scala":       {"", map[string]string{"app/S.scala": `"retries" -> conf.getString("tries")`}, "app/a.hocon", "tries = @", true},
 		"a deployed setting":    {"P(retries=c.retries)", nil, "ops/prod.hocon", "retries = @", true},
 		"a file that is loaded": {"P(read('bus.ini'))", nil, "app/bus.ini", "retries = @", true},
@@ -46,6 +52,12 @@ func TestNamesCoverTheSourcesOfValues(t *testing.T) {
 		"a health check":             {"P(retries=c.retries)", nil, "app/c.yaml", "healthcheck:\n  test:\n  - a\n  retries: @", false},
 		"a file that is not loaded":  {"P(read('bus.ini'))", nil, "app/http.ini", "retries = @", false},
 		"a setting of other code":    {"P(retries=c.retries)", nil, "ops/tool.py", "retries = @", false},
+		"the end of a word":          {"P(retries=opts)", nil, "app/a.ini", "addopts = @", false},
+		"a getter's object":          {"P(retries=the_app.getTries())", nil, "app/c.py", "the_app = @", false},
+		"a function":                 {"P(retries=to_int(1))", nil, "app/c.py", "to_int = @", false},
+		"Kafka's port":               {"P()", nil, "app/Dockerfile", "ENV KAFKA=b:90@", false},
+		"a tool's state":             {"P(retries=N_TRIES)", nil, ".idea/a.xml", "N_TRIES=@", false},
+		"another field's attribute":  {"P(retries=N)", nil, "app/v.rs", "#[a(@)]\nb: u32,\nN: u32,", false},
 		"a common name":              {"", nil, "app/main.py", "P(retries=n)\nn = 1\nn = 2\nn = 3\nn = 4\nn = @", false},
 		"a container":                {"P(retries=the_keys['A'])", nil, "app/c.py", "the_keys = @", false},
 		"generated code":             {"P()", map[string]string{"app/g.py": "# DO NOT EDIT\nacks = N_ACK"}, "app/c.py", "N_ACK = @", false},
@@ -99,5 +111,23 @@ func TestNamesWhenQuestionsAreOnlyCounted(t *testing.T) {
 	}
 	if counted := f.ForQuestions().GapName("a.py", 1, ""); counted == name || counted == f.ForQuestions().GapName("a.py", 2, "") {
 		t.Errorf("%s must leave out the project, and tell the lines apart", counted)
+	}
+}
+
+// Goal: an accepted gap reopens when the source of a value changes, also in a file of settings, and also for a topic.
+func TestGapNameCoversItsSources(t *testing.T) {
+	for _, c := range []struct{ gap, text, changed, before, after string }{
+		{"a.xml", `<Property name="retries">${bundle:send.tries}</Property>`, "a.properties", "send.tries=9", "send.tries=0"},
+		{"a.yaml", "message.timeout.ms: ${WAIT_MS}", "pod.yaml", "WAIT_MS: 90000", "WAIT_MS: 2000"},
+		{"a.py", "NewTopic(name, 3, COPIES)", "c.py", "COPIES = 3", "COPIES = 1"},
+		{"a.xml", "", "a.xml", "<a/>\n<Kafka>", "<a/>\n" + `<Kafka syncSend="false">`},
+	} {
+		files := map[string]string{c.gap: c.text}
+		files[c.changed] = c.before
+		before := inRepository(t, files).GapName(c.gap, 1, "")
+		write(t, c.changed, c.after)
+		if findAgain(t).GapName(c.gap, 1, "") == before {
+			t.Errorf("%+v: the name is the same", c)
+		}
 	}
 }
