@@ -48,6 +48,8 @@ var settings = []setting{
 	{reach: fact.OfProducers, names: strings.Fields(`enableidempotence deliverytimeoutms messagetimeoutms messagesendmaxretries
 		maxinflightrequestsperconnection springkafkaproducerproperties springkafkaproducertransaction springkafkaproducerretries
 		producerconfigretries`)},
+	// XML has Kafka's address only where it makes a client, such as the appender of a log.
+	{reach: fact.OfProducers, names: []string{"bootstrapservers"}, shape: regexp.MustCompile(`^\s*<\w.*["'>]bootstrap\.servers["=]`)},
 	{reach: fact.OfProducers, names: []string{"ack:", "ack=", `ack"`, "ack ="}, needs: inSectionOfClient,
 		shape: regexp.MustCompile(`(?i)(\b|_)ack["']?\s*[:=]`)},
 	{reach: fact.OfProducers, names: strings.Fields("retries idempoten inflight"), needs: inSectionOfClient,

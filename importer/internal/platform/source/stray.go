@@ -48,7 +48,11 @@ func (x *index) nameStraySetting(s straySetting, read []*program.File, collector
 			return c.maker.role == s.role && family(c.file.Language) == family(f.Language) && isInDoubt
 		}
 		hasGap := slices.ContainsFunc(x.notes.Gaps(), func(n fact.Note) bool { return n.At.File == f.Name })
-		if hasGap || slices.ContainsFunc(collectors, isExplained) {
+		rule := s
+		switch {
+		case hasGap && s.key == decisiveKey: // a fact could claim all acks for this file's client, so few acks must stay in sight
+			rule.isWeak = fewAcks.MatchString
+		case hasGap || slices.ContainsFunc(collectors, isExplained):
 			continue
 		}
 		for i := range f.Tokens {
@@ -57,7 +61,7 @@ func (x *index) nameStraySetting(s straySetting, read []*program.File, collector
 					return e.key.File == f && e.key.Has(i) || e.value.File == f && e.value.Has(i)
 				})
 			}
-			if s.isWeakAt(f, i) && !slices.ContainsFunc(collectors, isRead) {
+			if rule.isWeakAt(f, i) && !slices.ContainsFunc(collectors, isRead) {
 				x.notes.Gap(f.Start(i).WholeLine(), s.reachIn(f), "this sets %s in a way that is not read. %s", s.name, cureIn(f.Language))
 				break
 			}
@@ -75,6 +79,8 @@ func (s straySetting) reachIn(f *program.File) fact.Reach {
 	}
 	return fact.OfConsumers | fact.Overrides
 }
+
+var fewAcks = regexp.MustCompile(`^["']?[01]["']?$`)
 
 // harmlessAcks matches the value all, a type, and a collection, which can only be the acks of another protocol.
 var harmlessAcks = regexp.MustCompile(`(?i)all|-1|^\(?\)?$|^(int|int16|string|number|str)$|^((make|append|set)\(|new \w+<|[\[{])`)
