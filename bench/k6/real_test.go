@@ -70,6 +70,11 @@ func startCluster(t testing.TB, nodes int) *realCluster {
 		}
 	})
 	if c.brokers == "" || len(c.pids) != nodes {
+		logs, _ := filepath.Glob(filepath.Join(c.dir, "node-*", "log")) // the pattern is valid
+		for _, name := range logs {
+			text, err := os.ReadFile(name)
+			t.Logf("%s: %v\n%s", name, err, text)
+		}
 		t.Fatalf("the cluster did not start: %+v", c)
 	}
 	return c
