@@ -57,7 +57,7 @@ func (ed *editor) edits(name, value string) []inventory.CodeEdit {
 	switch {
 	case ed.isOpen && !isWritten, old.doubt != "", ed.wouldFail(l, kv):
 		return nil
-	case isRemoval && isWritten && len(readsOf(old.entry)) == 0:
+	case isRemoval && isWritten && len(readsOf(old.entry)) == 0 && !ed.hasUnknownDefault(name):
 		return removal(old)
 	case isRemoval:
 		return nil
@@ -67,6 +67,13 @@ func (ed *editor) edits(name, value string) []inventory.CodeEdit {
 		return ed.replacement(l, kv, old)
 	}
 	return ed.addition(l, kv)
+}
+
+// hasUnknownDefault reports whether the possible versions of the library disagree on a default. To remove the setting is then no cure.
+func (ed *editor) hasUnknownDefault(name string) bool {
+	s := ed.site
+	defaults := s.maker.library.Defaults(library.Use{Role: s.role, Version: s.version, Record: s.maker.record, IsInCode: true})
+	return slices.ContainsFunc(defaults, func(p fact.Property) bool { return p.Name == name && p.At.InDoubt() })
 }
 
 // takesIdempotence matches the values of sarama's Config.Version that are at least 0.11.
