@@ -172,7 +172,7 @@ func (s setting) isSetBy(line string) bool {
 
 func contextOf(f File) context {
 	switch text := f.Name + "\n" + f.Text; {
-	case hasAny(text, kafkaNames...):
+	case hasAny(text, kafkaNames...), hasAny(withoutSeparators(f.Text), "bootstrapservers", "lingerms", ":9092"):
 		return inFileAboutKafka | inFileAboutTopics
 	case hasAny(f.Text, "topic", "partition") && !isOfOtherStore(text):
 		return inFileAboutTopics

@@ -40,6 +40,8 @@ func TestFindSettings(t *testing.T) {
 
 		{"a.yaml", "topics:\n- replicationFactor: 1", 2, topics},
 		{"a.yaml", "partitions: 1\ndefaultReplicationFactor: 1", 2, cluster},
+		{"a.ini", "BootstrapServers=b\nReplicationFactor=1", 2, topics},
+		{"a.ini", "brokers=b:9092\nreplication_factor=1", 2, topics},
 		{"kafka.yaml", "replicationFactor: 1", 1, topics},
 		{"a.yaml", "replication_factor: 1", 0, 0},
 		{"cassandra.yaml", "partitioner: a\nreplication_factor: 1", 0, 0},
