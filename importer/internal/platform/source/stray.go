@@ -28,7 +28,8 @@ var straySettings = []straySetting{
 	newStray("retries", producer, `retries_config|message.send.max.retries`, `\d`),
 	newStray("the delivery timeout", producer, `(delivery|message).?timeout.?ms`, `\d`),
 	newStray("the requests in flight", producer, `max.?in.?flight.?requests.?per.?connection`, `\d`),
-	newStray("enable.auto.commit", consumer, `enable.?auto.?(commit|offset.?store)`, `\btrue\b`),
+	newStray("enable.auto.commit", consumer, `enable.?auto.?commit`, `\btrue\b`),
+	newStray("enable.auto.offset.store", consumer, `enable.?auto.?offset.?store`, `\btrue\b`),
 	newStray("auto.offset.reset", consumer, `auto.?offset.?reset`, `latest`),
 	newStray("max.poll.interval.ms", consumer, `max.?poll.?interval.?ms`, `\d`),
 }
