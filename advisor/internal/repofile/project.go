@@ -19,7 +19,7 @@ var (
 	deploymentName = regexp.MustCompile(`^\.(env\.prod|helm|deploy|k8s|kube|docker|infra|nais|openshift|pipeline|github|ebextensions)`)
 	manifestName   = regexp.MustCompile(`^(go\.mod|pom\.xml|build\.(gradle.*|sbt)|package\.json|pyproject\.toml|requirements\.txt|.*\.sln)$`)
 	// asideName matches tests, and what differs between a developer's directory and a fresh clone.
-	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|env|tests?|testdata|test_.*)$|` +
+	asideName = regexp.MustCompile(`^(\..*|node_modules|vendor|target|build|dist|bin|obj|out|venv|tests?|testdata|test_.*)$|` +
 		`(_test|Tests?|[.-]test|\.spec)\.\w+$`)
 )
 
@@ -87,7 +87,7 @@ func (f *File) filesBelow(dir string) []string {
 		_ = filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error { // the import names what cannot be read
 			isAside := err != nil || name != dir && asideName.MatchString(entry.Name()) && !deploymentName.MatchString(entry.Name())
 			switch {
-			case entry == nil, entry.IsDir() && (isAside || name != dir && exists(filepath.Join(name, "report.html"))):
+			case entry == nil, entry.IsDir() && (isAside || name != dir && isGenerated(name)):
 				return fs.SkipDir
 			case !isAside && !entry.IsDir() && (programName.MatchString(name) || settingsName.MatchString(name)):
 				files = append(files, name)
@@ -96,6 +96,11 @@ func (f *File) filesBelow(dir string) []string {
 		})
 		return files
 	})
+}
+
+// isGenerated reports whether a directory is a report of simrun, or a virtual environment of Python.
+func isGenerated(dir string) bool {
+	return exists(filepath.Join(dir, "report.html")) || exists(filepath.Join(dir, "pyvenv.cfg"))
 }
 
 // remembered computes the value of a key only once. The map may be nil.
