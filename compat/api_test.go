@@ -23,12 +23,12 @@ const module = "github.com/windtunnel/windtunnel"
 
 // No importable package of the root module has changed incompatibly.
 func TestAPI(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) { checkAPI(t, r, "api", ".") })
+	eachListedReleaseSince(t, firstRelease, func(t *testing.T, r release) { checkAPI(t, r, "api", ".") })
 }
 
 // Nor has the package of the k6 module, which xk6 builds import.
 func TestAPIOfK6(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) { checkAPI(t, r, "api-k6", "bench/k6") })
+	eachListedReleaseSince(t, firstRelease, func(t *testing.T, r release) { checkAPI(t, r, "api-k6", "bench/k6") })
 }
 
 func checkAPI(t *testing.T, r release, archive, moduleDir string) {

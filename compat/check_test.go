@@ -38,20 +38,29 @@ func TestCheckBaselinesAndKeys(t *testing.T) {
 			recordBaselines(t, r)
 		}
 		baselines := r.unpack(t, "baselines")
+		if !r.hasLists() {
+			checkAll(t, current(t, "simrun"), baselines)
+			checkForeignBaseline(t, current(t, "simrun"), baselines)
+			return
+		}
 		r.requireNames(t, "check-keys.txt", "simrun", func(simrun string) (keys []string) {
-			for name, report := range checkAll(t, simrun, baselines) {
-				requireKnown(t, readCheck(t, filepath.Join(baselines, name)), report)
+			for _, report := range checkAll(t, simrun, baselines) {
 				keys = append(keys, typedKeys("", report.root)...)
 			}
 			// The cures of those cases are safe only after manual steps. This one is an edit.
 			edited, _ := checkCommand(t, simrun, "edited", "--drill", "broker-replaced", "--format", "json").Output() // it has a risk
 			keys = append(keys, typedKeys("", parseResult(t, string(edited)).root)...)
-			foreign := interruptedCheck(t, simrun, "stated", filepath.Join(baselines, "guessed"))
-			foreign.is("baseline.rows.broker-replaced", "new")
-			foreign.is("baseline.verdict", "fail")
-			return append(keys, typedKeys("", foreign.root)...)
+			return append(keys, typedKeys("", checkForeignBaseline(t, simrun, baselines).root)...)
 		})
 	})
+}
+
+// checkForeignBaseline requires that the baseline of another case accepts no risk.
+func checkForeignBaseline(t *testing.T, simrun, baselines string) result {
+	report := interruptedCheck(t, simrun, "stated", filepath.Join(baselines, "guessed"))
+	report.is("baseline.rows.broker-replaced", "new")
+	report.is("baseline.verdict", "fail")
+	return report
 }
 
 func recordBaselines(t *testing.T, r release) {
@@ -73,7 +82,7 @@ func readCheck(t *testing.T, dir string) result {
 	return parseResult(t, string(text))
 }
 
-// checkAll runs the cases side by side, each against its own baseline.
+// checkAll runs the cases side by side, and requires that its own baseline accepts each.
 func checkAll(t *testing.T, simrun, baselines string) map[string]result {
 	printed := map[string]*strings.Builder{}
 	var running sync.WaitGroup
@@ -91,6 +100,7 @@ func checkAll(t *testing.T, simrun, baselines string) map[string]result {
 	reports := map[string]result{}
 	for name, text := range printed {
 		reports[name] = parseResult(t, text.String())
+		requireKnown(t, readCheck(t, filepath.Join(baselines, name)), reports[name])
 	}
 	return reports
 }

@@ -58,11 +58,11 @@ type dataNode struct {
 	address, login, admin string
 }
 
-func openData(t *testing.T, brokerd, dir string) dataNode {
+func openData(t *testing.T, brokerd, dir string, moreProperties ...string) dataNode {
 	addresses := freeAddresses(t, 3)
 	b := dataNode{address: addresses[0], login: addresses[1], admin: addresses[2]}
 	args := []string{"--dev", "--data", dir}
-	for _, property := range []string{
+	for _, property := range append([]string{
 		"listeners=PLAINTEXT://" + b.address + ",SASL_PLAINTEXT://" + b.login + ",CONTROLLER://localhost:0",
 		"inter.broker.listener.name=PLAINTEXT", "sasl.enabled.mechanisms=SCRAM-SHA-512", "windtunnel.admin.listener=" + b.admin,
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS",
@@ -70,7 +70,7 @@ func openData(t *testing.T, brokerd, dir string) dataNode {
 		"metadata.log.max.record.bytes.between.snapshots=1024", "log.cleaner.backoff.ms=100",
 		// The data must not expire, however old the release becomes.
 		"log.retention.ms=-1", "offsets.retention.minutes=50000000",
-	} {
+	}, moreProperties...) {
 		args = append(args, "--override", property)
 	}
 	b.node = startNode(t, brokerd, args...)

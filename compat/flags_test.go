@@ -10,7 +10,7 @@ import (
 
 // Every command of the release exists and parses all its flags, long and short.
 // --help stops a command after parsing.
-func TestFlags(t *testing.T) { eachRelease(t, checkFlags) }
+func TestFlags(t *testing.T) { eachListedReleaseSince(t, firstRelease, checkFlags) }
 
 func checkFlags(t *testing.T, r release) {
 	// It has a line for each command, with every flag set to a sample value, and then the variables that its help names.

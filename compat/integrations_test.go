@@ -13,7 +13,7 @@ import (
 // The pytest plugin and the JUnit extension keep their public names and parameters. The names are read from the source, so that
 // this test needs neither Python nor Java. It relies on an indentation of four spaces.
 func TestIntegrationNames(t *testing.T) {
-	eachReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
+	eachListedReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
 		r.requireNames(t, "pytest.txt", sourceTree, func(root string) []string {
 			return pythonNames(readFiles(t, root+"/integrations/pytest", "pyproject.toml", "src/pytest_windtunnel/*.py"))
 		})

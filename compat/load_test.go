@@ -17,7 +17,7 @@ func TestLoadTestParts(t *testing.T) {
 		}
 		dir := r.unpack(t, "k6")
 		segments := filepath.Join(dir, "segments")
-		r.requireNames(t, "k6-merged.txt", "simrun", func(simrun string) []string { return merge(t, simrun, segments) })
+		r.requireNames(t, "k6-merged.txt", "simrun", func(simrun string) []string { return r.merge(t, simrun, segments) })
 
 		simrun := current(t, "simrun")
 		whole := printedResult(t, exitStatus["pass"], simrun, "merge", segments, "--out", t.TempDir())

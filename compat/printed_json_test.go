@@ -35,7 +35,7 @@ var printedTypes = []printedType{
 // Every key that a release could print is still there with its type, and has not become optional. The keys come from the Go
 // types, so they do not depend on what a search finds.
 func TestPrintedKeys(t *testing.T) {
-	eachReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
+	eachListedReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
 		r.requireNames(t, "printed-keys.txt", sourceTree, func(root string) (names []string) {
 			for _, printed := range printedTypes {
 				names = append(names, printed.keys(t, root)...)

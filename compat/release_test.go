@@ -27,6 +27,8 @@ const (
 	// fifthRelease added the packages importer and advisor, simrun size with its price files, --prometheus, and a program's
 	// dependencies and results outside Kafka.
 	fifthRelease release = "b9743143"
+	// sixthRelease added tiered storage, .windtunnel.yaml and the saved cases of simrun test.
+	sixthRelease release = "483e1fa6"
 )
 
 // release is the commit of a release, and the name of its directory in testdata.
@@ -57,6 +59,20 @@ func eachReleaseSince(t *testing.T, first release, test func(*testing.T, release
 	for _, name := range releasesSince(t, first) {
 		t.Run(name, func(t *testing.T) { test(t, release(name)) })
 	}
+}
+
+// eachListedReleaseSince is eachReleaseSince for the releases that have [release.hasLists].
+func eachListedReleaseSince(t *testing.T, first release, test func(*testing.T, release)) {
+	for _, name := range releasesSince(t, first) {
+		if r := release(name); r.hasLists() {
+			t.Run(name, func(t *testing.T) { test(t, r) })
+		}
+	}
+}
+
+// hasLists reports whether a release has recorded its Go API, and its flags, keys and names. Later releases record only stored data.
+func (r release) hasLists() bool {
+	return slices.Contains([]release{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease}, r)
 }
 
 func (r release) recording() bool { return string(r) == *record }

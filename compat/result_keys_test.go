@@ -11,7 +11,7 @@ const reportsPackage = module + "/reports"
 
 // Every key of the release's result.json is still written, with the same type.
 // apidiff does not look at struct tags.
-func TestResultKeys(t *testing.T) { eachRelease(t, checkResultKeys) }
+func TestResultKeys(t *testing.T) { eachListedReleaseSince(t, firstRelease, checkResultKeys) }
 
 func checkResultKeys(t *testing.T, r release) {
 	releasedAPI, todaysAPI := loadAPI(t, r, "api", "..")

@@ -29,7 +29,7 @@ func TestShardResults(t *testing.T) {
 		shards := r.unpack(t, "shards")
 		r.requireNames(t, "merged.txt", "simrun", func(simrun string) (names []string) {
 			for kind := range shardCommands {
-				for _, name := range merge(t, simrun, filepath.Join(shards, kind)) {
+				for _, name := range r.merge(t, simrun, filepath.Join(shards, kind)) {
 					names = append(names, kind+" "+name)
 				}
 			}
@@ -58,7 +58,7 @@ func recordShards(t *testing.T, r release) {
 }
 
 // merge lists what a script can rely on after simrun merge.
-func merge(t *testing.T, simrun, shards string) (names []string) {
+func (r release) merge(t *testing.T, simrun, shards string) (names []string) {
 	out := t.TempDir()
 	cmd := command(t, simrun, "merge", shards, "--out", out, "--format", "json")
 	stdout, _ := cmd.Output() // its exit status is among the names
@@ -70,6 +70,9 @@ func merge(t *testing.T, simrun, shards string) (names []string) {
 	}
 	if len(names) == 1 {
 		t.Fatalf("%s printed nothing: %s", cmd, names[0])
+	}
+	if !r.hasLists() {
+		names = names[:1]
 	}
 	check(t, fs.WalkDir(os.DirFS(out), ".", func(name string, _ fs.DirEntry, err error) error {
 		names = append(names, "file "+name)
