@@ -42,13 +42,9 @@ outputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v5
-      with:
-        go-version-file: ${{ github.action_path }}/go.mod
-        cache: false
     - name: Build simrun
       shell: bash
-      run: go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/windtunnel/" ./cmd/simrun
+      run: bash "$GITHUB_ACTION_PATH/deploy/action-build.sh" "$RUNNER_TEMP/windtunnel"
     - name: Run simrun
       id: run
       shell: bash
@@ -60,7 +56,11 @@ runs:
         RUNS: ${{ inputs.runs }}
         SEED: ${{ inputs.seed }}
         OUT: ${{ inputs.out }}
-      run: SIMRUN="$RUNNER_TEMP/windtunnel/simrun" bash "$GITHUB_ACTION_PATH/deploy/action.sh"
+      # A run on real Go clients builds their drivers, so this step alone has the Action's Go.
+      run: |
+        built=$(cd "$RUNNER_TEMP/windtunnel" && pwd)
+        unset GOROOT
+        PATH="$built/go/bin:$PATH" SIMRUN="$built/simrun" bash "$GITHUB_ACTION_PATH/deploy/action.sh"
     - name: Publish the reports
       if: ${{ !cancelled() && inputs.artifact != '' }}
       uses: actions/upload-artifact@v4

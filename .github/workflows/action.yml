@@ -8,6 +8,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
+      - run: (echo "$PATH"; go version) >"$RUNNER_TEMP/before"
       - uses: ./
         id: windtunnel
         with:
@@ -15,6 +16,7 @@ jobs:
             smoke
             scenarios/controller-*.yaml
           runs: "2"
+      - run: (echo "$PATH"; go version) | diff "$RUNNER_TEMP/before" -
       - run: test -s "$JUNIT"
         env:
           JUNIT: ${{ steps.windtunnel.outputs.junit }}
