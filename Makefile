@@ -317,6 +317,9 @@ import-records: ## record what the real tools make of the import's samples; need
 prometheus-records: ## record the responses of a real Prometheus to the queries of the tests; needs prometheus, or its path in PROMETHEUS
 	RECORD_PROMETHEUS=1 $(GO) test -count=1 -run '^TestMetrics' ./importer ./cmd/simrun
 
+kafka-sums: ## record the SHA-256 sums of the jars of each Kafka release that simrun fetches; needs a JDK 17 and Maven
+	$(GO) test -count=1 -timeout 30m -v -run '^TestEveryReleaseHasSums$$' ./scenarios/internal/real/kafkajvm -update
+
 library-defaults: ## record the defaults of each version of the client libraries, or of ONLY; needs Python 3, Node.js, a JDK and Maven
 	importer/internal/library/testdata/record/record.sh
 

@@ -12,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/usercache"
@@ -31,7 +30,7 @@ type Installation struct {
 	classes string // the directory of the compiled Driver and Format
 }
 
-// patches are the latest patch releases on Maven Central.
+// patches are the latest patch releases on Maven Central. After a change, run make kafka-sums.
 var patches = map[string]string{
 	"3.6": "3.6.2", "3.7": "3.7.2", "3.8": "3.8.1", "3.9": "3.9.2", "4.0": "4.0.2", "4.1": "4.1.2", "4.2": "4.2.2", "4.3": "4.3.2", "4.4": "4.4.0",
 }
@@ -59,7 +58,8 @@ func Fetch(ctx context.Context, release string, progress func(string)) (*Install
 		return nil, fmt.Errorf("simrun cannot fetch Kafka %s", release)
 	}
 	var err error
-	if in.jars, err = jarsFromMaven(ctx, in.Version, progress); err != nil {
+	in.jars, err = mavenRequest{version: in.Version}.fetchJars(ctx, progress)
+	if err != nil {
 		return nil, err
 	}
 	return in, in.compile(ctx, progress)
@@ -106,39 +106,6 @@ func (in *Installation) readVersion() error {
 		return nil
 	}
 	return errors.New("there is no kafka_2.13-VERSION.jar in it or in its libs directory; name the directory of an unpacked binary release of Kafka")
-}
-
-// jarsFromMaven returns the class path of pom.xml. options are further arguments of Maven, such as a profile.
-func jarsFromMaven(ctx context.Context, version string, progress func(string), options ...string) ([]string, error) {
-	entry, err := usercache.Find("kafka-jars", version+strings.Join(options, " "), sources)
-	if err != nil {
-		return nil, err
-	}
-	listed := func() []string {
-		text, _ := os.ReadFile(filepath.Join(entry.Dir, "classpath")) // no file is no jars
-		return filepath.SplitList(strings.TrimSpace(string(text)))
-	}
-	if jars := listed(); len(jars) > 0 && !slices.ContainsFunc(jars, missing) {
-		return jars, nil
-	}
-	if err := CheckJDK(); err != nil { // Maven needs it too
-		return nil, err
-	}
-	maven, err := exec.LookPath("mvn")
-	if err != nil {
-		return nil, fmt.Errorf("this run needs Apache Kafka %s: install Maven (mvn) so that simrun can fetch it, "+
-			"or name an unpacked release with --against kafka --kafka-home DIR", version)
-	}
-	progress("fetching Apache Kafka " + version + " with Maven")
-	if err := os.RemoveAll(entry.Dir); err != nil {
-		return nil, fmt.Errorf("remove an outdated class path: %w", err)
-	}
-	args := []string{"-q", "-B", "dependency:build-classpath", "-Dkafka.version=" + version, "-Dmdep.outputFile=classpath"}
-	err = entry.Build(exec.CommandContext(ctx, maven, slices.Concat(args, options)...))
-	if err != nil {
-		return nil, fmt.Errorf("fetch Apache Kafka %s with Maven (or name an unpacked release with --kafka-home DIR): %w", version, err)
-	}
-	return listed(), nil
 }
 
 // compile finds the JDK, and compiles the driver unless the cache has it.
@@ -190,11 +157,6 @@ func jdkTool(name string) (string, error) {
 			"PATH; install a JDK and Maven, for example with apt install default-jdk-headless maven, or brew install openjdk maven", name)
 	}
 	return path, nil
-}
-
-func missing(path string) bool {
-	_, err := os.Stat(path)
-	return err != nil
 }
 
 func pathList(paths []string) string { return strings.Join(paths, string(os.PathListSeparator)) }

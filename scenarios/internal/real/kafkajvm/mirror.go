@@ -7,6 +7,7 @@ import (
 )
 
 // FetchWithMirror returns an exact version of Kafka, such as 4.2.0, together with MirrorMaker 2. Maven fetches both on first use.
+// A new version needs a row in namedRequests of maven_test.go, and then make kafka-sums.
 func FetchWithMirror(ctx context.Context, version string, progress func(string)) (*Installation, error) {
 	return fetchProfile(ctx, version, progress, "mirror")
 }
@@ -22,7 +23,7 @@ func FetchWithTieredStorage(ctx context.Context, version string, progress func(s
 }
 
 func fetchProfile(ctx context.Context, version string, progress func(string), profile string) (*Installation, error) {
-	jars, err := jarsFromMaven(ctx, version, progress, "-P"+profile)
+	jars, err := mavenRequest{version, profile}.fetchJars(ctx, progress)
 	if err != nil {
 		return nil, err
 	}
