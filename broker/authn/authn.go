@@ -5,6 +5,7 @@
 package authn
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -335,7 +336,28 @@ func Check(name string, s *config.Sasl) error {
 			return fmt.Errorf("listener %s has PLAIN enabled: %s must name its users, as user_NAME=\"password\"", name, property("plain.sasl.jaas.config"))
 		case m == sasl.OAuthBearer && s.Keys.KeySet == nil:
 			return fmt.Errorf("listener %s has OAUTHBEARER enabled: sasl.oauthbearer.jwks.endpoint.url must name the keys of the issuer", name)
+		case m == sasl.OAuthBearer:
+			if err := checkExpectedClaims(name, s); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// checkExpectedClaims requires an expected audience and issuer, as Kafka 4.4 does. An identity provider signs the tokens of all
+// its applications and tenants with the same keys, so a signature alone does not show that a token is meant for this cluster.
+func checkExpectedClaims(listener string, s *config.Sasl) error {
+	var problems []error
+	missing := func(claim, admitted string) {
+		problems = append(problems, fmt.Errorf("listener %s has OAUTHBEARER enabled, and would accept %s: set sasl.oauthbearer.expected.%s, "+
+			"or accept such tokens with sasl.oauthbearer.allow.unverified.%[3]s=true", listener, admitted, claim))
+	}
+	if len(s.ExpectedAudience) == 0 && !s.AllowsAnyAudience {
+		missing("audience", "the tokens of other applications")
+	}
+	if s.ExpectedIssuer == "" && !s.AllowsAnyIssuer {
+		missing("issuer", "the tokens of other issuers that use the same keys")
+	}
+	return errors.Join(problems...)
 }

@@ -1,12 +1,16 @@
 package authn
 
 import (
+	"fmt"
 	"math"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/security"
+	"github.com/windtunnel/windtunnel/broker/security/jwt"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
@@ -44,6 +48,28 @@ func TestSessionsEndWithWhatWasProved(t *testing.T) {
 		if got != c.want || s.ExpiresAt != until {
 			t.Errorf("a token until %d with connections.max.reauth.ms=%d: %v, until %v; want %v until %v",
 				c.expires, c.reauth, got, s.ExpiresAt, c.want, until)
+		}
+	}
+}
+
+// Goal: as in Kafka 4.4, OAUTHBEARER needs an expected audience and an expected issuer, and each has its own opt-out.
+func TestOAuthNeedsAudienceAndIssuer(t *testing.T) {
+	for _, c := range []struct {
+		settings config.Sasl
+		missing  string
+	}{
+		{config.Sasl{}, "audience issuer"},
+		{config.Sasl{ExpectedAudience: config.Words{"kafka"}, AllowsAnyAudience: true}, "issuer"},
+		{config.Sasl{ExpectedIssuer: "idp", AllowsAnyIssuer: true}, "audience"},
+		{config.Sasl{ExpectedAudience: config.Words{"kafka"}, ExpectedIssuer: "idp"}, ""},
+		{config.Sasl{AllowsAnyAudience: true, AllowsAnyIssuer: true}, ""},
+	} {
+		c.settings.EnabledMechanisms, c.settings.Keys.KeySet = config.Words{sasl.OAuthBearer}, new(jwt.KeySet)
+		err := Check("CLIENT", &c.settings)
+		for _, claim := range []string{"audience", "issuer"} {
+			if strings.Contains(fmt.Sprint(err), "set sasl.oauthbearer.expected."+claim) != strings.Contains(c.missing, claim) {
+				t.Errorf("with %q missing: %v", c.missing, err)
+			}
 		}
 	}
 }

@@ -78,12 +78,7 @@ func readAtStart(name string) bool {
 	if p, ok := brokerTable.Lookup(name); ok && !p.Inert {
 		return !Dynamic(name)
 	}
-	for _, names := range [][]string{nodeTable.names, tlsTable.names, saslTable.names} {
-		if slices.Contains(names, name) {
-			return true
-		}
-	}
-	return false
+	return processProperty(name) != nil || isSecurityProperty(name)
 }
 
 // brokerSynonyms lists the names under which a broker property's value may be

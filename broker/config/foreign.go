@@ -36,12 +36,16 @@ func vendorFeature(kv KV) (problem string, found bool) {
 		if !slices.Contains(strings.Fields(f.names), kv.Name) {
 			continue
 		}
-		if slices.Contains([]string{"", "false", "none"}, strings.ToLower(strings.TrimSpace(kv.Value))) {
+		if isOff(kv.Value) {
 			return "", true
 		}
 		return "is not supported (it turns on " + f.what + "): remove it, and " + f.instead, true
 	}
 	return "", false
+}
+
+func isOff(value string) bool {
+	return slices.Contains([]string{"", "false", "none"}, strings.ToLower(strings.TrimSpace(value)))
 }
 
 // ofVendor reports whether a property is a vendor's or a plugin's, and can be left out.

@@ -57,9 +57,13 @@ func SplitGroup(properties []KV) (applied []KV, ignored []string) {
 }
 
 // SplitDynamic is SplitTopic for the dynamic properties of brokers. Kafka can resize its
-// thread pools while it runs; here their sizes are read at the start.
+// thread pools while it runs; here their sizes are read at the start. A change of TLS or SASL
+// is never ignored, because its sender would take an old password or key for replaced.
 func SplitDynamic(properties []KV) (applied []KV, ignored []string) {
 	return split(properties, func(kv KV) bool {
+		if isSecurityProperty(kv.Name) {
+			return false
+		}
 		pool := slices.Contains([]string{"num.io.threads", "num.network.threads", "num.recovery.threads.per.data.dir", "num.replica.fetchers"}, kv.Name)
 		return brokerTable.ignores(kv) || pool && brokerTable.accepts(kv)
 	})
@@ -104,6 +108,9 @@ func (f nodeFile) get(name string) string {
 }
 
 func (f nodeFile) ignores(kv KV) bool {
+	if f.missingProtection(kv) != "" {
+		return false
+	}
 	value := strings.TrimSpace(kv.Value)
 	if listener, name, ok := cutListener(kv.Name); ok {
 		return f.ignoresOfListener(listener, KV{name, value})

@@ -40,41 +40,54 @@ func TestSplitSettings(t *testing.T) {
 	const ignored, applied = "ignored", "applied"
 	const shared = "listeners=CONTROLLER://:1 listener.security.protocol.map=CONTROLLER:SSL,OUTSIDE:SSL "
 	for file, want := range map[string]string{
-		"num.io.threads=8":                                               ignored,
-		"socket.send.buffer.bytes=102400":                                ignored,
-		"socket.send.buffer.bytes=much":                                  "whole number",
-		"remote.log.storage.system.enable=true":                          applied,
-		"log.cleaner.threads=4":                                          ignored,
-		"log.cleaner.threads=0":                                          "log.cleaner.enable=false",
-		"create.topic.policy.class.name=":                                ignored,
-		"authorizer.class.name=":                                         ignored,
-		"min.insync.replicas=":                                           "whole number",
-		"log.cleanup.policy=":                                            applied,
-		"ssl.endpoint.identification.algorithm=":                         applied,
-		"ssl.endpoint.identification.algorithm=HTTPS":                    applied,
-		"ssl.keystore.type=jks":                                          applied,
-		"node.id=1 broker.id=1":                                          ignored,
-		"broker.id=1":                                                    applied,
-		"node.id=1 broker.id=2":                                          "another name of node.id",
-		"log.dirs=a log.dir=b":                                           ignored,
-		"group.coordinator.rebalance.protocols=classic,consumer":         ignored,
-		"group.coordinator.rebalance.protocols=classic":                  "group.version=0",
-		"sasl.enabled.mechanisms=GSSAPI":                                 ignored,
-		"sasl.enabled.mechanisms=PLAIN,GSSAPI":                           "Kerberos",
-		"listener.name.a.sasl.enabled.mechanisms=GSSAPI":                 "Kerberos",
-		"rsm.config.bucket=b":                                            ignored,
-		"confluent.value.schema.validation=true":                         "it turns on Confluent's schema validation",
-		"confluent.value.schema.validation=false":                        ignored,
-		"confluent.balancer.topic.replication.factor=1":                  ignored,
-		"kafka.rest.enable=false":                                        ignored,
-		"security.protocol=PLAINTEXT":                                    ignored,
-		"max.request.size=1":                                             ignored,
-		"zookeeper.metadata.migration.enable=true":                       "no migration",
-		"listener.name.a.num.network.threads=2":                          ignored,
-		"listener.name.a.max.connections=2":                              "set max.connections for the whole node",
-		"listener.name.a.plain.sasl.server.callback.handler.class=X":     "list the users in the JAAS entry",
-		"listener.name.a.oauthbearer.sasl.oauthbearer.expected.issuer=i": applied,
-		"sasl.enabled.mechanisms=PLAIN listener.name.a.plain.connections.max.reauth.ms=1":             applied,
+		"num.io.threads=8":                                                                ignored,
+		"socket.send.buffer.bytes=102400":                                                 ignored,
+		"socket.send.buffer.bytes=much":                                                   "whole number",
+		"remote.log.storage.system.enable=true":                                           applied,
+		"log.cleaner.threads=4":                                                           ignored,
+		"log.cleaner.threads=0":                                                           "log.cleaner.enable=false",
+		"create.topic.policy.class.name=":                                                 ignored,
+		"authorizer.class.name=":                                                          ignored,
+		"min.insync.replicas=":                                                            "whole number",
+		"log.cleanup.policy=":                                                             applied,
+		"ssl.endpoint.identification.algorithm=":                                          applied,
+		"ssl.endpoint.identification.algorithm=HTTPS":                                     applied,
+		"ssl.keystore.type=jks":                                                           applied,
+		"node.id=1 broker.id=1":                                                           ignored,
+		"broker.id=1":                                                                     applied,
+		"node.id=1 broker.id=2":                                                           "another name of node.id",
+		"log.dirs=a log.dir=b":                                                            ignored,
+		"group.coordinator.rebalance.protocols=classic,consumer":                          ignored,
+		"group.coordinator.rebalance.protocols=classic":                                   "group.version=0",
+		"sasl.enabled.mechanisms=GSSAPI":                                                  ignored,
+		"sasl.enabled.mechanisms=PLAIN,GSSAPI":                                            "Kerberos",
+		"listener.name.a.sasl.enabled.mechanisms=GSSAPI":                                  "Kerberos",
+		"rsm.config.encryption.enabled=true":                                              "encryption of stored data",
+		"rsm.config.encryption.enabled=false":                                             ignored,
+		"rsm.config.storage.s3.sse.kms.key.id=k":                                          "encryption of stored data",
+		"confluent.ip.allowlist=10.0.0.0/8":                                               "use ACLs or a firewall",
+		"confluent.metrics.reporter.whitelist=.*":                                         ignored,
+		"host.name=127.0.0.1":                                                             "would listen on every address",
+		"host.name=0.0.0.0":                                                               ignored,
+		"listeners=PLAINTEXT://127.0.0.1:1 host.name=127.0.0.1":                           ignored,
+		"ssl.secure.random.implementation=SHA1PRNG":                                       ignored,
+		"listener.name.a.ssl.secure.random.implementation=PKCS11":                         "GODEBUG",
+		"sasl.oauthbearer.allow.unverified.audience=false":                                applied,
+		"listener.name.a.oauthbearer.sasl.oauthbearer.allow.unverified.issuer=true":       applied,
+		"listener.name.a.sasl.oauthbearer.allow.unverified.issuer=perhaps":                "true or false",
+		"rsm.config.bucket=b":                                                             ignored,
+		"confluent.value.schema.validation=true":                                          "it turns on Confluent's schema validation",
+		"confluent.value.schema.validation=false":                                         ignored,
+		"confluent.balancer.topic.replication.factor=1":                                   ignored,
+		"kafka.rest.enable=false":                                                         ignored,
+		"security.protocol=PLAINTEXT":                                                     ignored,
+		"max.request.size=1":                                                              ignored,
+		"zookeeper.metadata.migration.enable=true":                                        "no migration",
+		"listener.name.a.num.network.threads=2":                                           ignored,
+		"listener.name.a.max.connections=2":                                               "set max.connections for the whole node",
+		"listener.name.a.plain.sasl.server.callback.handler.class=X":                      "list the users in the JAAS entry",
+		"listener.name.a.oauthbearer.sasl.oauthbearer.expected.issuer=i":                  applied,
+		"sasl.enabled.mechanisms=PLAIN listener.name.a.plain.connections.max.reauth.ms=1": applied,
 		"sasl.enabled.mechanisms=PLAIN,OAUTHBEARER listener.name.a.plain.connections.max.reauth.ms=1": "set listener.name.a.connections.max.reauth.ms",
 		shared + "listener.name.outside.ssl.client.auth=required":                                     ignored,
 		shared + "listener.name.controller.ssl.client.auth=required":                                  applied,
@@ -155,6 +168,22 @@ func TestEveryRefusalOfAVendorFeatureNamesTheNearestWay(t *testing.T) {
 			_, err := ParseSettings([]KV{{name, "true"}})
 			if f.instead == "" || err == nil || !strings.Contains(err.Error(), f.instead) {
 				t.Errorf("%s: %v", name, err)
+			}
+		}
+	}
+}
+
+// Goal: no change of TLS or SASL in a running broker is acknowledged and then ignored.
+func TestEveryDynamicSecurityPropertyIsRefused(t *testing.T) {
+	for _, p := range BrokerProperties() {
+		if !strings.HasPrefix(p.Name, "ssl.") && !strings.HasPrefix(p.Name, "sasl.") {
+			continue
+		}
+		for _, prefix := range []string{"", "listener.name.a.", "listener.name.a.oauthbearer."} {
+			applied, _ := SplitDynamic([]KV{{prefix + p.Name, "hush"}})
+			err := CheckDynamic(applied)
+			if err == nil || !strings.Contains(err.Error(), "cannot be updated dynamically") || strings.Contains(err.Error(), "hush") {
+				t.Errorf("%s: %v", prefix+p.Name, err)
 			}
 		}
 	}

@@ -194,12 +194,10 @@ var harmlessBrokerProperties = [][2]string{
 		sasl.oauthbearer.header.urlencode
 		sasl.oauthbearer.jwt.retriever.class
 		sasl.oauthbearer.scope`},
-	{"a token's audience and issuer are checked whenever the expected ones are set", `
-		sasl.oauthbearer.allow.unverified.audience
-		sasl.oauthbearer.allow.unverified.issuer`},
-	{"TLS is Go's; ssl.enabled.protocols selects the versions", `
+	{"it limits how AlterConfigs may replace a keystore, and no request can replace one here", `
 		ssl.allow.dn.changes
-		ssl.allow.san.changes
+		ssl.allow.san.changes`},
+	{"TLS is Go's; ssl.enabled.protocols selects the versions", `
 		ssl.keymanager.algorithm
 		ssl.protocol
 		ssl.secure.random.implementation`},

@@ -233,6 +233,9 @@ func ParseSettings(properties []KV) (*Settings, error) {
 	s := &Settings{Node: nodeTable.Defaults()}
 	s.Node.NodeID = -1
 	for _, kv := range properties {
+		if problem := nodeFile(properties).missingProtection(kv); problem != "" {
+			return nil, &Error{What: "property", Name: kv.Name, NameWrong: true, Problem: problem}
+		}
 		name, of := kv.Name, ""
 		if rest, ok := strings.CutPrefix(kv.Name, listenerPrefix); ok {
 			if of, name, ok = strings.Cut(rest, "."); !ok {

@@ -27,8 +27,11 @@ type Sasl struct {
 
 	Plain, ScramSHA256, ScramSHA512, OAuthBearer Jaas
 
-	ExpectedAudience Words
-	ExpectedIssuer   string // empty: any
+	// Each claim needs its expected value, unless the operator allows any.
+	ExpectedAudience                   Words
+	ExpectedIssuer                     string
+	AllowsAnyAudience, AllowsAnyIssuer bool
+
 	ClockSkewSeconds int64
 	SubClaim         string
 	ScopeClaim       string
@@ -255,12 +258,18 @@ var saslTable = NewTable("sasl property", []Row[Sasl]{
 		Doc: "The same for SCRAM-SHA-512."}, func(s *Sasl) any { return &s.ScramSHA512 }},
 	{Property{Name: "oauthbearer.sasl.jaas.config", Type: TypePassword, Null: true,
 		Doc: "For a listener: OAuthBearerLoginModule required; its options are not used."}, func(s *Sasl) any { return &s.OAuthBearer }},
+	{Property{Name: "sasl.oauthbearer.allow.unverified.audience", Type: TypeBoolean, Default: "false",
+		Doc: "Whether sasl.oauthbearer.expected.audience may be unset. A token for any other application then logs in."},
+		func(s *Sasl) any { return &s.AllowsAnyAudience }},
+	{Property{Name: "sasl.oauthbearer.allow.unverified.issuer", Type: TypeBoolean, Default: "false",
+		Doc: "Whether sasl.oauthbearer.expected.issuer may be unset. A token of any issuer that uses the same keys then logs in."},
+		func(s *Sasl) any { return &s.AllowsAnyIssuer }},
 	{Property{Name: "sasl.oauthbearer.clock.skew.seconds", Type: TypeInt, Default: "30",
 		Doc: "The allowed clock difference between this node and a token's issuer."}, func(s *Sasl) any { return &s.ClockSkewSeconds }},
 	{Property{Name: "sasl.oauthbearer.expected.audience", Type: TypeList, Null: true,
-		Doc: "A token's aud claim must contain one of these."}, func(s *Sasl) any { return &s.ExpectedAudience }},
+		Doc: "A token's aud claim must contain one of these. OAUTHBEARER requires it."}, func(s *Sasl) any { return &s.ExpectedAudience }},
 	{Property{Name: "sasl.oauthbearer.expected.issuer", Type: TypeString, Null: true,
-		Doc: "The required value of a token's iss claim."}, func(s *Sasl) any { return &s.ExpectedIssuer }},
+		Doc: "The required value of a token's iss claim. OAUTHBEARER requires it."}, func(s *Sasl) any { return &s.ExpectedIssuer }},
 	{Property{Name: "sasl.oauthbearer.jwks.endpoint.url", Type: TypeString, Null: true,
 		Doc: "The public keys of the tokens' issuer: file:///path/to/jwks.json, https://host/path, or a data: URL."},
 		func(s *Sasl) any { return &s.Keys }},

@@ -61,6 +61,7 @@ func securedNode(t *testing.T, ca *trial.Authority, keys, data string, more ...s
 		"listener.name.controller.sasl.enabled.mechanisms=SCRAM-SHA-256",
 		"sasl.oauthbearer.jwks.endpoint.url=" + keys,
 		"sasl.oauthbearer.expected.audience=kafka",
+		"sasl.oauthbearer.expected.issuer=trial",
 		"windtunnel.bootstrap.scram=SCRAM-SHA-256=[name=node,password=node-secret]",
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
 		"super.users=User:node;User:admin",
@@ -489,6 +490,7 @@ func TestBadSecuritySettings(t *testing.T) {
 		}
 		return args
 	}
+	keys := "sasl.oauthbearer.jwks.endpoint.url=file://" + trial.NewIssuer(t).Keys()
 	const plainUsers = "listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_a=\"hush\";"
 	for _, c := range []struct {
 		args []string
@@ -500,6 +502,8 @@ func TestBadSecuritySettings(t *testing.T) {
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers), "sasl.mechanism.inter.broker.protocol must name the mechanism"},
 		{secure("sasl.enabled.mechanisms=PLAIN", plainUsers, "sasl.mechanism.inter.broker.protocol=PLAIN"), "must have a username and a password"},
 		{secure("sasl.enabled.mechanisms=OAUTHBEARER"), "must name the keys of the issuer"},
+		{secure("sasl.enabled.mechanisms=OAUTHBEARER", keys), "set sasl.oauthbearer.expected.audience"},
+		{secure("sasl.enabled.mechanisms=OAUTHBEARER", keys, "sasl.oauthbearer.allow.unverified.audience=true"), "expected.issuer"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=ftp://example.com/jwks"), "must be file:///path/jwks.json, https://host/path or a data URL"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=file://does/not/exist"), "is not the URL of a file"},
 		{secure("sasl.oauthbearer.jwks.endpoint.url=file:///does/not/exist"), "--override: sasl property sasl.oauthbearer.jwks.endpoint.url=\"file:///does/not/exist\" cannot be used: read the keys"},

@@ -55,10 +55,10 @@ func (i *Issuer) Keys() string {
 	return i.path
 }
 
-// Token signs a token for an audience, issued an hour ago, that ends after life.
+// Token signs a token for an audience, issued by "trial" an hour ago, that ends after life.
 func (i *Issuer) Token(subject, audience string, life time.Duration) string {
 	now := time.Now()
-	input := b64([]byte(`{"alg":"ES256","kid":"k"}`)) + "." + b64(fmt.Appendf(nil, `{"sub":%q,"aud":%q,"iat":%d,"exp":%d}`,
+	input := b64([]byte(`{"alg":"ES256","kid":"k"}`)) + "." + b64(fmt.Appendf(nil, `{"iss":"trial","sub":%q,"aud":%q,"iat":%d,"exp":%d}`,
 		subject, audience, now.Add(-time.Hour).Unix(), now.Add(life).Unix()))
 	sum := sha256.Sum256([]byte(input))
 	r, s, err := ecdsa.Sign(rand.Reader, i.key, sum[:])
