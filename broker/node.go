@@ -495,17 +495,16 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 	}
 }
 
-// reconfigure takes up dynamic broker properties (KIP-226). The controller has
-// validated them; if they do not parse, what is in force stays.
+// reconfigure takes up dynamic broker properties (KIP-226).
 func (n *Node) reconfigure(c *step.Context, old, image *meta.Image) {
 	before, after := old.ConfigLayers(n.cfg.NodeID, nil), image.ConfigLayers(n.cfg.NodeID, nil)
 	if slices.Equal(before.Broker, after.Broker) && slices.Equal(before.Default, after.Default) {
 		return
 	}
-	cfg, err := config.UpdateBroker(n.cfg.Broker, after.Dynamic())
+	cfg, err := config.StoredBroker(after.Dynamic(), n.cfg.Broker)
 	if err != nil {
-		c.Logf(edge.Error, "dynamic broker configuration: %v", err)
-		return
+		c.Logf(edge.Error, "deleting no records of any topic, because this release cannot parse a dynamic broker property: %v. "+
+			"Remove the property, or run the release that has set it", err)
 	}
 	n.logs.SetConfig(cfg)
 	n.partitions.SetConfig(cfg)

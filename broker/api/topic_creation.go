@@ -25,8 +25,9 @@ const createTopicsVersion = 7
 
 // creation is a topic that the controller has been asked for, and how long to wait if it refuses.
 type creation struct {
-	token uint64
-	again time.Duration
+	token      uint64
+	again      time.Duration
+	partitions int
 }
 
 // refusal is why the controller did not create a topic, for as long as it is not asked again.
@@ -99,8 +100,13 @@ func (s *Server) askForTopic(c *step.Context, client *conn.Request, t *kmsg.Crea
 	if _, asked := s.creating[t.Topic]; asked || len(s.creating) >= maxCreating {
 		return
 	}
+	// One Metadata request can name many topics. Together they must keep the limit of one CreateTopics request.
+	partitions := int(t.NumPartitions)
+	if len(s.creating) > 0 && s.partitionsInCreation()+partitions > config.PartitionsPerRequestMax {
+		return
+	}
 	s.nextToken++
-	s.creating[t.Topic] = creation{s.nextToken, again}
+	s.creating[t.Topic] = creation{s.nextToken, again, partitions}
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.SetVersion(createTopicsVersion)
 	req.TimeoutMillis = int32(s.cfg.RequestTimeoutMillis)
@@ -112,6 +118,13 @@ func (s *Server) askForTopic(c *step.Context, client *conn.Request, t *kmsg.Crea
 		call.Key, call.Version, call.Body, call.Token.Kind = int16(kmsg.Envelope), 0, envelope(&asked, call.Body), tokenCreateFor
 	}
 	s.sender.Send(c, call)
+}
+
+func (s *Server) partitionsInCreation() (sum int) {
+	for _, asked := range s.creating { //lint:maporder a sum
+		sum += asked.partitions
+	}
+	return sum
 }
 
 func (s *Server) topicCreated(c *step.Context, r *caller.Reply) {

@@ -115,6 +115,9 @@ func (d *desk) run(t *testing.T, data *datadriven.TestData) string {
 		}
 		d.server.served = served(&d.server.cfg.Release)
 		return ""
+	case "partitions": // num.partitions
+		data.ScanArgs(t, "count", &d.server.cfg.NumPartitions)
+		return ""
 	case "left": // BYTES on the volume, negative for an error
 		n, err := strconv.ParseInt(strings.TrimSpace(data.Input), 10, 64)
 		if err != nil {

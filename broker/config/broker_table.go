@@ -151,7 +151,7 @@ var brokerTable = NewTable("broker property", []Row[Broker]{
 		func(b *Broker) any { return &b.MetadataMaxIdleIntervalMillis }},
 	{Property{Name: "min.insync.replicas", Type: TypeInt, Default: "1", Min: 1,
 		Doc: "Default of the topic property min.insync.replicas."}, nil},
-	{Property{Name: "num.partitions", Type: TypeInt, Default: "1", Min: 1,
+	{Property{Name: "num.partitions", Type: TypeInt, Default: "1", Min: 1, Max: PartitionsPerRequestMax,
 		Doc: "The default number of partitions. The controller's value applies, or the broker's for a topic that is created automatically."}, func(b *Broker) any { return &b.NumPartitions }},
 	{Property{Name: "offset.metadata.max.bytes", Type: TypeInt, Default: "4096",
 		Doc: "The longest metadata string of a committed offset."}, func(b *Broker) any { return &b.OffsetMetadataMaxBytes }},
@@ -161,7 +161,7 @@ var brokerTable = NewTable("broker property", []Row[Broker]{
 		Doc: "How often the coordinator looks for committed offsets that have expired."}, func(b *Broker) any { return &b.OffsetsRetentionCheckIntervalMillis }},
 	{Property{Name: "offsets.retention.minutes", Type: TypeInt, Default: "10080", Min: 1,
 		Doc: "How long committed offsets are kept after their group becomes empty or unsubscribes from the topic."}, func(b *Broker) any { return &b.OffsetsRetentionMinutes }},
-	{Property{Name: "offsets.topic.num.partitions", Type: TypeInt, Default: "50", Min: 1,
+	{Property{Name: "offsets.topic.num.partitions", Type: TypeInt, Default: "50", Min: 1, Max: PartitionsPerRequestMax,
 		Doc: "Partitions of __consumer_offsets."}, func(b *Broker) any { return &b.OffsetsTopicPartitions }},
 	{Property{Name: "offsets.topic.replication.factor", Type: TypeShort, Default: "3", Min: 1,
 		Doc: "Replicas of __consumer_offsets."}, func(b *Broker) any { return &b.OffsetsTopicReplicationFactor }},
@@ -212,7 +212,7 @@ var brokerTable = NewTable("broker property", []Row[Broker]{
 		Doc: "How often the coordinator looks for transactional ids that have expired."}, func(b *Broker) any { return &b.TransactionRemoveExpiredIntervalMillis }},
 	{Property{Name: "transaction.state.log.min.isr", Type: TypeInt, Default: "2", Min: 1,
 		Doc: "min.insync.replicas of __transaction_state."}, func(b *Broker) any { return &b.TransactionStateMinISR }},
-	{Property{Name: "transaction.state.log.num.partitions", Type: TypeInt, Default: "50", Min: 1,
+	{Property{Name: "transaction.state.log.num.partitions", Type: TypeInt, Default: "50", Min: 1, Max: PartitionsPerRequestMax,
 		Doc: "Partitions of __transaction_state."}, func(b *Broker) any { return &b.TransactionStatePartitions }},
 	{Property{Name: "transaction.state.log.replication.factor", Type: TypeShort, Default: "3", Min: 1,
 		Doc: "Replicas of __transaction_state."}, func(b *Broker) any { return &b.TransactionStateReplicationFactor }},
@@ -225,6 +225,10 @@ var brokerTable = NewTable("broker property", []Row[Broker]{
 	{Property{Name: "windtunnel.bootstrap.features", Type: TypeString, Null: true,
 		Doc: "The feature levels of a new cluster, as transaction.version=1,..., like kafka-storage's --feature. The default " +
 			"is the newest. The same on every controller; ignored once the cluster exists."}, func(b *Broker) any { return &b.BootstrapFeatures }},
+	{Property{Name: InternalTopicLossProperty, Type: TypeBoolean, Default: "false",
+		Doc: "Whether requests may delete an internal topic, add partitions to it, or give it settings that delete its records. " +
+			"The apache-kafka behavior always allows that. Not a Kafka property."},
+		func(b *Broker) any { return &b.AllowInternalTopicLoss }},
 	{Property{Name: "windtunnel.placement.seed", Type: TypeLong, Default: "0",
 		Doc: "Unless it is 0, this number and a topic's name decide where the controller places the topic's replicas. " +
 			"For repeatable tests. Not a Kafka property."}, func(b *Broker) any { return &b.PlacementSeed }},

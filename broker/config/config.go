@@ -83,6 +83,9 @@ const ratioOne = 1_000_000
 // sizes bytes. It is a plain comparable value: copy it freely.
 type Topic struct {
 	CleanupPolicy CleanupPolicy
+	// SuspendsDeletions stops retention, compaction and DeleteRecords, whatever the other settings say. No property sets it:
+	// a broker does, while it doubts the topic's properties.
+	SuspendsDeletions bool
 
 	RetentionMillis int64 // -1 keeps for ever
 	RetentionBytes  int64 // per partition; -1 is no limit
@@ -125,6 +128,11 @@ type Topic struct {
 	Preallocate           bool  // whether a new segment's file has its whole size
 
 	Tiering TopicTiering
+}
+
+// Applies reports whether the broker may now delete the topic's records under a policy.
+func (t *Topic) Applies(policy CleanupPolicy) bool {
+	return t.CleanupPolicy.Has(policy) && !t.SuspendsDeletions
 }
 
 // Broker holds the effective settings of one node, broker and controller alike.
@@ -219,6 +227,7 @@ type Broker struct {
 	// Topics.
 	AutoCreateTopicsEnable   bool
 	DeleteTopicEnable        bool
+	AllowInternalTopicLoss   bool
 	NumPartitions            int64
 	DefaultReplicationFactor int64
 
@@ -256,4 +265,15 @@ type Broker struct {
 	AddPartitionsRetryMaxMillis            int64
 
 	Tiering BrokerTiering
+}
+
+// PartitionsPerRequestMax is how many partitions Kafka's controller creates for one request, and so for one new topic.
+const PartitionsPerRequestMax = 10_000
+
+// InternalTopicLossProperty is the static property with which an operator lets requests destroy the contents of internal topics.
+const InternalTopicLossProperty = "windtunnel.internal.topics.allow.data.loss"
+
+// ProtectsInternalTopics reports whether the node keeps the contents of the internal topics against any request. Kafka does not.
+func (b *Broker) ProtectsInternalTopics() bool {
+	return !b.AllowInternalTopicLoss && !b.Behavior.IsKafka()
 }

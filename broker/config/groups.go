@@ -81,10 +81,13 @@ func ParseGroup(overrides []KV, defaults Groups) (Groups, error) {
 // Single returns the settings of a single group. Bounds that have become narrower since it was
 // given its overrides count; those of a newer Kafka do not.
 func (g Groups) Single(overrides []KV) Groups {
-	single := g
-	if len(overrides) == 0 || groupTable.Apply(overrides, &single) != nil {
+	if len(overrides) == 0 {
 		return g
 	}
+	single, _ := parseEach(overrides, g, func(kvs []KV, base Groups) (Groups, error) { // a newer release's property is skipped
+		err := groupTable.Apply(kvs, &base)
+		return base, err
+	})
 	for _, r := range single.ranges() {
 		*r.value = min(max(*r.value, r.min), r.max)
 	}

@@ -27,7 +27,7 @@ func shareCoordinatorRows() []Row[Broker] {
 			func(s *ShareCoordinator) any { return &s.UpdatesPerSnapshot }),
 		row(Property{Name: "state.topic.min.isr", Type: TypeShort, Default: "2", Min: 1,
 			Doc: "min.insync.replicas of __share_group_state."}, func(s *ShareCoordinator) any { return &s.TopicMinISR }),
-		row(Property{Name: "state.topic.num.partitions", Type: TypeInt, Default: "50", Min: 1,
+		row(Property{Name: "state.topic.num.partitions", Type: TypeInt, Default: "50", Min: 1, Max: PartitionsPerRequestMax,
 			Doc: "Partitions of __share_group_state."}, func(s *ShareCoordinator) any { return &s.TopicPartitions }),
 		row(Property{Name: "state.topic.prune.interval.ms", Type: TypeInt, Default: "300000", Min: 1,
 			Doc: "How often obsolete records are deleted from __share_group_state."}, func(s *ShareCoordinator) any { return &s.PruneIntervalMillis }),

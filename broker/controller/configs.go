@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -47,8 +48,7 @@ func checkValueSizes(values []meta.ConfigValue) *failure {
 }
 
 // withoutHarmless drops harmless unimplemented properties, with one warning. They must not
-// reach the metadata log: an older broker that cannot parse one of a topic's properties
-// falls back to the defaults for all of them, and would delete a compacted topic's records.
+// reach the metadata log, because brokers cannot parse them.
 func (t *change) withoutHarmless(r target, values []meta.ConfigValue) []meta.ConfigValue {
 	if t.k.cfg.Broker.Strict {
 		return values
@@ -79,7 +79,11 @@ func (t *change) checkTopicConfig(topic string, values []meta.ConfigValue) *fail
 	if f := checkValueSizes(values); f != nil {
 		return f
 	}
-	cfg, err := config.ParseTopic(values, t.k.cfg.Broker.TopicDefaults)
+	parse := func(kvs []config.KV) error {
+		_, err := config.ParseTopic(kvs, config.Topic{})
+		return err
+	}
+	cfg, err := config.ParseTopic(withoutUnparsable(values, t.image.TopicConfig(topic), parse), t.k.cfg.Broker.TopicDefaults)
 	if err == nil {
 		err = cfg.CheckTiering(isTiered(t.image.TopicConfig(topic)))
 	}
@@ -89,7 +93,15 @@ func (t *change) checkTopicConfig(topic string, values []meta.ConfigValue) *fail
 	if cfg.Tiering.Enabled && meta.IsInternalTopic(topic) {
 		return fail(kerr.InvalidConfig, "The internal topic %s cannot be tiered.", topic)
 	}
+	if f := t.protectFromProperties(topic, values); f != nil {
+		return f
+	}
 	return t.checkTieringSupport(values)
+}
+
+// withoutUnparsable leaves out the unchanged values that a newer release has stored, so that they block no change of the others.
+func withoutUnparsable(values, stored []meta.ConfigValue, parse func([]config.KV) error) []meta.ConfigValue {
+	return lists.Filter(values, func(v meta.ConfigValue) bool { return !slices.Contains(stored, v) || parse([]config.KV{v}) == nil })
 }
 
 // describeTopicConfig lists what CreateTopics answers since version 5. Of static
@@ -186,10 +198,13 @@ func (t *change) checkConfig(r target, old, values []meta.ConfigValue) *failure 
 		return checkClientMetrics(values)
 	}
 	// KAFKA-13609: a broker's values that are out of bounds are INVALID_REQUEST.
-	if err := config.CheckDynamic(values); err != nil {
+	if err := config.CheckDynamic(withoutUnparsable(values, old, config.CheckDynamic)); err != nil {
 		return fail(kerr.InvalidRequest, "%s", err)
 	}
 	if f := t.checkTieringSupport(values); f != nil {
+		return f
+	}
+	if f := t.protectFromDefaults(r.name, values); f != nil {
 		return f
 	}
 	if t.image.FeatureLevel(config.EligibleLeaderReplicasVersion) == 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -46,6 +47,26 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		return s.status()
 	case "release": // of Kafka that the controllers pass for from now on
 		s.passFor(d.Input)
+		return ""
+	case "properties": // static ones, of all controllers
+		for _, n := range s.w.nodes {
+			name, value, _ := strings.Cut(d.Input, "=")
+			var err error
+			if n.k.cfg.Broker, err = config.UpdateBroker(n.k.cfg.Broker, []config.KV{{Name: name, Value: value}}); err != nil {
+				return err.Error()
+			}
+		}
+		return ""
+	case "stored": // by another release
+		kind, resource := configTarget(d)
+		name, value, _ := strings.Cut(d.Input, "=")
+		n := s.w.active()
+		n.do(func(c *step.Context) {
+			change := n.k.begin(c)
+			change.add(&meta.ConfigRecord{Type: meta.ConfigResource(kind), Resource: resource, Name: name, Value: value})
+			n.k.propose(change)
+			n.k.drive(c)
+		})
 		return ""
 	case "register":
 		return s.register(d)

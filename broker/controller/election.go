@@ -248,7 +248,7 @@ func (t *change) uncleanAllowed(topic string) bool {
 	if !t.k.cfg.Broker.ElectsUncleanLeaders() {
 		return false
 	}
-	if v, ok := t.setting(topic, "unclean.leader.election.enable"); ok {
+	if v, ok := t.setting(topic, uncleanElectionName); ok {
 		return strings.EqualFold(v, "true")
 	}
 	return t.k.cfg.Broker.TopicDefaults.UncleanLeaderElection

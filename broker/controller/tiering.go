@@ -138,11 +138,3 @@ func (t *change) tieringRemovals() (records []meta.Record) {
 	remove(meta.ResourceBroker, t.image.BrokerConfigs)
 	return records
 }
-
-// protectCatalogs refuses to delete __remote_log_metadata, or to add partitions to it. Either would lose all remote segments.
-func (t *change) protectCatalogs(topic string) *failure {
-	if topic != meta.RemoteLogTopic || t.tieredTopic() == "" {
-		return nil
-	}
-	return fail(kerr.InvalidRequest, "%s lists the remote segments of topic %s, which would be lost.", topic, t.tieredTopic())
-}

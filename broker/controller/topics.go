@@ -12,11 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/meta"
 )
-
-// partitionsPerRequestMax is KRaft's bound of partitions created at once.
-const partitionsPerRequestMax = 10_000
 
 // failure is an error code with a message for the client.
 type failure struct {
@@ -75,7 +73,7 @@ func (t *change) createTopics(req *kmsg.CreateTopicsRequest) kmsg.Response {
 	for i := range req.Topics {
 		rt := &req.Topics[i]
 		count[rt.Topic]++
-		partitions += max(int(rt.NumPartitions), len(rt.ReplicaAssignment), 1)
+		partitions += max(t.requestedPartitions(rt), 1)
 	}
 	for i := range req.Topics {
 		rt := &req.Topics[i]
@@ -89,7 +87,7 @@ func (t *change) createTopics(req *kmsg.CreateTopicsRequest) kmsg.Response {
 		case count[rt.Topic] > 1:
 			f = fail(kerr.InvalidRequest, "Duplicate topic name.")
 			count[rt.Topic] = -1
-		case partitions > partitionsPerRequestMax:
+		case partitions > config.PartitionsPerRequestMax:
 			f = fail(kerr.PolicyViolation, "Excessively large number of partitions per request.")
 		default:
 			f = t.createTopic(rt, req.ValidateOnly, &out, draft)
@@ -101,6 +99,17 @@ func (t *change) createTopics(req *kmsg.CreateTopicsRequest) kmsg.Response {
 		resp.Topics = append(resp.Topics, out)
 	}
 	return resp
+}
+
+// requestedPartitions returns how many partitions a new topic would have.
+func (t *change) requestedPartitions(rt *kmsg.CreateTopicsRequestTopic) int {
+	switch {
+	case len(rt.ReplicaAssignment) > 0:
+		return len(rt.ReplicaAssignment)
+	case rt.NumPartitions == -1:
+		return int(t.k.cfg.Broker.NumPartitions)
+	}
+	return int(rt.NumPartitions)
 }
 
 func (t *change) createTopic(rt *kmsg.CreateTopicsRequestTopic, validateOnly bool, out *kmsg.CreateTopicsResponseTopic,
@@ -186,10 +195,7 @@ func (t *change) newAssignment(rt *kmsg.CreateTopicsRequestTopic) ([][]int32, *f
 		}
 		return t.manualAssignment(rt.ReplicaAssignment)
 	}
-	partitions, factor := int64(rt.NumPartitions), int64(rt.ReplicationFactor)
-	if partitions == -1 {
-		partitions = t.k.cfg.Broker.NumPartitions
-	}
+	partitions, factor := t.requestedPartitions(rt), int64(rt.ReplicationFactor)
 	if factor == -1 {
 		factor = t.k.cfg.Broker.DefaultReplicationFactor
 	}
@@ -199,7 +205,7 @@ func (t *change) newAssignment(rt *kmsg.CreateTopicsRequestTopic) ([][]int32, *f
 	if factor <= 0 {
 		return nil, fail(kerr.InvalidReplicationFactor, "Replication factor must be larger than 0, or -1 to use the default value.")
 	}
-	return t.place(rt.Topic, int(partitions), int(factor))
+	return t.place(rt.Topic, partitions, int(factor))
 }
 
 func (t *change) place(topic string, partitions, factor int) ([][]int32, *failure) {
@@ -313,7 +319,7 @@ func (t *change) deleteTopics(req *kmsg.DeleteTopicsRequest) kmsg.Response {
 		out.Topic, out.TopicID = list[i].Topic, list[i].TopicID
 		topic, f := t.deletion(&list[i], n)
 		if topic != nil && f == nil {
-			f = t.protectCatalogs(topic.Name)
+			f = t.protectFromDeletion(topic.Name)
 		}
 		if topic != nil && f == nil {
 			f = t.mutate(len(topic.Partitions))
@@ -427,7 +433,7 @@ func (t *change) createPartitions(req *kmsg.CreatePartitionsRequest) kmsg.Respon
 		case count[rt.Topic] > 1:
 			f = fail(kerr.InvalidRequest, "Duplicate topic name.")
 			count[rt.Topic] = -1
-		case added > partitionsPerRequestMax:
+		case added > config.PartitionsPerRequestMax:
 			f = fail(kerr.PolicyViolation, "Excessively large number of additional partitions per request.")
 		default:
 			f = t.growTopic(rt, req.ValidateOnly)
@@ -445,15 +451,15 @@ func (t *change) growTopic(rt *kmsg.CreatePartitionsRequestTopic, validateOnly b
 	if topic == nil {
 		return fail(kerr.UnknownTopicOrPartition, "%s", kerr.UnknownTopicOrPartition.Description)
 	}
-	if f := t.protectCatalogs(topic.Name); f != nil {
-		return f
-	}
 	have := int32(len(topic.Partitions))
 	switch {
 	case rt.Count == have:
 		return fail(kerr.InvalidPartitions, "Topic already has %d partition(s).", have)
 	case rt.Count < have:
 		return fail(kerr.InvalidPartitions, "The topic %s currently has %d partition(s); %d would not be an increase.", rt.Topic, have, rt.Count)
+	}
+	if f := t.protectFromGrowth(topic.Name); f != nil {
+		return f
 	}
 	added := int(rt.Count - have)
 	factor := len(without(topic.Partitions[0].Replicas, topic.Partitions[0].RemovingReplicas))

@@ -121,7 +121,7 @@ type dirt struct {
 // dirt measures a log: sealed segments below the last stable offset whose records
 // are older than min.compaction.lag.ms, as far as they come without a gap.
 func (l *Log) dirt(now int64) dirt {
-	if !l.cfg.CleanupPolicy.Has(config.CleanupCompact) || l.state != usable || l.uncleanable || !l.configured {
+	if !l.cfg.Applies(config.CleanupCompact) || l.state != usable || l.uncleanable || !l.configured {
 		return dirt{}
 	}
 	d := dirt{first: max(l.cleaned, l.segments[0].base)}
@@ -169,7 +169,7 @@ func (x *cleaner) pass(b record.Batch) {
 // have taken the first of the segments that are to become one.
 func (x *cleaner) intact() bool {
 	l := x.log
-	return l.state == usable && l.generation == x.generation && l.cfg.CleanupPolicy.Has(config.CleanupCompact) &&
+	return l.state == usable && l.generation == x.generation && l.cfg.Applies(config.CleanupCompact) &&
 		x.source.closing == 0 && (x.out == nil || l.segments[0].base <= x.out.base)
 }
 

@@ -114,18 +114,22 @@ func TestInterruptedCompaction(t *testing.T) {
 
 // Goal: who takes compact out of a topic's cleanup.policy keeps what is still there, and does not
 // wait for a compaction that is under way to have gone through the log.
+// Suspended deletions have the same effect.
 func TestCompactionEndsWithItsPolicy(t *testing.T) {
-	for operations := 0; ; operations++ {
-		x, _ := startCompaction(t, operations, false, 400)
-		if x.log().cleaned > 0 {
-			break
-		}
-		cfg := x.cfg.TopicDefaults
-		cfg.CleanupPolicy = config.CleanupDelete
-		x.log().SetConfig(cfg)
-		x.settle()
-		if x.log().cleaned > 0 {
-			t.Errorf("compacted up to %d, though told not to after %d operations", x.log().cleaned, operations)
+	for _, stop := range []func(*config.Topic){suspendDeletions, func(c *config.Topic) { c.CleanupPolicy = config.CleanupDelete }} {
+		for operations := 0; ; operations++ {
+			x, _ := startCompaction(t, operations, false, 400)
+			if x.log().cleaned > 0 {
+				break
+			}
+			cfg := x.cfg.TopicDefaults
+			stop(&cfg)
+			x.log().SetConfig(cfg)
+			x.settle()
+			x.advance(16 * time.Second) // the cleaner's next round
+			if x.log().cleaned > 0 {
+				t.Errorf("compacted up to %d, though told not to after %d operations", x.log().cleaned, operations)
+			}
 		}
 	}
 }

@@ -188,7 +188,8 @@ func (l *Log) followConfig() {
 	if l.remote == nil {
 		return
 	}
-	if l.configured && l.state == usable && !l.cfg.Tiering.Enabled {
+	isUntiered := l.configured && !l.cfg.Tiering.Enabled && !l.cfg.SuspendsDeletions
+	if isUntiered && l.state == usable {
 		l.advanceStart(l.localFloor())
 	}
 	l.remote.review()

@@ -11,6 +11,9 @@ import (
 // log start, and returns up to so many segments that no reader needs any more.
 func (r *Remote) Expire(now clock.Wall, limit int) (expired []remotelog.SegmentID) {
 	l := r.log
+	if l.cfg.SuspendsDeletions {
+		return nil
+	}
 	if l.cfg.CleanupPolicy.Has(config.CleanupDelete) {
 		l.advanceStart(min(r.retainedStart(now), l.highWatermark))
 	}
@@ -26,6 +29,9 @@ func (r *Remote) Expire(now clock.Wall, limit int) (expired []remotelog.SegmentI
 // may have deleted remote segments before this replica learned the new log start (KAFKA-15351).
 func (r *Remote) SkipDeleted() {
 	l := r.log
+	if l.cfg.SuspendsDeletions && !l.cfg.Tiering.Enabled { // the topic may be tiered all the same
+		return
+	}
 	first := l.LocalStartOffset()
 	if spans := r.spansFrom(l.start); len(spans) > 0 {
 		first = min(first, spans[0].from)

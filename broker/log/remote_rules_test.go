@@ -67,6 +67,15 @@ func (x *tieredLog) configure(change func(*config.Topic)) {
 	x.SetConfig(x.rig.cfg.TopicDefaults)
 }
 
+// suspendDeletions also sets a retention that would otherwise delete everything.
+func suspendDeletions(c *config.Topic) { c.SuspendsDeletions, c.RetentionBytes = true, 0 }
+
+// doubtTiering gives the settings of a topic whose remote.storage.enable cannot be parsed.
+func doubtTiering(c *config.Topic) {
+	suspendDeletions(c)
+	c.Tiering.Enabled = false
+}
+
 func (x *tieredLog) deleteLocal() {
 	x.rig.m.Retention(&x.c)
 	x.collect()
@@ -95,6 +104,8 @@ func TestLocalRetentionDeletesOnlyWhatIsUploaded(t *testing.T) {
 		return fmt.Sprint(x.StartOffset(), "..", x.LocalStartOffset())
 	}, []tieredCase{
 		{"everything is uploaded", "0..8", func(*tieredLog) {}},
+		{"deletions are suspended", "0..0", func(x *tieredLog) { x.configure(suspendDeletions) }},
+		{"deletions are suspended without tiering", "0..0", func(x *tieredLog) { x.configure(doubtTiering) }},
 		{"a segment is missing", "0..2", func(x *tieredLog) { x.list(0, 4, 6) }},
 		{"an upload is not finished", "0..4", func(x *tieredLog) { x.uploads[2].State = remotelog.CopyStarted }},
 		{"an upload has another leader's records", "0..4", func(x *tieredLog) { x.uploads[2].Epochs[0].Epoch = 3 }},
@@ -126,6 +137,8 @@ func TestRemoteRetention(t *testing.T) {
 		return fmt.Sprint(x.StartOffset(), bases)
 	}, []tieredCase{
 		{"no limit", "0 []", func(*tieredLog) {}},
+		{"deletions are suspended", "0 []", func(x *tieredLog) { x.configure(suspendDeletions) }},
+		{"the topic may still be tiered", "0 []", func(x *tieredLog) { x.deleteLocal(); x.configure(doubtTiering) }},
 		{"retention.ms", "4 [0 2]", func(x *tieredLog) { keepMillis(x, 10) }},
 		{"more segments than one write takes", "8 [0 2 4]", func(x *tieredLog) { keepMillis(x, 1) }},
 		{"retention.bytes counts each record once", "2 [0]", func(x *tieredLog) {
@@ -157,6 +170,7 @@ func TestANewLeaderStartsAtTheFirstOffsetThatExists(t *testing.T) {
 	}, []tieredCase{
 		{"all segments are local", "0", func(x *tieredLog) { x.list(4, 6) }},
 		{"some remote segments are deleted", "4", func(x *tieredLog) { x.deleteLocal(); x.list(4, 6) }},
+		{"the topic may still be tiered", "0", func(x *tieredLog) { x.deleteLocal(); x.configure(doubtTiering) }},
 		{"all remote segments are deleted", "8", func(x *tieredLog) { x.deleteLocal(); x.list() }},
 	})
 }

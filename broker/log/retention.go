@@ -46,8 +46,8 @@ func (l *Log) retention(c *step.Context) (deletes bool) {
 	if l.state != usable || l.m.stopping || mark.If(!l.configured, "retention-of-nobodys-topic") {
 		return false
 	}
-	del := l.cfg.CleanupPolicy.Has(config.CleanupDelete)
-	if l.cfg.Uploads() {
+	del := l.cfg.Applies(config.CleanupDelete)
+	if l.cfg.Uploads() && !l.cfg.SuspendsDeletions {
 		l.localRetention(c)
 		del = false // the leader applies the total retention to the uploaded segments
 	}

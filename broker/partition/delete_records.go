@@ -92,7 +92,7 @@ func (m *Manager) deletePart(c *step.Context, part *DeletePart) {
 	case p.role != Leader || !p.log.Usable():
 		part.Refuse(errcode.NotLeaderForPartition)
 		return
-	case p.cfg.CleanupPolicy == config.CleanupCompact:
+	case p.cfg.CleanupPolicy == config.CleanupCompact || p.cfg.SuspendsDeletions:
 		part.Refuse(errcode.PolicyViolation)
 		return
 	}

@@ -144,6 +144,9 @@ func (m *Manager) Apply(c *step.Context, old, image *meta.Image) {
 	if configured {
 		m.applyConfigs()
 	}
+	if configured || len(old.Topics) != len(image.Topics) {
+		m.logSuspensions(c, old)
+	}
 	i, j := 0, 0
 	for i < len(old.Topics) || j < len(image.Topics) {
 		switch {
@@ -336,12 +339,4 @@ func (m *Manager) applyConfigs() {
 			p.log.SetConfig(cfg)
 		}
 	}
-}
-
-func configsChanged(old, image *meta.Image) bool {
-	equal := func(a, b meta.ResourceConfig) bool {
-		return a.Resource == b.Resource && slices.Equal(a.Values, b.Values)
-	}
-	return !slices.EqualFunc(old.TopicConfigs, image.TopicConfigs, equal) ||
-		!slices.EqualFunc(old.BrokerConfigs, image.BrokerConfigs, equal)
 }

@@ -82,8 +82,11 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) {
 	case "topic-config": // published with what comes next
 		next := *w.image
 		next.Offset++
-		name, value, _ := strings.Cut(strings.TrimSpace(d.Input), "=")
-		next.TopicConfigs = []meta.ResourceConfig{{Resource: worldTopic, Values: []meta.ConfigValue{{Name: name, Value: value}}}}
+		next.TopicConfigs = []meta.ResourceConfig{{Resource: worldTopic}}
+		for line := range strings.Lines(d.Input) {
+			name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+			next.TopicConfigs[0].Values = append(next.TopicConfigs[0].Values, meta.ConfigValue{Name: name, Value: value})
+		}
 		w.image = &next
 	case "run":
 	case "advance":

@@ -112,8 +112,8 @@ func (m *Manager) queue(set *config.DeadLetters) (t *meta.Topic, most int, why s
 	if t == nil {
 		return nil, 0, ""
 	}
-	cfg, err := config.ParseTopic(m.image.TopicConfig(name), m.cfg.TopicDefaults)
-	if err != nil || !cfg.DeadLetterQueue {
+	cfg, _ := config.StoredTopic(m.image.TopicConfig(name), m.cfg.TopicDefaults) // package partition logs the error
+	if !cfg.DeadLetterQueue {
 		return nil, 0, fmt.Sprintf("topic %s does not allow it (errors.deadletterqueue.group.enable)", name)
 	}
 	return t, int(cfg.MaxMessageBytes), ""

@@ -62,7 +62,7 @@ func (c *Cluster) CreateTopic(ctx context.Context, t TopicSettings, limit time.D
 }
 
 // partitionsMax is what Kafka's controller accepts in one request.
-const partitionsMax = 10_000
+const partitionsMax = config.PartitionsPerRequestMax
 
 // DeleteTopic deletes a topic, and returns when all running brokers know of that.
 func (c *Cluster) DeleteTopic(ctx context.Context, name string, limit time.Duration) error {
