@@ -2,14 +2,11 @@ package s3
 
 import (
 	"cmp"
-	"net/http"
 	"net/url"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"github.com/windtunnel/windtunnel/broker/config"
@@ -24,8 +21,6 @@ const (
 
 	// attemptsMax is low, because the broker repeats what has failed.
 	attemptsMax = 3
-	// roleTime bounds a request for a role's credentials.
-	roleTime = 10 * time.Second
 )
 
 // Open checks the settings of a store whose location begins with s3://. It sends no request.
@@ -43,7 +38,7 @@ func Open(c config.ObjectStore) (host.ObjectStore, error) {
 		return nil, invalid(endpointProperty, "(or AWS_ENDPOINT_URL) must be http[s]://HOST[:PORT], without a bucket or a login")
 	}
 	client, err := minio.NewCore(endpoint.Host, &minio.Options{
-		Creds: credentials.NewChainCredentials(credentialSources(c)), Secure: endpoint.Scheme == "https", MaxRetries: attemptsMax,
+		Creds: newCredentials(c, endpoint), Secure: endpoint.Scheme == "https", MaxRetries: attemptsMax,
 		Region: cmp.Or(c.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
 	})
 	if err != nil {
@@ -61,19 +56,4 @@ func invalid(property, problem string) error {
 func isOrigin(u *url.URL) bool {
 	isHTTP := u.Scheme == "http" || u.Scheme == "https"
 	return isHTTP && u.User == nil && u.RequestURI() == "/"
-}
-
-// credentialSources returns where the client looks for credentials, in order. With keys in the properties it looks nowhere else.
-func credentialSources(c config.ObjectStore) []credentials.Provider {
-	if c.AccessKey != "" {
-		keys := credentials.Value{AccessKeyID: string(c.AccessKey), SecretAccessKey: string(c.SecretKey), SignerType: credentials.SignatureV4}
-		return []credentials.Provider{&credentials.Static{Value: keys}}
-	}
-	sources := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
-	hasContainerRole := cmp.Or(os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE"),
-		os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"), os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")) != ""
-	if hasContainerRole || !strings.EqualFold(os.Getenv("AWS_EC2_METADATA_DISABLED"), "true") {
-		sources = append(sources, &credentials.IAM{Client: &http.Client{Timeout: roleTime}})
-	}
-	return sources
 }

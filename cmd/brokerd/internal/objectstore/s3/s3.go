@@ -75,6 +75,11 @@ func (s *store) explain(err error) error {
 	if !ok {
 		return err
 	}
+	// The client invents NoSuchKey or NoSuchBucket for any 404 without S3's XML, such as that of a proxy whose backend is away.
+	if isFromS3 := response.XMLName.Local == "Error"; response.StatusCode == http.StatusNotFound && !isFromS3 {
+		return host.StoreFailuref(edge.StoreUnavailable, "%s responds with a 404 that is not from S3: check the proxy, or correct %s",
+			s.client.EndpointURL().Host, endpointProperty)
+	}
 	kind, cure := classify(&response)
 	if cure != "" {
 		cure = ": " + cure

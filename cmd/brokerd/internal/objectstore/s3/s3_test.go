@@ -88,26 +88,18 @@ func TestWrongSettings(t *testing.T) {
 	}
 }
 
-// Goal: only a broker without keys in its properties uses a role, and AWS's switch forbids the machine's role. No source is asked.
-func TestCredentialSources(t *testing.T) {
-	const local = " *credentials.EnvAWS *credentials.FileAWSCredentials"
-	t.Setenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "")
-	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", "")
-	for _, c := range []struct{ key, isDisabled, tokenFile, want string }{
-		{"key", "", "token", " *credentials.Static"},
-		{"", "", "", local + " *credentials.IAM"},
-		{"", "true", "", local},
-		{"", "true", "token", local + " *credentials.IAM"},
-	} {
-		t.Setenv("AWS_EC2_METADATA_DISABLED", c.isDisabled)
-		t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", c.tokenFile)
-		got := ""
-		for _, source := range credentialSources(config.ObjectStore{AccessKey: config.Password(c.key)}) {
-			got += fmt.Sprintf(" %T", source)
+// Goal: only S3's own NoSuchKey is a missing object. Any other 404 says nothing about the object, and no deletion counts as done.
+func TestNotFoundOfAProxy(t *testing.T) {
+	for _, page := range []string{"", "404 page not found", "<html><body>Not Found</body></html>", `{"Code": "NoSuchKey"}`} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, page, http.StatusNotFound) }))
+		withoutRegion := settings(server.URL)
+		withoutRegion.Region = ""
+		for _, s := range []host.ObjectStore{open(t, settings(server.URL)), open(t, withoutRegion)} {
+			expect(t, s.Get(t.Context(), "a", host.ByteRange{Length: 1}, io.Discard), edge.StoreUnavailable, "not from S3")
+			expect(t, s.Delete(t.Context(), "a"), edge.StoreUnavailable, "not from S3")
+			expect(t, s.Put(t.Context(), "a", abc()), edge.StoreUnavailable, "not from S3")
 		}
-		if got != c.want {
-			t.Errorf("%+v: %s", c, got)
-		}
+		server.Close()
 	}
 }
 
@@ -159,7 +151,11 @@ func TestRealServer(t *testing.T) {
 func TestRangesAndMissingObjects(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodDelete {
-			w.WriteHeader(map[bool]int{true: http.StatusNotFound, false: http.StatusForbidden}[strings.HasSuffix(r.URL.Path, "gone")])
+			if strings.HasSuffix(r.URL.Path, "gone") {
+				http.Error(w, "<Error><Code>NoSuchKey</Code></Error>", http.StatusNotFound)
+				return
+			}
+			w.WriteHeader(http.StatusForbidden)
 			return
 		}
 		http.ServeContent(w, r, "", time.Unix(1e9, 0), strings.NewReader("abcdef"))
