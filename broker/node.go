@@ -62,6 +62,8 @@ type Config struct {
 	// start of a scenario do: with Kafka's behavior, Seed then decides the phase of every
 	// periodic task.
 	LongRunning bool
+	// RenewsStoreMarker is set if the host renews the broker's marker in the object store after each registration of any broker.
+	RenewsStoreMarker bool
 	// Conditions is nil outside a simulation.
 	Conditions step.Conditions
 }
@@ -168,7 +170,7 @@ func (n *Node) newBroker() {
 	n.shareState = state.NewManager(cfg, n.partitions, n.conns)
 	id := lifecycle.Identity{
 		NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, Rack: cfg.BrokerRack,
-		Endpoints: n.cfg.Listeners.Endpoints(),
+		Endpoints: n.cfg.Listeners.Endpoints(), RenewsStoreMarker: n.cfg.RenewsStoreMarker,
 	}
 	for i := range id.Incarnation {
 		id.Incarnation[i] = byte(n.random.Uint32())

@@ -20,6 +20,9 @@ func (n *Node) store(c *step.Context, r *edge.StoreResult) {
 	}
 }
 
+// ProposeStoreID offers the controller an id for the cluster's object store. It is called between two steps.
+func (n *Node) ProposeStoreID(id string) { n.lifecycle.ProposeStoreID(id) }
+
 // RemoteCatalog returns the committed list of a partition's remote segments, for the simulator's invariants.
 // coordinates is false unless this broker has loaded the partition of __remote_log_metadata that holds the list.
 func (n *Node) RemoteCatalog(p remotelog.PartitionID) (segments remotelog.Catalog, coordinates bool) {

@@ -14,7 +14,7 @@ import (
 func TestRoutes(t *testing.T) {
 	eachBuildSince(t, secondRelease, func(t *testing.T, program func(*testing.T, string) string) {
 		b := openData(t, program(t, "brokerd"), firstRelease.unpack(t, "data"))
-		for _, route := range []string{"/metrics", "/healthz", "/readyz", "/debug/pprof/", "/debug/pprof/cmdline", "/debug/pprof/symbol"} {
+		for _, route := range []string{"/metrics", "/healthz", "/readyz"} {
 			requireStatus(t, http.StatusOK, "GET", "http://"+b.admin+route, "")
 		}
 		cmd := command(t, program(t, "brokerctl"), "console", "--listen", "127.0.0.1:0")

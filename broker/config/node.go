@@ -28,6 +28,7 @@ type Node struct {
 	QueuedMaxRequestBytes int64 // -1: the host's default
 
 	AdminListener string // host:port; empty is none
+	AdminProfiles bool
 
 	QuorumBootstrapServers string // host:port,...
 	MetadataLogDir         string // empty: LogDirs
@@ -140,8 +141,11 @@ var nodeTable = NewTable("node property", []Row[Node]{
 		Doc: "The memory for requests in flight; when it is full, the node stops reading. A request other than Produce may take 1/128 of it, or 2 MiB if that is more. -1 is 256 MiB (in Kafka: no limit)."},
 		func(n *Node) any { return &n.QueuedMaxRequestBytes }},
 	{Property{Name: "windtunnel.admin.listener", Type: TypeString, Null: true,
-		Doc: "The host:port that serves /metrics, /healthz, /readyz and /debug/pprof; off if unset. Not a Kafka property."},
+		Doc: "The host:port that serves /metrics, /healthz and /readyz; off if unset. Not a Kafka property."},
 		func(n *Node) any { return &n.AdminListener }},
+	{Property{Name: "windtunnel.admin.profiles.enable", Type: TypeBoolean, Default: "false",
+		Doc: "Whether windtunnel.admin.listener also serves Go's profiles at /debug/pprof. Not a Kafka property."},
+		func(n *Node) any { return &n.AdminProfiles }},
 	{Property{Name: ObjectStoreProperty, Type: TypeString, Null: true,
 		Doc: "The store of tiered storage, which all brokers share: s3://BUCKET/PREFIX, or an existing directory. Not a Kafka property."},
 		func(n *Node) any { return &n.ObjectStore.Location }},

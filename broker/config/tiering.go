@@ -12,6 +12,9 @@ const RemoteStorageProperty = "remote.storage.enable"
 // TieringFeature is among the features that a broker registers with if it has tiered storage. It never has a level in the cluster.
 const TieringFeature = "windtunnel.tiered.storage"
 
+// MarkerRenewalLevel is the highest level of TieringFeature of a broker that renews its marker in the store after each registration.
+const MarkerRenewalLevel = 2
+
 // TopicTiering holds a topic's settings for tiered storage (KIP-405), as they were written. Topic.LocalRetention and Topic.CopyLag
 // resolve the values that stand for other properties.
 type TopicTiering struct {

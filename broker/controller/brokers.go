@@ -126,6 +126,7 @@ func (t *change) heartbeat(req *kmsg.BrokerHeartbeatRequest) kmsg.Response {
 		resp.ErrorCode = errcode.StaleBrokerEpoch
 		return resp
 	}
+	t.recordStoreID(req)
 	s := t.k.active.sessions.touch(b.ID, b.Epoch, t.c.Now)
 	s.offset, s.tracked = req.CurrentMetadataOffset, true
 	s.heard.hear(t.c.Wall, s.offset, t.k.applied)

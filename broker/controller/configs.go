@@ -85,7 +85,7 @@ func (t *change) checkTopicConfig(topic string, values []meta.ConfigValue) *fail
 	}
 	cfg, err := config.ParseTopic(withoutUnparsable(values, t.image.TopicConfig(topic), parse), t.k.cfg.Broker.TopicDefaults)
 	if err == nil {
-		err = cfg.CheckTiering(isTiered(t.image.TopicConfig(topic)))
+		err = cfg.CheckTiering(meta.IsTiered(t.image.TopicConfig(topic)))
 	}
 	if err != nil {
 		return fail(kerr.InvalidConfig, "%s", err)

@@ -332,6 +332,9 @@ func (s *story) heartbeat(d *datadriven.TestData) string {
 		req := kmsg.NewPtrBrokerHeartbeatRequest()
 		req.Version, req.BrokerID, req.BrokerEpoch = 1, id, s.epoch(d, id)
 		req.CurrentMetadataOffset = int64(number(d, "offset", int(s.w.active().k.Applied())))
+		if id := text(d, "store-id"); id != "" {
+			req.UnknownTags.Set(meta.StoreIDTag, []byte(id))
+		}
 		req.WantFence, req.WantShutdown = d.HasArg("want-fence"), d.HasArg("want-shutdown")
 		resp := s.w.active().call(req).(*kmsg.BrokerHeartbeatResponse)
 		fmt.Fprintf(&b, "broker %d caught-up=%v fenced=%v should-shutdown=%v: %s", id, resp.IsCaughtUp, resp.IsFenced,

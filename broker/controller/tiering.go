@@ -36,22 +36,10 @@ func hasTiering(features []config.Feature) bool {
 	return slices.ContainsFunc(features, func(f config.Feature) bool { return f.Name == config.TieringFeature })
 }
 
-func isTieringValue(v meta.ConfigValue) bool { return config.IsTieringProperty(v.Name) }
-
-func isTiered(values []meta.ConfigValue) bool {
-	value, _ := meta.Lookup(values, config.RemoteStorageProperty)
-	return strings.EqualFold(strings.TrimSpace(value), "true")
-}
-
-// tieredTopic returns the name of some tiered topic, or "".
-func (t *change) tieredTopic() string {
-	return lists.First(t.image.TopicConfigs, func(r meta.ResourceConfig) bool { return isTiered(r.Values) }).Resource
-}
-
 // nodeWithoutTiering names a node that is not known to have tiered storage, or returns "". Once the metadata has a property of
 // tiered storage, a voter that is down does not count.
 func (t *change) nodeWithoutTiering() string {
-	if len(t.tieringRemovals()) > 0 {
+	if t.image.HasTieringProperty() {
 		return ""
 	}
 	if !t.k.cfg.Broker.Tiering.Enabled {
@@ -72,7 +60,7 @@ func (t *change) nodeWithoutTiering() string {
 
 // withoutIdleTiering takes out the valid properties of tiered storage that have no effect, unless every node has tiered storage.
 func (t *change) withoutIdleTiering(r target, values []meta.ConfigValue) (kept []meta.ConfigValue, ignored []string) {
-	if !slices.ContainsFunc(values, isTieringValue) || isTiered(values) || t.nodeWithoutTiering() == "" {
+	if !slices.ContainsFunc(values, meta.IsTieringValue) || meta.IsTiered(values) || t.nodeWithoutTiering() == "" {
 		return values, nil
 	}
 	for _, v := range values {
@@ -80,7 +68,7 @@ func (t *change) withoutIdleTiering(r target, values []meta.ConfigValue) (kept [
 		if r.kind == kmsg.ConfigResourceTypeBroker {
 			_, err = config.ParseBroker([]config.KV{v})
 		}
-		if isTieringValue(v) && err == nil {
+		if meta.IsTieringValue(v) && err == nil {
 			ignored = append(ignored, v.Name)
 		} else {
 			kept = append(kept, v)
@@ -90,7 +78,7 @@ func (t *change) withoutIdleTiering(r target, values []meta.ConfigValue) (kept [
 }
 
 func (t *change) checkTieringSupport(values []meta.ConfigValue) *failure {
-	if !slices.ContainsFunc(values, isTieringValue) {
+	if !slices.ContainsFunc(values, meta.IsTieringValue) {
 		return nil
 	}
 	if node := t.nodeWithoutTiering(); node != "" {
@@ -102,7 +90,7 @@ func (t *change) checkTieringSupport(values []meta.ConfigValue) *failure {
 
 func namesOfTiering(values []meta.ConfigValue) string {
 	var names []string
-	for _, v := range lists.Filter(values, isTieringValue) {
+	for _, v := range lists.Filter(values, meta.IsTieringValue) {
 		names = append(names, v.Name)
 	}
 	return strings.Join(names, " and ")
@@ -110,7 +98,7 @@ func namesOfTiering(values []meta.ConfigValue) string {
 
 // admitWithoutTiering reports whether a broker without tiered storage may register. It then removes the properties that are left over.
 func (t *change) admitWithoutTiering(broker int32) bool {
-	if topic := t.tieredTopic(); topic != "" {
+	if topic := t.image.TieredTopic(); topic != "" {
 		if t.c.Now >= t.k.nextTieringRefusalLog { // the broker tries again ten times a second
 			t.k.nextTieringRefusalLog = t.c.Now.Add(time.Minute)
 			t.c.Logf(edge.Error, "controller: broker %d cannot register, because topic %s is tiered: "+
@@ -122,14 +110,31 @@ func (t *change) admitWithoutTiering(broker int32) bool {
 		t.c.Logf(edge.Warn, "controller: removing the unused properties of tiered storage, because broker %d lacks tiered storage", broker)
 		t.add(removals...)
 	}
+	if t.image.StoreID() != "" { // the cluster may use another store when it is tiered again
+		t.add(meta.StoreIDRecord(""))
+	}
 	return true
+}
+
+// storeIDBytesMax bounds the id that a broker proposes.
+const storeIDBytesMax = 64
+
+// recordStoreID records the first id of an object store that a broker proposes while a topic is tiered.
+func (t *change) recordStoreID(req *kmsg.BrokerHeartbeatRequest) {
+	req.UnknownTags.Each(func(tag uint32, id []byte) {
+		isProposal := tag == meta.StoreIDTag && len(id) > 0 && len(id) <= storeIDBytesMax
+		if isProposal && t.image.StoreID() == "" && t.image.TieredTopic() != "" {
+			t.c.Logf(edge.Info, "controller: the cluster's object store is that of broker %d, with the id %s", req.BrokerID, id)
+			t.add(meta.StoreIDRecord(string(id)))
+		}
+	})
 }
 
 // tieringRemovals returns the records that would remove all properties of tiered storage.
 func (t *change) tieringRemovals() (records []meta.Record) {
 	remove := func(kind meta.ConfigResource, resources []meta.ResourceConfig) {
 		for _, r := range resources {
-			for _, v := range lists.Filter(r.Values, isTieringValue) {
+			for _, v := range lists.Filter(r.Values, meta.IsTieringValue) {
 				records = append(records, &meta.ConfigRecord{Type: kind, Resource: r.Resource, Name: v.Name, Remove: true})
 			}
 		}

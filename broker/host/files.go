@@ -56,7 +56,7 @@ func isOutOfDescriptors(err error) bool {
 func (f *files) attempt(op *edge.DiskOp, r *edge.DiskResult) (err error) {
 	switch op.Kind {
 	case edge.OpMkdir:
-		if err = os.Mkdir(f.path(op.Path), 0o755); errors.Is(err, fs.ErrExist) {
+		if err = os.Mkdir(f.path(op.Path), DirMode); errors.Is(err, fs.ErrExist) {
 			err = nil
 		}
 	case edge.OpList:
@@ -255,7 +255,7 @@ func (f *files) replace(op *edge.DiskOp) error {
 	}
 	path := f.path(op.Path)
 	temporary := path + ".tmp"
-	file, err := os.Create(temporary)
+	file, err := os.OpenFile(temporary, os.O_RDWR|os.O_CREATE|os.O_TRUNC, FileMode)
 	if err != nil {
 		return err
 	}

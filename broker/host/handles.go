@@ -69,7 +69,7 @@ func (t *handles) open(id edge.FileID, name string) (int64, error) {
 	t.renaming.RLock()
 	defer t.renaming.RUnlock()
 	t.makeRoom()
-	file, err := os.OpenFile(t.path(name), os.O_RDWR|os.O_CREATE, 0o644)
+	file, err := os.OpenFile(t.path(name), os.O_RDWR|os.O_CREATE, FileMode)
 	if err != nil {
 		return 0, err
 	}

@@ -205,7 +205,7 @@ func (h *Host) Shutdown() {
 func (h *Host) View(ctx context.Context, look func()) error {
 	done := make(chan struct{})
 	if !h.inbox.view(func() { look(); close(done) }) {
-		return errors.New("the node has stopped")
+		return ErrStopped
 	}
 	select {
 	case <-done:
@@ -214,6 +214,9 @@ func (h *Host) View(ctx context.Context, look func()) error {
 		return fmt.Errorf("wait for the node: %w", ctx.Err())
 	}
 }
+
+// ErrStopped is View's error after the end of Run.
+var ErrStopped = errors.New("the node has stopped")
 
 // SetDiskBytes bounds what the data directory may hold from now on: further
 // writes fail as on a full disk. 0 is no bound.

@@ -68,6 +68,8 @@ type Identity struct {
 	Incarnation [16]byte
 	Rack        string
 	Endpoints   []meta.Endpoint
+	// RenewsStoreMarker lets the other brokers expect this broker's marker in the object store to be up to date.
+	RenewsStoreMarker bool
 }
 
 // Controllers is what the lifecycle tells about the controllers that it asks.
@@ -92,6 +94,7 @@ type Manager struct {
 	refusal       int16         // error code of the last registration, so that it is logged once
 	heard         clock.Instant // when the active controller answered last, or the first request
 	alone         bool          // the log has told that none answers
+	storeID       string        // proposed with each heartbeat, unless it is empty
 	kafka         kafkaState
 }
 
@@ -167,7 +170,11 @@ func (m *Manager) register(c *step.Context) {
 	}
 	req.Features = Features(&m.cfg.Release)
 	if m.cfg.Tiering.Enabled {
-		req.Features = append(req.Features, kmsg.BrokerRegistrationRequestFeature{Name: config.TieringFeature, MaxSupportedVersion: 1})
+		tiering := kmsg.BrokerRegistrationRequestFeature{Name: config.TieringFeature, MaxSupportedVersion: 1}
+		if m.id.RenewsStoreMarker {
+			tiering.MaxSupportedVersion = config.MarkerRenewalLevel
+		}
+		req.Features = append(req.Features, tiering)
 	}
 	if m.id.Rack != "" {
 		req.Rack = &m.id.Rack
@@ -217,8 +224,14 @@ func (m *Manager) heartbeat(c *step.Context) {
 	req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset = m.id.NodeID, m.epoch, m.metadata
 	req.WantFence = m.followsKafka() && !m.kafka.logsRecovered
 	req.WantShutdown = m.state == PendingControlledShutdown
+	if m.storeID != "" {
+		req.UnknownTags.Set(meta.StoreIDTag, []byte(m.storeID))
+	}
 	m.send(c, req, kindHeartbeat)
 }
+
+// ProposeStoreID has the heartbeats offer the id of this broker's object store to the controller.
+func (m *Manager) ProposeStoreID(id string) { m.storeID = id }
 
 func (m *Manager) send(c *step.Context, req kmsg.Request, kind uint8) {
 	m.seq++

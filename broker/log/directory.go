@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Names of files, for programs that work on the directory of a node that does
@@ -22,6 +23,23 @@ const (
 
 // ParseDir reads the name of a partition's directory.
 func ParseDir(name string) (Partition, bool) { return parsePartitionDir(name) }
+
+// IsDataDirName says whether a node writes, moves or deletes the entry of this name in its data directory, on behalf of its logs.
+func IsDataDirName(name string, isDir bool) bool {
+	if _, isPartition := parsePartitionDir(name); isDir && (isPartition || isDeletedDir(name)) {
+		return true
+	}
+	return name == cleanShutdownFile || name == metadataLogFile || slices.Contains(checkpointFiles[:], name)
+}
+
+// IsPartitionFile says whether a name in a partition's directory is one that a log has or leaves behind.
+func IsPartitionFile(name string) bool {
+	if isLeftover(name) {
+		name = name[:strings.LastIndexByte(name, '.')]
+	}
+	_, _, isOfSegment := parseSegmentName(name)
+	return isOfSegment || name == partitionFile || name == epochFile
+}
 
 // DeletedDir is the name of a directory that the next start removes. The two
 // numbers are random.

@@ -1,6 +1,7 @@
 package log
 
 import (
+	"regexp"
 	"slices"
 	"sort"
 	"strconv"
@@ -59,8 +60,10 @@ const (
 const readKind = ^uint64(1<<32 - 1)
 
 // isDeletedDir says whether a directory is that of a deleted log, as Delete and
-// Kafka name them.
-func isDeletedDir(name string) bool { return strings.HasSuffix(name, deletedDirSuffix) }
+// Kafka name them. Any other directory, such as "to-delete", is somebody else's.
+func isDeletedDir(name string) bool { return deletedDirName.MatchString(name) }
+
+var deletedDirName = regexp.MustCompile(`-\d+\.[0-9a-f]{32}` + deletedDirSuffix + `$`)
 
 // recover starts the recovery of a log that has a directory.
 func (l *Log) recover(c *step.Context) {

@@ -80,7 +80,7 @@ func TestMetrics(t *testing.T) {
 	}
 	get(t, "http://"+p.admin+"/healthz", http.StatusOK)
 	get(t, "http://"+p.admin+"/readyz", http.StatusOK)
-	get(t, "http://"+p.admin+"/debug/pprof/goroutine?debug=1", http.StatusOK)
+	get(t, "http://"+p.admin+"/debug/pprof/goroutine?debug=1", http.StatusNotFound)
 	get(t, "http://"+p.admin+"/no", http.StatusNotFound)
 }
 

@@ -209,3 +209,43 @@ func TestS3IsDownOrRefuses(t *testing.T) {
 		t.Errorf("status %d: %s", status, text)
 	}
 }
+
+// Goal: a new broker does not start on a web server that responds to every request with one page.
+func TestEndpointThatKeepsNothing(t *testing.T) {
+	t.Parallel()
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Last-Modified", "Mon, 04 Jan 2027 00:00:00 GMT")
+		_, _ = io.WriteString(w, "<html>Please log in</html>")
+	}))
+	defer web.Close()
+	const store = "windtunnel.object.store"
+	status, text := fails(t, tieringNode(t.TempDir(), store+"=s3://segments", store+".endpoint="+web.URL, store+".region=us-east-1",
+		store+".access.key=made-up", store+".secret.key=made-up")...)
+	if status != 2 || !strings.Contains(text, "returns an object that does not exist") {
+		t.Errorf("status %d: %s", status, text)
+	}
+}
+
+// Goal: the metadata knows the cluster's store, so a broker that has forgotten its own store still refuses another one.
+// The data directory is closed to older releases for as long as a topic has a property of tiered storage.
+func TestClusterKnowsItsStore(t *testing.T) {
+	testtier.Long(t)
+	t.Parallel()
+	data := t.TempDir()
+	stopWithVersion := func(p *process, want string) {
+		t.Helper()
+		p.end(syscall.SIGTERM)
+		if got := readFile(t, filepath.Join(data, "meta.properties")); !strings.Contains(got, "\nversion="+want) {
+			t.Errorf("want version %s in\n%s", want, got)
+		}
+	}
+	stopWithVersion(run(t, tieringNode(data)...), "1")
+	p := run(t, tieringNode(data)...)
+	writeTiered(t, p.client())
+	p.awaitLog("the cluster's object store is that of broker 1")
+	stopWithVersion(p, "2")
+	if err := os.Remove(filepath.Join(data, "object-store.joined")); err != nil {
+		t.Fatal(err)
+	}
+	run(t, tieringNode(data, "windtunnel.object.store="+t.TempDir())...).awaitLog("this is not the cluster's store")
+}

@@ -188,8 +188,8 @@ func (p *parser) option() (name, value string, err error) {
 		return "", "", fmt.Errorf("expected an option such as username=\"admin\"")
 	}
 	p.space()
-	if !strings.HasPrefix(p.text, "=") {
-		return "", "", fmt.Errorf("expected = after option %q", name)
+	if !strings.HasPrefix(p.text, "=") { // the word may be the rest of a password
+		return "", "", fmt.Errorf("an option has no =: write name=\"value\", with a backslash before a quotation mark in the value")
 	}
 	p.text = p.text[1:]
 	p.space()

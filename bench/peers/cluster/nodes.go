@@ -116,7 +116,8 @@ func (c *cluster) start(ctx context.Context) error {
 	for _, n := range c.nodes {
 		cmd := c.java("kafka.Kafka", n.properties)
 		if c.classpath == "" {
-			cmd = exec.Command(c.brokerd, "--config", n.properties, "--cluster-id", clusterID, "--override", "windtunnel.admin.listener="+n.admin)
+			cmd = exec.Command(c.brokerd, "--config", n.properties, "--cluster-id", clusterID, "--override", "windtunnel.admin.listener="+n.admin,
+				"--override", "windtunnel.admin.profiles.enable=true")
 		}
 		log, err := os.Create(n.properties + ".log")
 		if err != nil {

@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"os"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,6 +17,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/host"
+	"github.com/windtunnel/windtunnel/internal/loopback"
+	"github.com/windtunnel/windtunnel/internal/sameorigin"
 )
 
 const (
@@ -36,7 +40,8 @@ type Server struct {
 }
 
 // Serve serves who connects to a socket, until Close.
-func Serve(socket net.Listener, view Viewer, node *broker.Node) *Server {
+// Profiles slow the node down and show its internals, so they are served only on request.
+func Serve(socket net.Listener, view Viewer, node *broker.Node, withProfiles bool) *Server {
 	look := func(ctx context.Context) (s *snapshot, err error) {
 		seen := make(chan *snapshot, 1)
 		if err := view.View(ctx, func() { seen <- take(node) }); err != nil {
@@ -47,7 +52,11 @@ func Serve(socket net.Listener, view Viewer, node *broker.Node) *Server {
 		return s, nil
 	}
 	s := &Server{socket: socket, done: make(chan error, 1)}
-	s.http = http.Server{Handler: handler(look), ReadHeaderTimeout: headerTime}
+	routes := handler(look)
+	if withProfiles {
+		addProfiles(routes)
+	}
+	s.http = http.Server{Handler: refuseForeignHosts(routes, socket.Addr()), ReadHeaderTimeout: headerTime}
 	go func() { s.done <- s.http.Serve(socket) }()
 	return s
 }
@@ -70,7 +79,7 @@ func (s *Server) Close() error {
 	return err
 }
 
-func handler(look func(context.Context) (*snapshot, error)) http.Handler {
+func handler(look func(context.Context) (*snapshot, error)) *http.ServeMux {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(&collector{look}, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -92,12 +101,33 @@ func handler(look func(context.Context) (*snapshot, error)) http.Handler {
 		}
 		answer(w, err)
 	})
+	return mux
+}
+
+// addProfiles leaves out pprof's cmdline, because the command line can hold passwords.
+func addProfiles(mux *http.ServeMux) {
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
-	return mux
+}
+
+// refuseForeignHosts keeps a web page from reading a port on loopback through a name that its author controls (DNS rebinding).
+// On any other address, scrapers use names that the node cannot know.
+func refuseForeignHosts(next http.Handler, bound net.Addr) http.Handler {
+	if address, isTCP := bound.(*net.TCPAddr); !isTCP || !address.IP.IsLoopback() {
+		return next
+	}
+	machine, _ := os.Hostname() // without a name, only localhost and addresses pass
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		name := sameorigin.HostName(r)
+		isAddress := net.ParseIP(name) != nil
+		if !isAddress && !loopback.IsHost(name) && !strings.EqualFold(name, machine) {
+			http.Error(w, "Refused: this port is on loopback, so the Host header must be localhost or an address.", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 func answer(w http.ResponseWriter, err error) {

@@ -99,7 +99,7 @@ func (a *App) root() *cobra.Command {
 		Short:         "A Kafka-compatible broker",
 		Long:          longHelp,
 		Version:       build.Version(),
-		Args:          cobra.NoArgs,
+		Args:          noArguments,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -123,6 +123,14 @@ func (a *App) root() *cobra.Command {
 	completeWith(root, "log-level", "debug", "info", "warn", "error")
 	root.AddCommand(a.configCommand(), a.clusterIDCommand(), a.devClusterCommand(), a.envCommand(), a.importCommand())
 	return root
+}
+
+// noArguments is cobra.NoArgs, but does not repeat a word that may be the rest of a password in --override.
+func noArguments(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 && cmd.Flags().Changed("override") {
+		return errors.New("there is an argument that belongs to no flag: write --override key=value, and quote a value that has spaces")
+	}
+	return cobra.NoArgs(cmd, args)
 }
 
 func (a *App) clusterIDCommand() *cobra.Command {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -16,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/devca"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/server"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/settings"
@@ -52,7 +54,7 @@ DIR/object-store for tiered topics.
 
 With --tls, it creates a CA and certificates in DIR/tls, encrypts every listener and
 requires client certificates. brokerd env prints the variables that clients need.`,
-		Args: cobra.NoArgs,
+		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("zones") {
 				f.zones = min(f.zones, max(f.nodes, 1))
@@ -128,7 +130,7 @@ func (a *App) prepare(f *clusterFlags, extra []settings.Given) (members []*membe
 		m := &member{id: i + 1, tls: f.tls, zone: string(rune('a' + i%f.zones)), dir: filepath.Join(f.data, fmt.Sprintf("node-%d", i+1))}
 		members = append(members, m)
 	}
-	if err := choosePorts(members, f.basePort); err != nil {
+	if err := cmp.Or(refuseExisting(f, idFile, members), choosePorts(members, f.basePort)); err != nil {
 		return nil, "", err
 	}
 	if f.tls {
@@ -136,7 +138,7 @@ func (a *App) prepare(f *clusterFlags, extra []settings.Given) (members []*membe
 			return nil, "", err
 		}
 	}
-	if err := os.MkdirAll(filepath.Join(f.data, server.DevStoreDir), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Join(f.data, server.DevStoreDir), host.DirMode); err != nil {
 		return nil, "", fmt.Errorf("create the object store: %w", err)
 	}
 	var voters []string
@@ -153,10 +155,27 @@ func (a *App) prepare(f *clusterFlags, extra []settings.Given) (members []*membe
 	if clusterID, err = server.NewClusterID(); err != nil {
 		return nil, "", err
 	}
-	if err := os.WriteFile(idFile, []byte(clusterID+"\n"), 0o644); err != nil {
+	if err := os.WriteFile(idFile, []byte(clusterID+"\n"), host.FileMode); err != nil {
 		return nil, "", fmt.Errorf("save the cluster's id: %w", err)
 	}
 	return members, clusterID, nil
+}
+
+// refuseExisting fails if a new cluster would write to a path that exists, because that path is not the cluster's.
+func refuseExisting(f *clusterFlags, idFile string, members []*member) error {
+	paths := []string{idFile}
+	if f.tls {
+		paths = append(paths, filepath.Join(f.data, tlsDir))
+	}
+	for _, m := range members {
+		paths = append(paths, m.dir)
+	}
+	for _, path := range paths {
+		if _, err := os.Lstat(path); err == nil {
+			return fmt.Errorf("%s exists, and %s holds no dev-cluster: give another --data, or move it away", path, f.data)
+		}
+	}
+	return nil
 }
 
 // existing prepares a cluster that has run before.
@@ -237,7 +256,7 @@ func (m *member) follow() error {
 		return err
 	}
 	moved := strings.ReplaceAll(string(text), properties.Line("", was+separator), properties.Line("", now+separator))
-	return os.WriteFile(m.config(), []byte(moved), 0o644)
+	return os.WriteFile(m.config(), []byte(moved), host.FileMode)
 }
 
 const (
@@ -283,7 +302,7 @@ func choosePorts(members []*member, base int) error {
 
 // write makes the node's directory and configuration.
 func (m *member) write(nodes int, voters string, extra []settings.Given) error {
-	if err := os.MkdirAll(m.dir, 0o755); err != nil {
+	if err := os.MkdirAll(m.dir, host.DirMode); err != nil {
 		return err
 	}
 	data, err := filepath.Abs(filepath.Join(m.dir, dataDir))
@@ -314,7 +333,7 @@ func (m *member) write(nodes int, voters string, extra []settings.Given) error {
 	for i := 0; i < len(pairs); i += 2 {
 		fmt.Fprintln(&text, properties.Line(pairs[i], pairs[i+1]))
 	}
-	return os.WriteFile(m.config(), []byte(text.String()), 0o644)
+	return os.WriteFile(m.config(), []byte(text.String()), host.FileMode)
 }
 
 func override(pairs []string, name, value string) []string {

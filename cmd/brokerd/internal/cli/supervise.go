@@ -109,7 +109,7 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 
 // start starts a node's process, which ends with this one.
 func (c *cluster) start(m *member) error {
-	log, err := os.OpenFile(filepath.Join(m.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	log, err := os.OpenFile(filepath.Join(m.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, host.FileMode)
 	if err != nil {
 		return fmt.Errorf("open the log of %s: %w", m.name(), err)
 	}

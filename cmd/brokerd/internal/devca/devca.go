@@ -6,11 +6,13 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -25,14 +27,20 @@ const (
 	ClientKeyFile = "client.key"
 )
 
+const caName = "brokerd dev-cluster CA"
+
 // validity is the longest that macOS accepts for a server's certificate.
 const validity = 825 * 24 * time.Hour
 
 // Create writes new certificates into dir. The CA's key is not kept, so a program that
 // trusts this CA trusts these certificates and no others.
+// It replaces only files that it has written itself.
 func Create(dir string) error {
+	if err := refuseForeign(dir); err != nil {
+		return err
+	}
 	ca, err := issue(&x509.Certificate{
-		Subject: pkix.Name{CommonName: "brokerd dev-cluster CA"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+		Subject: pkix.Name{CommonName: caName}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
 	}, nil)
 	if err != nil {
 		return err
@@ -52,25 +60,52 @@ func Create(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	return errors.Join(
-		os.WriteFile(filepath.Join(dir, CAFile), ca.certificatePEM, 0o644),
+		os.WriteFile(filepath.Join(dir, CAFile), ca.certificatePEM, 0o600),
 		os.WriteFile(filepath.Join(dir, NodeFile), append(node.certificatePEM, node.keyPEM...), 0o600),
-		os.WriteFile(filepath.Join(dir, ClientFile), client.certificatePEM, 0o644),
+		os.WriteFile(filepath.Join(dir, ClientFile), client.certificatePEM, 0o600),
 		os.WriteFile(filepath.Join(dir, ClientKeyFile), client.keyPEM, 0o600))
+}
+
+// refuseForeign fails if dir has a certificate of another CA, or a key that does not belong to the client's certificate.
+func refuseForeign(dir string) error {
+	for _, name := range []string{CAFile, NodeFile, ClientFile, ClientKeyFile} {
+		path := filepath.Join(dir, name)
+		if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		var isOurs bool
+		if name == ClientKeyFile {
+			_, err := tls.LoadX509KeyPair(filepath.Join(dir, ClientFile), path)
+			isOurs = err == nil
+		} else if certificate := readCertificate(path); certificate != nil {
+			isOurs = certificate.Issuer.CommonName == caName
+		}
+		if !isOurs {
+			return fmt.Errorf("%s is not from dev-cluster, which would replace it: renew the certificates yourself, or move them away", path)
+		}
+	}
+	return nil
 }
 
 // Expired reports whether the certificates in dir are missing or past their end.
 func Expired(dir string, now time.Time) bool {
-	data, _ := os.ReadFile(filepath.Join(dir, CAFile)) // missing is as expired
+	ca := readCertificate(filepath.Join(dir, CAFile))
+	return ca == nil || now.After(ca.NotAfter)
+}
+
+// readCertificate returns nil unless a file begins with a certificate.
+func readCertificate(path string) *x509.Certificate {
+	data, _ := os.ReadFile(path) // a missing file has none
 	block, _ := pem.Decode(data)
 	if block == nil {
-		return true
+		return nil
 	}
-	ca, err := x509.ParseCertificate(block.Bytes)
-	return err != nil || now.After(ca.NotAfter)
+	certificate, _ := x509.ParseCertificate(block.Bytes)
+	return certificate
 }
 
 type identity struct {

@@ -87,7 +87,7 @@ func (c *checkpoints) write() error {
 			return err
 		}
 	}
-	return syncDir(c.dir)
+	return nil
 }
 
 // restoreMarker ends an import. The directory is one of a node that was stopped in

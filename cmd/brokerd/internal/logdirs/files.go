@@ -4,15 +4,18 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
+
+	"github.com/windtunnel/windtunnel/broker/host"
 )
 
 // temporarySuffix is of files that are not complete.
 const temporarySuffix = ".tmp"
 
-// WriteFile replaces a file of a data directory as a whole. The temporary file has a fixed name, so crashes leave at most one.
+// WriteFile replaces a file of a data directory as a whole, durably. The temporary file has a fixed name, so crashes leave at most one.
 func WriteFile(path string, data []byte) error {
 	temporary := path + temporarySuffix
-	file, err := os.Create(temporary)
+	file, err := create(temporary)
 	if err != nil {
 		return err
 	}
@@ -20,7 +23,15 @@ func WriteFile(path string, data []byte) error {
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	return os.Rename(temporary, path)
+	if err := os.Rename(temporary, path); err != nil {
+		return err
+	}
+	return syncDir(filepath.Dir(path))
+}
+
+// create is os.Create for a file that other users cannot read.
+func create(path string) (*os.File, error) {
+	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, host.FileMode)
 }
 
 // copyFile makes a copy on stable storage.
@@ -30,7 +41,7 @@ func copyFile(from, into string) error {
 		return err
 	}
 	defer func() { _ = source.Close() }() // it was only read
-	target, err := os.Create(into)
+	target, err := create(into)
 	if err != nil {
 		return err
 	}

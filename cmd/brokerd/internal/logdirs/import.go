@@ -166,7 +166,7 @@ func (i *Import) empty(p log.Partition) error {
 			return fmt.Errorf("%s is not empty: delete the topic there and create it again, or import into another cluster", dir)
 		}
 	}
-	return nil
+	return refuseForeignFiles(dir)
 }
 
 // refuseTiered fails for a log that begins before its first local segment. Kafka checkpoints the start of every tiered log, and

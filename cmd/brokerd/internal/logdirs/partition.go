@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 )
@@ -30,7 +31,7 @@ type partitionCopy struct {
 // run makes the directory, complete and on stable storage. The topic's id is the
 // one that it has where it is imported.
 func (c *partitionCopy) run(partitionMetadata string) error {
-	if err := os.Mkdir(c.into, 0o755); err != nil {
+	if err := os.Mkdir(c.into, host.DirMode); err != nil {
 		return err
 	}
 	segments, indexes, err := c.list()
@@ -121,7 +122,7 @@ func (c *partitionCopy) segment(base int64) error {
 		return err
 	}
 	defer func() { _ = source.Close() }() // it was only read
-	target, err := os.Create(filepath.Join(c.into, name))
+	target, err := create(filepath.Join(c.into, name))
 	if err != nil {
 		return err
 	}

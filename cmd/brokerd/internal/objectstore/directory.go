@@ -39,7 +39,7 @@ func (d Directory) Put(ctx context.Context, key string, content *io.SectionReade
 		if err := writeSynced(ctx, root, partial, content); err != nil {
 			return err
 		}
-		if err := root.MkdirAll(path.Dir(key), 0o755); err != nil {
+		if err := root.MkdirAll(path.Dir(key), host.DirMode); err != nil {
 			return err
 		}
 		if err := root.Rename(partial, key); err != nil {
@@ -105,10 +105,10 @@ func partialPrefix(key string) string {
 
 // writeSynced fails if ctx has ended, so that an upload that was given up does not appear much later.
 func writeSynced(ctx context.Context, root *os.Root, name string, content *io.SectionReader) error {
-	if err := root.MkdirAll(path.Dir(name), 0o755); err != nil {
+	if err := root.MkdirAll(path.Dir(name), host.DirMode); err != nil {
 		return err
 	}
-	file, err := root.Create(name)
+	file, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, host.FileMode)
 	if err != nil {
 		return err
 	}

@@ -5,67 +5,60 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/url"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/host"
-	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
+	"github.com/windtunnel/windtunnel/internal/wait"
 )
 
-// joinedFile in a data directory says that the broker has put its marker into the store.
-const joinedFile = "object-store.joined"
+// Guard keeps a broker from changing a wrong store. Brokers delete their copies of what a leader has uploaded, so an upload to a store
+// that keeps nothing, or that only the leader sees, would lose records. The guard allows an upload or a deletion only if the store:
+//
+//   - reports a missing key as missing, and returns the broker's newest receipt unchanged (receipt.go);
+//   - has the id that the cluster's metadata records, and current markers of most brokers (cluster.go).
+type Guard struct {
+	store   host.ObjectStore
+	cluster Cluster
+	cfg     GuardConfig
 
-// Cluster is what a guard knows about its broker's cluster.
-type Cluster interface {
-	ClusterID() string
-	// BrokerIDs lists the registered brokers, also the fenced ones.
-	BrokerIDs(ctx context.Context) ([]int32, error)
+	// receipts is held while a call reads or replaces the receipt. It is a channel, so that a waiting call can give up.
+	receipts chan struct{}
+	isProbed bool
+
+	// What the store is known to have. The guard forgets it when the store lacks the receipt.
+	seenMarkers sync.Map // the metadata offset in each broker's marker, by the broker's id
+	seenIDs     sync.Map
+
+	// markedOffset is what the broker's marker says. A broker that adopts another store writes it there too.
+	markedOffset atomic.Int64
+
+	// Only Maintain uses these.
+	markedEpoch int64
+	hasProposed bool
 }
 
-// Guard keeps a broker from changing a wrong store. Followers delete their copies of what a leader has uploaded, so an upload to a
-// store that only the leader sees would lose records.
-//
-// Each broker puts a marker into its store once. The guard allows an upload or a deletion only while the store still has that marker,
-// and has the markers of most brokers. A minority with a wrong store therefore changes nothing, and does not stop the others.
-type Guard struct {
-	Store   host.ObjectStore
-	Cluster Cluster
+// GuardConfig describes the broker of a Guard.
+type GuardConfig struct {
 	NodeID  int32
 	DataDir string
-
-	recording sync.Mutex // of joinedFile
-	seen      sync.Map   // the ids of the brokers whose markers have been found
+	// MarkerWait is how long an operation waits for the other brokers to renew their markers.
+	MarkerWait time.Duration
 }
 
-// HasJoined reports whether the broker has ever reached a store.
-func (g *Guard) HasJoined() bool {
-	_, err := os.Stat(g.joinedPath())
-	return !errors.Is(err, fs.ErrNotExist)
-}
+// MaintenanceInterval is how often a broker should call Maintain.
+const MaintenanceInterval = 500 * time.Millisecond
 
-func (g *Guard) joinedPath() string { return filepath.Join(g.DataDir, joinedFile) }
-
-// Join puts the broker's marker into the store, unless it has done so before, and reads the marker back.
-func (g *Guard) Join(ctx context.Context) error {
-	if g.HasJoined() {
-		return g.checkOwnMarker(ctx)
-	}
-	text := strings.NewReader("A broker keeps segments in this store. Do not delete this object.\n")
-	if err := g.Store.Put(ctx, g.markerKey(g.NodeID), io.NewSectionReader(text, 0, text.Size())); err != nil {
-		return err
-	}
-	if err := g.readMarker(ctx, g.NodeID); err != nil {
-		return err
-	}
-	g.recording.Lock()
-	defer g.recording.Unlock()
-	return logdirs.WriteFile(g.joinedPath(), []byte(g.markerKey(g.NodeID)+"\n"))
+// NewGuard returns the guard of a broker's store. It sends no request.
+func NewGuard(store host.ObjectStore, cluster Cluster, cfg GuardConfig) *Guard {
+	g := &Guard{store: store, cluster: cluster, cfg: cfg, receipts: make(chan struct{}, 1), markedEpoch: noOffset}
+	g.markedOffset.Store(noOffset)
+	return g
 }
 
 // Put implements host.ObjectStore.
@@ -73,13 +66,16 @@ func (g *Guard) Put(ctx context.Context, key string, content *io.SectionReader) 
 	if err := g.check(ctx); err != nil {
 		return err
 	}
-	return g.Store.Put(ctx, key, content)
+	if err := g.store.Put(ctx, key, content); err != nil {
+		return err
+	}
+	return g.withReceipt(ctx, func(old string) error { return g.replaceReceipt(ctx, old) })
 }
 
 // Get implements host.ObjectStore. If the object is missing, the error says whether the whole store is wrong.
 func (g *Guard) Get(ctx context.Context, key string, part host.ByteRange, into io.Writer) error {
-	err := g.Store.Get(ctx, key, part, into)
-	if host.StoreErrorOf(err) != edge.StoreNotFound {
+	err := g.store.Get(ctx, key, part, into)
+	if !isMissing(err) {
 		return err
 	}
 	if wrongStore := g.check(ctx); wrongStore != nil {
@@ -93,54 +89,74 @@ func (g *Guard) Delete(ctx context.Context, key string) error {
 	if err := g.check(ctx); err != nil {
 		return err
 	}
-	return g.Store.Delete(ctx, key)
+	return g.store.Delete(ctx, key)
 }
 
+// check applies all rules. After a broker has registered, the others need a moment to renew their markers.
 func (g *Guard) check(ctx context.Context) error {
 	if err := g.Join(ctx); err != nil {
 		return err
 	}
-	brokers, err := g.Cluster.BrokerIDs(ctx)
-	if err != nil {
-		return err
-	}
-	var missing []int32
-	for _, id := range brokers {
-		if _, isSeen := g.seen.Load(id); isSeen {
-			continue
+	for waited := time.Duration(0); ; waited += MaintenanceInterval {
+		metadata, err := g.cluster.Metadata(ctx)
+		if err == nil {
+			err = g.checkCluster(ctx, &metadata)
 		}
-		if err := g.readMarker(ctx, id); host.StoreErrorOf(err) == edge.StoreNotFound {
-			missing = append(missing, id)
-		} else if err != nil {
+		if !errors.Is(err, errOldMarkers) || waited >= g.cfg.MarkerWait || !wait.Sleep(ctx, MaintenanceInterval) {
 			return err
 		}
 	}
-	if 2*len(missing) >= len(brokers) {
-		return host.StoreFailuref(edge.StoreRefused, "brokers %v have never reached this broker's store: "+
-			"%s must name one bucket or one shared directory on all brokers", missing, config.ObjectStoreProperty)
-	}
-	return nil
 }
 
-func (g *Guard) checkOwnMarker(ctx context.Context) error {
-	err := g.readMarker(ctx, g.NodeID)
-	if host.StoreErrorOf(err) != edge.StoreNotFound {
+// notice begins each of the guard's own objects.
+const notice = "A broker keeps segments in this store. Do not delete this object.\n"
+
+// ownObjectBytesMax is more than any of those objects has.
+const ownObjectBytesMax = 1024
+
+// ownKey returns the key of one of the guard's objects.
+func (g *Guard) ownKey(kind, name string) string {
+	return ownPrefix + kind + "/" + url.PathEscape(g.cluster.ClusterID()) + "/" + name
+}
+
+// write stores one of the guard's objects, and requires that the store returns the same bytes.
+func (g *Guard) write(ctx context.Context, key, text string) error {
+	if err := g.store.Put(ctx, key, io.NewSectionReader(strings.NewReader(text), 0, int64(len(text)))); err != nil {
 		return err
 	}
-	g.seen.Clear()
-	return host.StoreFailuref(edge.StoreRefused, "this is not the store that the broker has used, because it lacks %s: "+
-		"mount the store, or correct %s. To use this store all the same, delete %s",
-		g.markerKey(g.NodeID), config.ObjectStoreProperty, g.joinedPath())
-}
-
-func (g *Guard) readMarker(ctx context.Context, broker int32) error {
-	err := g.Store.Get(ctx, g.markerKey(broker), host.ByteRange{Length: 1}, io.Discard)
-	if err == nil {
-		g.seen.Store(broker, true)
+	stored, err := g.read(ctx, key)
+	if isMissing(err) || err == nil && stored != text {
+		return notAStore("it did not return " + key + " as the broker had just written it")
 	}
 	return err
 }
 
-func (g *Guard) markerKey(broker int32) string {
-	return fmt.Sprintf("%sbrokers/%s/%d", ownPrefix, url.PathEscape(g.Cluster.ClusterID()), broker)
+// read returns one of the guard's objects.
+func (g *Guard) read(ctx context.Context, key string) (string, error) {
+	var text shortText
+	err := g.store.Get(ctx, key, host.ByteRange{Length: ownObjectBytesMax}, &text)
+	if errors.Is(err, errTooLong) {
+		err = nil // the text differs from any that the guard has written
+	}
+	return string(text), err
+}
+
+var errTooLong = errors.New("the store has sent more than the requested range")
+
+// shortText collects a response, and ends one that exceeds its range.
+type shortText []byte
+
+func (t *shortText) Write(b []byte) (int, error) {
+	*t = append(*t, b...)
+	if len(*t) > ownObjectBytesMax {
+		return len(b), errTooLong
+	}
+	return len(b), nil
+}
+
+func isMissing(err error) bool { return host.StoreErrorOf(err) == edge.StoreNotFound }
+
+func notAStore(evidence string) error {
+	return host.StoreFailuref(edge.StoreRefused, "the server does not work as an object store, because %s: correct %s and %[2]s.endpoint",
+		evidence, config.ObjectStoreProperty)
 }

@@ -9,9 +9,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/controller"
+	"github.com/windtunnel/windtunnel/broker/host"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
+	"github.com/windtunnel/windtunnel/internal/properties"
 )
 
 const propertiesFile = "meta.properties"
@@ -35,7 +40,7 @@ func readIdentity(dir string, nodeID int32, clusterID string) (*metaProperties, 
 	path := filepath.Join(dir, propertiesFile)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, refuseOrphanedLogs(dir, nodeID)
+		return nil, cmp.Or(refuseOrphanedLogs(dir, nodeID), refuseTakenNames(dir))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the data directory's identity: %w", err)
@@ -51,7 +56,35 @@ func readIdentity(dir string, nodeID int32, clusterID string) (*metaProperties, 
 		return nil, fmt.Errorf("%s belongs to cluster %s and --cluster-id is %s: leave the flag out, or give this node a directory of its own",
 			dir, p.ClusterID, clusterID)
 	}
-	return &p, nil
+	return &p, logdirs.RefuseForeignPartitions(dir)
+}
+
+// refuseTakenNames refuses a new data directory in which the node would replace, move or delete something.
+func refuseTakenNames(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return fmt.Errorf("read the data directory: %w", err)
+	}
+	for _, e := range entries {
+		name := strings.TrimSuffix(e.Name(), ".tmp")
+		isTaken := log.IsDataDirName(name, e.IsDir()) || name == controller.Dir || name == objectstore.JoinedFile
+		if name == propertiesFile { // a node that was killed in its first start leaves the temporary file
+			isTaken = !isOwnIdentity(filepath.Join(dir, e.Name()))
+		}
+		if isTaken {
+			return fmt.Errorf("%s is no data directory yet, and the node would take %s for its own: give this node an empty directory",
+				dir, filepath.Join(dir, e.Name()))
+		}
+	}
+	return nil
+}
+
+func isOwnIdentity(path string) bool {
+	data, err := properties.ReadBounded(path)
+	if err == nil && len(data) > 0 {
+		_, err = parseMetaProperties(data)
+	}
+	return err == nil
 }
 
 // refuseForeign refuses a directory whose metadata Apache Kafka has written. A
@@ -77,17 +110,20 @@ func refuseOrphanedLogs(dir string, nodeID int32) error {
 	return nil
 }
 
-// claim writes meta.properties if the directory is new or the first voters' addresses have
-// changed, and returns the cluster's id. Only a node that is alone may generate that id.
-func (o *Options) claim(dir string, stored *metaProperties, q *quorum) (clusterID string, err error) {
+// claim writes meta.properties if the directory is new or its content has changed, and returns the cluster's id. Only a node that
+// is alone may generate that id. A broker with tiered storage marks the directory before any topic can be tiered.
+func (s *Server) claim(stored *metaProperties, q *quorum) (clusterID string, err error) {
+	o, dir, hasTiering := &s.options, s.dataDir, s.store != nil
 	if stored != nil {
-		if stored.Voters != q.first {
-			stored.Voters = q.first
-			err = write(filepath.Join(dir, propertiesFile), stored.encode())
+		p := *stored
+		p.Voters, p.MayBeTiered = q.first, stored.MayBeTiered || hasTiering
+		if p != *stored {
+			err = write(filepath.Join(dir, propertiesFile), p.encode())
 		}
-		return stored.ClusterID, err
+		return p.ClusterID, err
 	}
 	p := metaProperties{NodeID: int32(o.Settings.Node.NodeID), ClusterID: cmp.Or(o.ClusterID, o.DefaultClusterID), Voters: q.first}
+	p.MayBeTiered = hasTiering
 	if p.ClusterID == "" {
 		if alone := len(q.voters) == 1 && q.voters[0].ID == p.NodeID; !alone {
 			return "", fmt.Errorf("%s is new, and this node is one of several: pass the cluster's id (see brokerctl cluster info) with --cluster-id. "+
@@ -101,6 +137,30 @@ func (o *Options) claim(dir string, stored *metaProperties, q *quorum) (clusterI
 		return "", fmt.Errorf("generate an id: %w", err)
 	}
 	return p.ClusterID, write(filepath.Join(dir, propertiesFile), p.encode())
+}
+
+// settleVersion lets older releases open the directory again if the metadata has no property of tiered storage. The broker must have
+// stopped cleanly, with current metadata.
+func (s *Server) settleVersion() (err error) {
+	if s.node.Partitions() == nil || s.node.Image().HasTieringProperty() {
+		return nil
+	}
+	unlock, err := host.LockDirectory(s.dataDir)
+	if err != nil {
+		return nil //nolint:nilerr // the node's next process has the directory already
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	path := filepath.Join(s.dataDir, propertiesFile)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("read the data directory's identity: %w", err)
+	}
+	p, err := parseMetaProperties(data)
+	if err != nil || !p.MayBeTiered {
+		return err
+	}
+	p.MayBeTiered = false
+	return write(path, p.encode())
 }
 
 // write replaces a file atomically.

@@ -17,15 +17,28 @@ type metaProperties struct {
 	DirectoryID [16]byte // KIP-858
 	// Voters is ours: the first voters of a quorum without controller.quorum.voters.
 	Voters string
+	// MayBeTiered makes the version 2, which the releases up to 483e1fa6 refuse. A release without tiered storage cannot parse its
+	// properties, and would give their topics the default retention. It would also take the local segments for the whole log.
+	MayBeTiered bool
 }
+
+// tieredVersionNote tells an operator whom an older release has sent to the file what to do.
+const tieredVersionNote = `# Version 2: the cluster may use tiered storage.
+# Releases before 483e1fa6 would delete records, and must not open this directory.
+# Release 483e1fa6 is safe with it. To go back to that release, stop the node and set the version to 1.
+`
 
 const votersKey = "windtunnel.initial.controllers"
 
 // encode writes the file as Java's Properties would, keys in name order.
 func (p *metaProperties) encode() []byte {
 	var out bytes.Buffer
-	fmt.Fprintf(&out, "%s\ndirectory.id=%s\nnode.id=%d\nversion=1\n",
-		properties.Line("cluster.id", p.ClusterID), base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID)
+	version := "version=1"
+	if p.MayBeTiered {
+		version = tieredVersionNote + "version=2"
+	}
+	fmt.Fprintf(&out, "%s\ndirectory.id=%s\nnode.id=%d\n%s\n",
+		properties.Line("cluster.id", p.ClusterID), base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID, version)
 	if p.Voters != "" {
 		fmt.Fprintln(&out, properties.Line(votersKey, p.Voters))
 	}
@@ -43,9 +56,10 @@ func parseMetaProperties(b []byte) (metaProperties, error) {
 		key, value := e.Key, strings.TrimSpace(e.Value)
 		switch key {
 		case "version":
-			if value != "1" {
-				return p, fmt.Errorf("meta.properties has version %q; only version 1 is supported", value)
+			if value != "1" && value != "2" {
+				return p, fmt.Errorf("meta.properties has version %q; only versions 1 and 2 are supported", value)
 			}
+			p.MayBeTiered = value == "2"
 		case "cluster.id":
 			p.ClusterID = value
 		case votersKey:

@@ -5,11 +5,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
+	"github.com/windtunnel/windtunnel/broker/security/sasl"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/tokenkeys"
 )
 
@@ -35,6 +37,7 @@ func (s *Server) sasl() (out broker.Security, err error) {
 			}
 		}
 		if l.Protocol.SASL() {
+			s.warnOfUnverifiedClaims(l.Name, &of)
 			if err := s.ownToken(edge.Listener(i), &of); err != nil {
 				return out, err
 			}
@@ -46,6 +49,18 @@ func (s *Server) sasl() (out broker.Security, err error) {
 		return out, fmt.Errorf("generate a secret: %w", err)
 	}
 	return out, nil
+}
+
+func (s *Server) warnOfUnverifiedClaims(listener string, of *config.Sasl) {
+	if !slices.Contains(of.EnabledMechanisms, sasl.OAuthBearer) {
+		return
+	}
+	if of.AllowsAnyAudience && len(of.ExpectedAudience) == 0 {
+		s.options.Logger.Warn("OAUTHBEARER accepts tokens for any audience; set sasl.oauthbearer.expected.audience", "listener", listener)
+	}
+	if of.AllowsAnyIssuer && of.ExpectedIssuer == "" {
+		s.options.Logger.Warn("OAUTHBEARER accepts tokens of any issuer; set sasl.oauthbearer.expected.issuer", "listener", listener)
+	}
 }
 
 // fetchKeys brings the keys of a listener's tokens for the first time. Without

@@ -28,6 +28,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/tlsfiles"
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // Options are what a node is started with.
@@ -61,6 +62,7 @@ type Server struct {
 	admin     *admin.Server      // nil if there is none
 	store     *objectstore.Guard // nil without tiered storage
 	clusterID string
+	dataDir   string
 }
 
 // Open binds the node's sockets, takes its data directory and reads its
@@ -86,6 +88,7 @@ func Open(o Options) (s *Server, err error) {
 	if err != nil {
 		return nil, err
 	}
+	s.dataDir = dir
 	if err := s.openStore(dir, isBroker); err != nil {
 		return nil, err
 	}
@@ -119,7 +122,7 @@ func Open(o Options) (s *Server, err error) {
 	}
 	s.node, s.clusterID = broker.New(*cfg), cfg.ClusterID
 	if forAdmin != nil {
-		s.admin = admin.Serve(forAdmin, s.host, s.node)
+		s.admin = admin.Serve(forAdmin, s.host, s.node, n.AdminProfiles)
 	}
 	return s, nil
 }
@@ -146,7 +149,7 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	cfg := &broker.Config{
 		NodeID: int32(n.NodeID), IsBroker: isBroker, IsController: isController,
 		Listeners: *s.listeners, LogDir: dir, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
-		Overrides: s.options.Settings.Described(), Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes,
+		Overrides: described(s.options.Settings), Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes, RenewsStoreMarker: s.store != nil,
 	}
 	if cfg.Security, err = s.sasl(); err != nil {
 		return nil, err
@@ -156,8 +159,19 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	}
 	// Last, since a new directory is claimed with it: a start that fails for its
 	// settings must leave none taken.
-	cfg.ClusterID, err = s.options.claim(dir, stored, &q)
+	cfg.ClusterID, err = s.claim(stored, &q)
 	return cfg, err
+}
+
+// described returns the properties for DescribeConfigs, without the secrets that a URL can hold.
+func described(settings *config.Settings) []config.KV {
+	all := settings.Described()
+	for i, kv := range all {
+		if strings.HasSuffix(kv.Name, ".url") || strings.HasPrefix(kv.Name, config.ObjectStoreProperty) {
+			all[i].Value = secret.Hide(kv.Value)
+		}
+	}
+	return all
 }
 
 func (s *Server) quorumInput(binds []listener.Bind, isController bool, stored *metaProperties) *quorumInput {
@@ -195,17 +209,20 @@ func (s *Server) Run(ctx context.Context, ready func()) (err error) {
 			return errors.Join(err, s.host.Close())
 		}
 	}
-	announced := make(chan struct{})
+	announced := make(chan bool, 1)
 	s.followKeys(watching)
 	go func() {
-		defer close(announced)
-		if s.awaitReady(watching) {
+		isReady := s.awaitReady(watching)
+		if isReady {
 			ready()
 		}
+		announced <- isReady
 	}()
 	err = s.host.Run(ctx, s.node)
 	ended()
-	<-announced
+	if knowsMetadata := <-announced; knowsMetadata && err == nil {
+		return s.settleVersion()
+	}
 	return err
 }
 
@@ -322,7 +339,7 @@ func dataDirectory(n *config.Node, isBroker, isController bool) (string, error) 
 	if err != nil {
 		return "", fmt.Errorf("find the data directory: %w", err)
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.MkdirAll(dir, host.DirMode); err != nil {
 		return "", fmt.Errorf("create the data directory: %w", err)
 	}
 	return dir, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // Parser turns the properties of several sources into a node's settings.
@@ -165,14 +166,31 @@ func allErrors(all []config.KV, err error, given []Given) error {
 	return errors.Join(found...)
 }
 
-// Locate puts the place of the property at fault before an error.
+// Locate puts the place of the property at fault before an error, and hides the secrets that the error would repeat.
 func Locate(err error, given []Given) error {
-	if e, ok := errors.AsType[*config.Error](err); ok {
-		if i := slices.IndexFunc(given, func(g Given) bool { return g.Name == e.Name }); i >= 0 {
-			return fmt.Errorf("%s: %w", given[i].Where, err)
-		}
+	e, ok := errors.AsType[*config.Error](err)
+	if !ok {
+		return err
 	}
-	return err
+	shown := *e
+	shown.Name, shown.Value = secret.Hide(e.Name), secret.Hide(e.Value)
+	i := slices.IndexFunc(given, func(g Given) bool { return g.Name == e.Name })
+	if i >= 0 && e.Suggestion == "" && isStrayLine(given[i]) {
+		shown.Name = secret.Hidden
+	}
+	if shown != *e {
+		err = &shown
+	}
+	if i < 0 {
+		return err
+	}
+	return fmt.Errorf("%s: %w", given[i].Where, err)
+}
+
+// isStrayLine reports whether a property may be a line of a key or of a password that has lost its backslash.
+func isStrayLine(g Given) bool {
+	isKnown := config.IsBrokerProperty(g.Name) || config.WhyForeign(g.KV) != ""
+	return !isKnown && !strings.Contains(g.Name, ".") && g.Where != overrideFlag
 }
 
 // Changed lists the properties whose values differ, or that only one side has.

@@ -11,6 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/kafkaenv"
 	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // Given is a property and where it was given.
@@ -57,15 +58,17 @@ func Environment(environ []string) []Given {
 	return out
 }
 
+const overrideFlag = "--override"
+
 // Flags reads key=value as given on the command line.
 func Flags(overrides []string) ([]Given, error) {
 	var out []Given
 	for _, text := range overrides {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok || name == "" {
-			return nil, fmt.Errorf("--override %s: expected key=value", text)
+			return nil, fmt.Errorf("--override %s: expected key=value", secret.Hide(text))
 		}
-		out = append(out, Given{config.KV{Name: strings.TrimSpace(name), Value: value}, "--override"})
+		out = append(out, Given{config.KV{Name: strings.TrimSpace(name), Value: value}, overrideFlag})
 	}
 	return out, nil
 }

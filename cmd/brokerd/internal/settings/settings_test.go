@@ -119,7 +119,7 @@ func TestErrorsNameThePlaceAndTheCure(t *testing.T) {
 			`a.properties:1: broker property "log.cleaner.threads" is not supported (compaction has no threads of its own): set log.cleaner.enable`},
 		{"a.properties", "\nssl.key.password=${env:PW}\n", `a.properties:2: ssl.key.password: the config provider "env" is not declared`},
 		{"a.yaml", "a: 1\nnum.partitions: many\n", `a.yaml:`},
-		{"a.yaml", "num.partitions: many\n", `a.yaml:1: broker property num.partitions="many" must be a whole number in 1 .. 2147483647`},
+		{"a.yaml", "num.partitions: many\n", `a.yaml:1: broker property num.partitions="many" must be a whole number in 1 .. 10000`},
 		{"a.yaml", "num:\n  partitions: {a: [b]}\n  x: 1\n", `a.yaml:2: broker property "num.partitions.a" is unknown`},
 		{"a.yaml", "- a\n", "a.yaml:1: expected a mapping"},
 		{"a.properties", "node.id=1\nbroker.id=2\n", "a.properties:2: node property \"broker.id\" is another name of node.id"},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
@@ -17,8 +18,8 @@ const depthMax = 16
 // as nested mappings, a list with commas or as a sequence.
 func parseYAML(path string, data []byte) ([]Given, error) {
 	file, err := parser.ParseBytes(data, 0)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+	if err != nil { // its own text quotes the lines around the fault, which may hold passwords
+		return nil, fmt.Errorf("%s: %s", path, yaml.FormatError(err, false, false))
 	}
 	y := &yamlReader{path: path}
 	for _, doc := range file.Docs {

@@ -5,6 +5,7 @@ package tokenkeys
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/internal/wait"
 )
 
@@ -76,12 +78,15 @@ func (s *Source) open(ctx context.Context) (io.ReadCloser, error) {
 		return nil, err
 	}
 	resp, err := (&http.Client{Timeout: attemptTime}).Do(req)
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		failed.URL = secret.Hide(failed.URL)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusOK {
 		_ = resp.Body.Close() // nothing of it is wanted
-		return nil, fmt.Errorf("GET %s: %s", s.url, resp.Status)
+		return nil, fmt.Errorf("GET %s: %s", secret.Hide(s.url), resp.Status)
 	}
 	return resp.Body, nil
 }
