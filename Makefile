@@ -16,6 +16,9 @@ SITE_TOOLS    := $(CURDIR)/bin/site
 RELEASES      := compat/testdata/releases.txt
 RELEASE       ?= $(shell tail -n 1 $(RELEASES))
 RELEASE_DIR   ?= $(CURDIR)/bin/release-$(RELEASE)
+# The last release without tiered storage, which must refuse today's data or be safe with it.
+UNTIERED      := b9743143
+UNTIERED_DIR  ?= $(CURDIR)/bin/release-$(UNTIERED)
 
 # Targets run the long tier (internal/dev/testtier), so that a test which a target selects is never skipped.
 export LONG_TESTS := 1
@@ -340,8 +343,10 @@ cross: ## compile and vet for macOS and Windows; the tests of brokerd's process 
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
 	GOOS=windows GOARCH=amd64 $(GO) vet $$($(GO) list ./... | grep -v /cmd/brokerd$$)
 
-upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the last release to this tree under load, and lose nothing; needs git history
-	cd compat && $(GO) test -count=1 -v -run '^TestRollingUpgrade$$' . -release $(RELEASE_DIR)
+upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the last release to this tree and back under load, and lose nothing; needs git history
+	$(MAKE) $(UNTIERED_DIR)/brokerd RELEASE=$(UNTIERED) RELEASE_DIR=$(UNTIERED_DIR)
+	cd compat && $(GO) test -count=1 -v -run '^(TestRollingUpgrade|TestReleaseWithoutTiering)$$' . \
+		-release $(RELEASE_DIR) -untiered-release $(UNTIERED_DIR)
 
 compat-record: $(RELEASE_DIR)/k6 ## after a release: guard it too, with RELEASE=COMMIT; needs git history
 	cd compat && $(GO) test -count=1 . -record $(RELEASE) -release $(RELEASE_DIR)

@@ -21,17 +21,17 @@ const (
 	recordsPerStage = 1000
 )
 
-// Three nodes go from the release to today's code, one at a time, under an acks=all
-// producer and a consumer group. Every record is acknowledged, stored once, in order, and delivered.
-// Tiered storage is refused until the last node has it. Then the topic is tiered, and read back from the store. A downgrade follows.
+// Three nodes go from the release to today's code and back, one at a time, under an acks=all producer and a consumer group.
+// Every record is acknowledged, stored once, in order, and delivered. The topic is tiered, and uploads go on in each mix of versions.
 func TestRollingUpgrade(t *testing.T) {
 	if *releaseDir == "" || *record != "" {
 		t.Skip("make upgrade runs it")
 	}
-	old, upgraded := released(t, "brokerd"), current(t, "brokerd")
-	addresses, args := configureCluster(t, strings.TrimSpace(succeed(t, command(t, old, "cluster-id"))))
+	old, upgraded, store := released(t, "brokerd"), current(t, "brokerd"), t.TempDir()
+	addresses, args, dataDirs := configureCluster(t, strings.TrimSpace(succeed(t, command(t, old, "cluster-id"))))
 	var nodes []*node
 	for i := range upgradeNodes {
+		args[i] = append(args[i], tieringFlags(store)...)
 		nodes = append(nodes, startNode(t, old, args[i]...))
 	}
 	for _, n := range nodes {
@@ -40,27 +40,42 @@ func TestRollingUpgrade(t *testing.T) {
 	admin := kadm.NewClient(newClient(t, addresses[0]))
 	_, err := admin.CreateTopic(bounded(t), upgradePartitions, upgradeNodes, nil, "orders")
 	check(t, err)
-
-	load, tiering := startLoad(t, addresses[0]), tieringFlags(t)
+	load := startLoad(t, addresses[0])
 	load.advance(t)
-	for i := range nodes {
-		expectNoTiering(t, admin)
-		nodes[i].stop(t)
+	alterOrders(t, admin, "remote.storage.enable=true", "local.retention.bytes=1", "segment.ms=1000")
+	awaitUploads(t, admin)
+
+	replace := func(i int, brokerd string) {
 		load.advance(t)
-		expectNoTiering(t, admin)
-		nodes[i] = startNode(t, upgraded, append(args[i], tiering...)...)
+		nodes[i] = startNode(t, brokerd, args[i]...)
 		nodes[i].awaitReady(t)
 		await(t, "all replicas are in sync", func() bool { return inSync(t, admin) })
-		// The upgraded node leads again, so that each version replicates from the other.
+		// The node leads again, so that each version replicates from the other.
 		_, err := admin.ElectLeaders(bounded(t), kadm.ElectPreferredReplica, nil)
 		check(t, err)
-		t.Logf("node %d upgraded; %d records acknowledged so far", i+1, load.advance(t))
+		acked := load.advance(t)
+		awaitUploads(t, admin)
+		t.Logf("node %d runs %s; %d records are acknowledged and uploaded", i+1, brokerd, acked)
 	}
-	tierOrders(t, admin)
-	acked := load.finish(t)
+	for i := range nodes {
+		nodes[i].stop(t)
+		replace(i, upgraded)
+	}
+	awaitStoreID(t, dataDirs)
+	for i := range nodes {
+		nodes[i].stop(t)
+		expectRefusal(t, old, args[i]...)
+		allowRollback(t, dataDirs[i])
+		replace(i, old)
+	}
+	nodes[0].stop(t) // its peers have markers of today's code, which they do not renew any more
+	replace(0, upgraded)
+	expectOrders(t, addresses[0], load.finish(t))
+}
 
+func expectOrders(t *testing.T, address string, acked int) {
 	stored := 0
-	for partition, records := range readTopic(t, addresses[0], "orders", kgo.ReadUncommitted()) {
+	for partition, records := range readTopic(t, address, "orders", kgo.ReadUncommitted()) {
 		for i, r := range records {
 			if want := strconv.Itoa(i*upgradePartitions + int(partition)); string(r.Value) != want {
 				t.Fatalf("orders/%d has record %s at offset %d, want %s", partition, r.Value, r.Offset, want)
@@ -72,21 +87,10 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Fatalf("%d records are stored, %d were acknowledged", stored, acked)
 	}
 	t.Logf("all %d acknowledged records are stored once and in order, and the group received each", acked)
-
-	untierOrders(t, admin)
-	for _, brokerd := range []string{upgraded, old} { // the two rolls of a downgrade
-		for i := range nodes {
-			nodes[i].stop(t)
-			nodes[i] = startNode(t, brokerd, args[i]...)
-			nodes[i].awaitReady(t)
-			await(t, "all replicas are in sync", func() bool { return inSync(t, admin) })
-		}
-	}
-	expectOrdersToContinue(t, addresses[0], acked)
 }
 
-// configureCluster returns each node's client address and command line.
-func configureCluster(t *testing.T, clusterID string) (addresses []string, args [][]string) {
+// configureCluster returns each node's client address, command line and data directory.
+func configureCluster(t *testing.T, clusterID string) (addresses []string, args [][]string, dataDirs []string) {
 	all := freeAddresses(t, 2*upgradeNodes)
 	addresses, controllers := all[:upgradeNodes], all[upgradeNodes:]
 	var voters []string
@@ -106,8 +110,9 @@ offsets.topic.num.partitions=3
 group.initial.rebalance.delay.ms=0
 `, i+1, addresses[i], controllers[i], strings.Join(voters, ","), filepath.Join(dir, "data")))
 		args = append(args, []string{"--config", file, "--cluster-id", clusterID})
+		dataDirs = append(dataDirs, filepath.Join(dir, "data"))
 	}
-	return addresses, args
+	return addresses, args, dataDirs
 }
 
 func inSync(t *testing.T, admin *kadm.Client) bool {
