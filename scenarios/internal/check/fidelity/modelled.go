@@ -37,6 +37,11 @@ var brokerRules = []Difference{
 		Ours:  "The other partitions go on.",
 	},
 	{
+		ID: "internal-topic-changes", Evidence: Read,
+		Kafka: "An admin request can delete an internal topic, add partitions to it, or give it a retention that deletes its records.",
+		Ours:  "The controller refuses such a request with POLICY_VIOLATION.",
+	},
+	{
 		ID: "duplicate-registration", Evidence: Measured,
 		Kafka: "The controller refuses a new process with DUPLICATE_BROKER_REGISTRATION until the old session expires, even after a clean shutdown.",
 		Ours:  "The controller admits it once the old process leads nothing.",
