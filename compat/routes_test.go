@@ -19,19 +19,28 @@ func TestRoutes(t *testing.T) {
 		}
 		cmd := command(t, program(t, "brokerctl"), "console", "--listen", "127.0.0.1:0")
 		cmd.Env = append(cmd.Env, "KAFKA_URL=kafka://"+b.address)
-		console := start(t, cmd).lineWith(t, "http://")
+		console, token, hasToken := strings.Cut(start(t, cmd).lineWith(t, "http://"), "/?")
+		if hasToken {
+			requireStatus(t, http.StatusForbidden, "GET", console+"/topics", "")
+		}
+		address := func(route string) string {
+			if strings.Contains(route, "?") {
+				return console + route + "&" + token
+			}
+			return console + route + "?" + token
+		}
 		await(t, "the console has polled the cluster", func() bool {
-			_, page := request(t, "GET", console+"/topics", "")
+			_, page := request(t, "GET", address("/topics"), "")
 			return strings.Contains(page, "orders")
 		})
 		for _, route := range []string{
 			"/", "/status", "/topics/orders", "/topics/orders/settings", "/topics/orders/records", "/topics/orders/follow",
 			"/groups", "/group?name=billing", "/what-if", "/assets/console.css",
 		} {
-			requireStatus(t, http.StatusOK, "GET", console+route, "")
+			requireStatus(t, http.StatusOK, "GET", address(route), "")
 		}
 		await(t, "the console has measured the load for /scenario.yaml", func() bool {
-			status, _ := request(t, "GET", console+"/scenario.yaml", "")
+			status, _ := request(t, "GET", address("/scenario.yaml"), "")
 			return status == http.StatusOK
 		})
 		// A form without its token is refused by the route's own handler.
@@ -39,9 +48,9 @@ func TestRoutes(t *testing.T) {
 			"/topics", "/topics/orders/partitions", "/topics/orders/retention", "/topics/orders/compaction", "/topics/orders/config",
 			"/topics/orders/delete", "/topics/orders/produce", "/group/preview", "/group/reset",
 		} {
-			requireStatus(t, http.StatusForbidden, "POST", console+route, "")
+			requireStatus(t, http.StatusForbidden, "POST", address(route), "")
 		}
-		requireStatus(t, http.StatusMethodNotAllowed, "POST", console+"/no-such-route", "")
+		requireStatus(t, http.StatusMethodNotAllowed, "POST", address("/no-such-route"), "")
 		b.stop(t)
 	})
 }

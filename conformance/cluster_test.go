@@ -70,8 +70,13 @@ func runBrokerd(t *testing.T, args ...string) io.Reader {
 // properties of the test's own.
 func startCluster(t *testing.T, properties ...string) *cluster {
 	t.Helper()
+	return startDevCluster(t, []string{"--restart"}, properties...)
+}
+
+func startDevCluster(t *testing.T, flags []string, properties ...string) *cluster {
+	t.Helper()
 	c := &cluster{dir: t.TempDir()}
-	args := []string{"dev-cluster", "--restart", "--data", c.dir}
+	args := append([]string{"dev-cluster", "--data", c.dir}, flags...)
 	for _, p := range properties {
 		args = append(args, "--override", p)
 	}

@@ -4,8 +4,6 @@ import (
 	"bufio"
 	"flag"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,24 +34,56 @@ func buildCommand(t *testing.T, name string) string {
 	return path
 }
 
+// operator has a browser with the console open, and a shell.
+type operator struct {
+	*browser
+	brokerctl, broker string
+	console           *exec.Cmd
+	// site is the console's address without its token.
+	site string
+}
+
+func openConsole(t *testing.T, broker string, flags ...string) *operator {
+	t.Helper()
+	o := &operator{browser: openBrowser(t), brokerctl: buildCommand(t, "brokerctl"), broker: broker}
+	o.console = o.command(append([]string{"console", "--listen", "127.0.0.1:0", "--refresh", "500ms"}, flags...)...)
+	printed := startConsole(t, o.console)
+	o.site, _, _ = strings.Cut(printed, "/?")
+	o.open(o.site, "Open the address that brokerctl console has printed")
+	o.open(printed, "Overview")
+	if address := o.page.MustInfo().URL; strings.Contains(address, "token") {
+		t.Errorf("the address bar shows %s", address)
+	}
+	return o
+}
+
+func (o *operator) command(args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(o.t.Context(), o.brokerctl, args...)
+	cmd.Env, cmd.Stderr = []string{"HOME=" + o.t.TempDir(), "BROKERCTL_BROKERS=" + o.broker, "BROKERCTL_TIMEOUT=1m"}, os.Stderr
+	return cmd
+}
+
+// run runs brokerctl, which must succeed and print a text.
+func (o *operator) run(want string, args ...string) {
+	o.t.Helper()
+	if out, err := o.command(args...).Output(); err != nil || !strings.Contains(string(out), want) {
+		o.t.Fatalf("brokerctl %s: %v, want %q in:\n%s", strings.Join(args, " "), err, want, out)
+	}
+}
+
+// acceptLoss confirms the dialog that names a loss.
+func (o *operator) acceptLoss(loss, name string) {
+	o.t.Helper()
+	o.expect(loss)
+	o.fill("#confirmation [name=confirm]", name)
+	o.click("#confirmation .danger")
+}
+
 // Goal: a user can manage a topic and a group in a browser. Method: headless Chromium fills in
 // the forms, and brokerctl's commands confirm what the cluster then holds.
 func testConsole(t *testing.T, broker string) {
-	b := openBrowser(t)
-	brokerctl := buildCommand(t, "brokerctl")
-	command := func(args ...string) *exec.Cmd {
-		cmd := exec.CommandContext(t.Context(), brokerctl, append(args, "--brokers", broker, "--timeout", "1m")...)
-		cmd.Env, cmd.Stderr = []string{"HOME=" + t.TempDir()}, os.Stderr
-		return cmd
-	}
-	confirm := func(want string, args ...string) {
-		t.Helper()
-		if out, err := command(args...).Output(); err != nil || !strings.Contains(string(out), want) {
-			t.Fatalf("brokerctl %s: %v, want %q in:\n%s", strings.Join(args, " "), err, want, out)
-		}
-	}
-	console := command("console", "--listen", "127.0.0.1:0", "--refresh", "500ms")
-	site := startConsole(t, console)
+	o := openConsole(t, broker)
+	b, site, confirm := o.browser, o.site, o.run
 
 	b.open(site+"/topics", "No topics yet")
 	b.click("[data-opens=create]")
@@ -72,6 +102,7 @@ func testConsole(t *testing.T, broker string) {
 	b.expect("The topic now has 4 partitions")
 	confirm(`"partitionCount": 4`, "topic", "describe", "orders", "--format", "json")
 	b.click("#compaction button")
+	o.acceptLoss("Compaction will delete", "orders")
 	b.expect("In this topic the last record of each key is kept")
 	confirm("compact,delete", "config", "get", "topic/orders", "cleanup.policy")
 	b.fill("#config [name=name]", "max.message.bytes")
@@ -100,7 +131,7 @@ func testConsole(t *testing.T, broker string) {
 	b.expect("source = console")
 	b.picture("records")
 
-	confirm("billing", "group", "reset-offsets", "billing", "--topic", "orders", "--to-latest", "--format", "json")
+	confirm("billing", "group", "reset-offsets", "billing", "--topic", "orders", "--to-latest", "--format", "json", "--confirm", "billing")
 	b.open(site+"/groups", "billing")
 	b.picture("groups")
 	b.open(site+"/group?name=billing", "No consumer is running")
@@ -126,18 +157,18 @@ func testConsole(t *testing.T, broker string) {
 	b.click("#outages [name=broker]")
 	b.expect("Without broker 1")
 	b.picture("what-if")
-	wantDownload(t, site+*b.element("#download").MustAttribute("href"), "  orders: { partitions: 4,", "cleanup.policy: ", "nodes: [broker-1, controller-1]")
+	b.wantDownload("#download", "  orders: { partitions: 4,", "cleanup.policy: ", "nodes: [broker-1, controller-1]")
 
 	b.open(site+"/topics/orders/settings", "Delete this topic")
-	b.fill("#delete [name=confirm]", "order")
 	b.click("#delete button")
-	b.expect("nothing was deleted")
-	b.fill("#delete [name=confirm]", "orders")
-	b.click("#delete button")
+	o.acceptLoss("At the moment that is up to 2 records", "order")
+	b.expect(`Type "orders" to confirm`)
+	b.picture("confirmation")
+	o.acceptLoss("The topic will be deleted", "orders")
 	b.expect("Deleted topic orders")
 	confirm("no topic", "topic", "list")
 
-	_ = console.Process.Signal(os.Interrupt)
+	_ = o.console.Process.Signal(os.Interrupt)
 	b.expect("The console does not respond")
 }
 
@@ -159,17 +190,13 @@ func startConsole(t *testing.T, console *exec.Cmd) string {
 	return strings.TrimSpace(site)
 }
 
-func wantDownload(t *testing.T, url string, texts ...string) {
-	t.Helper()
-	response, err := http.Get(url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(response.Body)
+// wantDownload fetches what a link leads to, with the browser's cookies.
+func (b *browser) wantDownload(selector string, texts ...string) {
+	b.t.Helper()
+	body := b.element(selector).MustEval(`async () => (await fetch(this.href)).text()`).Str()
 	for _, text := range texts {
-		if err != nil || !strings.Contains(string(body), text) {
-			t.Errorf("%s: %v, want %q in:\n%s", url, err, text, body)
+		if !strings.Contains(body, text) {
+			b.t.Errorf("%s: want %.200q in:\n%.2000s", selector, text, body)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -111,6 +112,9 @@ func (v Values) Options() ([]kgo.Opt, error) {
 }
 
 func parseBrokers(text string) ([]string, error) {
+	if strings.Contains(text, "@") { // not quoted: it may hold a password
+		return nil, errors.New("a user or password cannot be part of an address; write host:port,host:port")
+	}
 	var out []string
 	for word := range strings.SplitSeq(text, ",") {
 		word = strings.TrimSpace(word)

@@ -32,6 +32,8 @@ type Snapshot struct {
 	// Producers is set by TakeWithProducers. It lacks the partitions whose leader did not describe theirs.
 	Producers map[Partition][]Producer
 	Groups    Groups
+	// ListedGroups also names the groups that a broker has listed, but that could not be described.
+	ListedGroups []string
 	// GroupsErr is set if some or all groups are missing from Groups.
 	GroupsErr error
 }
@@ -143,7 +145,7 @@ func (s *Snapshot) readGroups(ctx context.Context, client *kgo.Client, timeout t
 	defer cancel()
 	groups, err := describeGroups(ctx, client, listed.Groups())
 	maps.DeleteFunc(groups, func(_ string, g Group) bool { return g.State == StateDead }) // deleted since the listing
-	s.Groups, s.GroupsErr = groups, cmp.Or(listErr, err)
+	s.Groups, s.ListedGroups, s.GroupsErr = groups, listed.Groups(), cmp.Or(listErr, err)
 }
 
 // The timestamps with which ListOffsets asks for the ends of a log.

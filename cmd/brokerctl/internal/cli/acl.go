@@ -194,9 +194,13 @@ func (a *App) aclCreateCommand() *cobra.Command {
 			list := &aclList{ACLs: []aclRow{}}
 			for _, r := range results {
 				if r.Err != nil {
-					return ops.Refusal("create ACL for "+r.Principal+" on "+r.Name, r.Err, r.ErrMessage)
+					s.fail(ops.Refusal("create ACL for "+r.Principal+" on "+r.Name, r.Err, r.ErrMessage))
+					continue
 				}
 				list.ACLs = append(list.ACLs, aclRow{r.Principal, r.Permission.String(), r.Operation.String(), r.Type.String(), r.Name, r.Pattern.String(), r.Host})
+			}
+			if len(list.ACLs) == 0 {
+				return nil
 			}
 			list.sort()
 			return s.show(list)
@@ -236,6 +240,11 @@ func (a *App) aclDeleteCommand() *cobra.Command {
 				for _, r := range results {
 					if r.Err != nil {
 						return ops.Refusal("delete ACLs", r.Err, r.ErrMessage)
+					}
+					for _, d := range r.Deleted {
+						if d.Err != nil {
+							return ops.Refusal("delete ACL for "+d.Principal+" on "+d.Name, d.Err, d.ErrMessage)
+						}
 					}
 				}
 			}

@@ -17,7 +17,9 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/build"
 	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -36,31 +38,47 @@ type App struct {
 	StdoutIsTerminal bool
 
 	format formatFlag
+	// failures are the errors of the running command.
+	failures []error
 	// views are the shapes of the commands' JSON by command path, for the reference.
 	views map[string]reflect.Type
 }
 
 // Main is the program: it returns the exit status for the arguments.
 func (a *App) Main(ctx context.Context, args []string) int {
+	a.failures = nil
 	root := a.Root()
 	root.SetArgs(args)
 	root.SetIn(a.Stdin)
-	root.SetOut(a.Stdout)
+	stdout := &watchedWriter{Writer: a.Stdout}
+	root.SetOut(stdout)
 	root.SetErr(a.Stderr)
-	err := root.ExecuteContext(ctx)
-	if err == nil {
-		return int(problem.StatusDone)
+	if err := root.ExecuteContext(ctx); err != nil {
+		a.failures = append(a.failures, inFlags(err))
+	} else if stdout.err != nil {
+		a.failures = append(a.failures, fmt.Errorf("print to stdout: %w", stdout.err))
 	}
-	if errors.Is(err, context.Canceled) {
-		err = errors.New("interrupted")
-		_, _ = fmt.Fprintf(a.Stderr, "brokerctl: %v\n", err)
-		return int(problem.StatusInterrupted)
+	return int(a.report(args))
+}
+
+// report prints the command's failures, and returns its exit status.
+func (a *App) report(args []string) problem.Status {
+	if len(a.failures) == 0 {
+		return problem.StatusDone
 	}
-	if !errors.Is(err, errSaid) {
-		// If stderr is closed there is nobody left to be told.
-		_, _ = fmt.Fprintf(a.Stderr, "brokerctl: %s\n", show.Escape(err.Error()))
+	if errors.Is(errors.Join(a.failures...), context.Canceled) {
+		a.note("brokerctl: interrupted")
+		return problem.StatusInterrupted
 	}
-	return int(problem.StatusOf(err))
+	// A message may repeat an argument, and so may a broker's refusal. The word after a switch is not its value.
+	var secrets secret.Set
+	secrets.AddArguments(lists.Without(args, []string{"--sasl-delegation-token"}))
+	for _, err := range a.failures {
+		if !errors.Is(err, errSaid) {
+			a.note("brokerctl: %s", secrets.HideValues(err.Error()))
+		}
+	}
+	return problem.StatusOf(a.failures[0])
 }
 
 // errSaid is the reason of an exit status that the output has already explained.
@@ -76,10 +94,14 @@ brokerctl profile create NAME --brokers a:9092. Kafka's --bootstrap-server and
 --command-config client.properties work too, and so do KAFKA_URL and its
 certificates, which brokerd env prints.
 
+A change that can lose data first prints what it loses. It then needs the name of what
+it changes, typed at a terminal or given with --confirm. If a part of a command fails,
+the command prints what it has and exits with the status of the first failure.
+
 Exit status:
   0    success
   1    the cluster rejected the request, or cluster health found a problem
-  2    a flag, argument, file or profile is invalid
+  2    a flag, argument, file or profile is invalid, or a loss was not confirmed
   3    no broker could be reached, or none responded in time
   4    the topic, group or user does not exist
   130  interrupted`
@@ -218,7 +240,8 @@ func (a *App) open(cmd *cobra.Command, more ...kgo.Opt) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &session{App: a, Session: ops.NewSession(cmd.Context(), client), ctx: cmd.Context(), client: client, admin: kadm.NewClient(client.Client)}
+	s := &session{App: a, ctx: cmd.Context(), client: client, admin: kadm.NewClient(client.Client)}
+	s.Session = ops.NewSession(s.ctx, client, a.confirmation(cmd, client.Seeds()))
 	s.admin.SetTimeoutMillis(int32(client.Timeout().Milliseconds()))
 	return s, nil
 }

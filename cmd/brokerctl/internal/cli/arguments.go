@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bufio"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,42 +58,6 @@ func keyValues(flag string, words []string) ([][2]string, error) {
 		out = append(out, [2]string{key, value})
 	}
 	return out, nil
-}
-
-// confirmation is the name that must be repeated before something is destroyed.
-type confirmation struct{ names []string }
-
-func (c *confirmation) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&c.names, "confirm", nil, "confirm by repeating the `name` of what is deleted, once for each")
-}
-
-// demand wants every name repeated, by the flag or, where somebody sits at a
-// terminal, by typing it.
-func (c *confirmation) demand(a *App, action string, names []string) error {
-	for _, name := range names {
-		if slices.Contains(c.names, name) {
-			continue
-		}
-		if len(c.names) > 0 {
-			return problem.Input("%s %q: --confirm says %q; it must repeat the name", action, name, strings.Join(c.names, ","))
-		}
-		if !a.Terminal {
-			return problem.Input("%s %q cannot be undone; add --confirm %s", action, name, name)
-		}
-		a.note("%s %q cannot be undone. Type its name to continue:", action, name)
-		line, err := bufio.NewReader(a.Stdin).ReadString('\n')
-		if strings.TrimSpace(line) != name {
-			return problem.Input("%s %q: not confirmed (%v); nothing was done", action, name, readOutcome(err))
-		}
-	}
-	return nil
-}
-
-func readOutcome(err error) string {
-	if err != nil {
-		return "nothing was typed"
-	}
-	return "a different name was typed"
 }
 
 // sortBy sorts by a name.

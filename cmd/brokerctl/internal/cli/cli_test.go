@@ -36,7 +36,7 @@ const columnsMax = 80
 
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		waits := filepath.Base(path) == "health" || filepath.Base(path) == "groups"
+		waits := slices.Contains([]string{"health", "groups", "failures"}, filepath.Base(path))
 		testtier.LongUnless(t, !waits)
 		w := &workbench{t: t, directory: t.TempDir(), variables: map[string]string{}}
 		defer w.close()
@@ -59,6 +59,7 @@ type workbench struct {
 	variables map[string]string
 	cluster   *kfake.Cluster
 	members   []*kgo.Client
+	fault     *kfake.FaultHandle
 }
 
 func (w *workbench) close() {
@@ -90,6 +91,11 @@ func (w *workbench) run(t *testing.T, d *datadriven.TestData) string {
 		return w.unread(d)
 	case "unseat":
 		return w.unseat()
+	case "fault":
+		return w.injectFault(d)
+	case "heal":
+		w.fault.Remove()
+		return ""
 	case "env":
 		for _, arg := range d.CmdArgs {
 			w.variables[arg.Key] = arg.Vals[0]
@@ -261,7 +267,7 @@ func (w *workbench) transact(d *datadriven.TestData) string {
 }
 
 // ctl runs a command line. Lines after << are its stdin. With sorted the lines of stdout are
-// put in order: partitions answer as they like.
+// put in order: partitions answer as they like. With operator, stdin is a terminal, and with full-disk, stdout fails.
 func (w *workbench) ctl(d *datadriven.TestData) string {
 	line, stdin, _ := strings.Cut(d.Input, "\n<<\n")
 	args := splitWords(strings.ReplaceAll(line, "$DIR", w.directory))
@@ -274,7 +280,11 @@ func (w *workbench) ctl(d *datadriven.TestData) string {
 		Env:              func(name string) string { return w.variables[name] },
 		ConfigDir:        func() (string, error) { return w.directory, nil },
 		StdoutIsTerminal: d.HasArg("terminal"),
+		Terminal:         d.HasArg("operator"),
 		Now:              func() time.Time { return transcriptTime },
+	}
+	if d.HasArg("full-disk") {
+		app.Stdout = fullDisk{}
 	}
 	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
 	defer cancel()

@@ -1,13 +1,13 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -207,16 +207,15 @@ func between(topics kadm.TopicDetails, from, to kadm.ListedOffsets) topicCounts 
 
 // messages counts the records of topics from their offsets, and with a sample how many arrive in a second.
 func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (counts, rates topicCounts, err error) {
-	names := topics.Names()
-	if len(names) == 0 {
+	if len(topics) == 0 {
 		return nil, nil, nil
 	}
-	starts, err := s.admin.ListStartOffsets(s.ctx, names...)
-	if err = evenIfNoLeader(err); err != nil {
+	starts, err := s.listOffsets(s.admin.ListStartOffsets, topics)
+	if err != nil {
 		return nil, nil, err
 	}
-	ends, err := s.admin.ListEndOffsets(s.ctx, names...)
-	if err = evenIfNoLeader(err); err != nil {
+	ends, err := s.listOffsets(s.admin.ListEndOffsets, topics)
+	if err != nil {
 		return nil, nil, err
 	}
 	asked := s.Now()
@@ -229,8 +228,8 @@ func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (counts
 	case <-s.ctx.Done():
 		return nil, nil, s.ctx.Err()
 	}
-	later, err := s.admin.ListEndOffsets(s.ctx, names...)
-	if err = evenIfNoLeader(err); err != nil {
+	later, err := s.listOffsets(s.admin.ListEndOffsets, topics)
+	if err != nil {
 		return nil, nil, err
 	}
 	elapsed := max(s.Now().Sub(asked), time.Millisecond)
@@ -242,21 +241,8 @@ func (s *session) messages(topics kadm.TopicDetails, sample *sampleFlag) (counts
 	return counts, rates, nil
 }
 
-// evenIfNoLeader drops the errors of single leaders, even of all: their offsets are then unknown.
-func evenIfNoLeader(err error) error {
-	if _, ok := problem.Shards(err); ok {
-		return nil
-	}
-	return err
-}
-
-// partly forgives that some brokers did not answer, when others did.
-func partly(err error) error {
-	if shards, ok := problem.Shards(err); ok && !shards.AllFailed {
-		return nil
-	}
-	return err
-}
+// offsetLister is one of kadm's methods that list an offset of each partition.
+type offsetLister func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error)
 
 // sizes are the bytes of logs that brokers told; nil when none did.
 type sizes struct {
@@ -268,12 +254,13 @@ type sizes struct {
 // a missing right leaves them out.
 func (s *session) sizes() *sizes {
 	described, err := s.admin.DescribeAllLogDirs(s.ctx, nil)
-	if partly(err) != nil {
+	if s.partly("the sizes", err) != nil {
 		return nil
 	}
 	out := &sizes{map[int32]int64{}, map[string]int64{}}
 	described.Each(func(d kadm.DescribedLogDir) {
 		if d.Err != nil {
+			s.incomplete(fmt.Sprintf("the size of %s on broker %d", d.Dir, d.Broker), d.Err)
 			return
 		}
 		out.byBroker[d.Broker] += d.Size()

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,7 +9,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -49,7 +52,8 @@ func (a *App) clusterHealthCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "health", Short: "Check brokers, leaders and replicas; exit with 1 if there is a problem", Args: exactly(),
 		Long: "Check that every broker responds, that there is an active controller, and that every\npartition has a leader " +
-			"and all its replicas in sync. The exit status is 1 if there is\na problem, so a script can wait: until brokerctl " +
+			"and all its replicas in sync. Each broker with tiered records must\nreturn one of them. The exit status is 1 " +
+			"if there is a problem, so a script can wait:\nuntil brokerctl " +
 			"cluster health; do sleep 1; done",
 		RunE: a.connected(func(s *session, _ []string) error {
 			view, err := s.clusterHealth()
@@ -90,6 +94,9 @@ func (s *session) clusterHealth() (*clusterHealth, error) {
 	controllers, silent, limited := s.AssessQuorum(&metadata) // last, since the connection waits for the answer
 	view.Controller, view.Controllers, view.Limited = metadata.Controller, controllers, limited
 	findings = slices.Concat(findings, silent, ops.Assess(metadata, minimums))
+	if len(findings) == 0 { // a partition without a leader would keep the requests waiting
+		findings = s.assessObjectStore(metadata.Topics)
+	}
 	for _, topic := range metadata.Topics {
 		for _, p := range topic.Partitions {
 			view.Leaders.Of++
@@ -108,6 +115,21 @@ func (s *session) clusterHealth() (*clusterHealth, error) {
 	view.Healthy = len(findings) == 0
 	view.Findings = append(view.Findings, findings[:min(len(findings), findingsMax)]...)
 	return view, nil
+}
+
+// assessObjectStore checks the tiered topics that the user may describe and read.
+func (s *session) assessObjectStore(topics kadm.TopicDetails) []ops.Finding {
+	configs, _ := survey.Configs(s.ctx, s.client.Client, kmsg.ConfigResourceTypeTopic, topics.Names(), ops.RemoteStorage)
+	tiered := lists.Filter(topics.Names(), func(name string) bool { return configs[name][ops.RemoteStorage].Value == "true" })
+	if len(tiered) == 0 {
+		return nil
+	}
+	starts, startsErr := s.admin.ListStartOffsets(s.ctx, tiered...)
+	localStarts, localErr := s.admin.ListLocalLogStartOffsets(s.ctx, tiered...)
+	if err := cmp.Or(startsErr, localErr); err != nil {
+		s.incomplete("the check of the object store", err)
+	}
+	return s.AssessObjectStore(topics, ops.TieredOffsets{Starts: starts, LocalStarts: localStarts})
 }
 
 // reach asks one broker for its APIs, which every user may.

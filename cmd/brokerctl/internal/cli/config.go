@@ -8,9 +8,9 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -113,6 +113,7 @@ func (f *configChange) addTo(cmd *cobra.Command) {
 	set.StringArrayVar(&f.appended, "append", nil, "`key=value` to append to a list property")
 	set.StringArrayVar(&f.subtracted, "subtract", nil, "`key=value` to remove from a list property")
 	set.BoolVar(&f.dry, "dry-run", false, "validate the request without changing anything")
+	addConfirmFlag(cmd)
 }
 
 func (f *configChange) changes() ([]kadm.AlterConfig, error) {
@@ -154,16 +155,12 @@ func (f *configChange) exist(s *session, topic string) error {
 func describeChanges(changes []kadm.AlterConfig) string {
 	var parts []string
 	for _, c := range changes {
-		switch c.Op {
-		case kadm.DeleteConfig:
+		if c.Op == kadm.DeleteConfig {
 			parts = append(parts, c.Name+" unset")
-		case kadm.AppendConfig:
-			parts = append(parts, fmt.Sprintf("%s+=%s", c.Name, *c.Value))
-		case kadm.SubtractConfig:
-			parts = append(parts, fmt.Sprintf("%s-=%s", c.Name, *c.Value))
-		default:
-			parts = append(parts, fmt.Sprintf("%s=%s", c.Name, *c.Value))
+			continue
 		}
+		operator := map[kadm.IncrementalOp]string{kadm.SetConfig: "=", kadm.AppendConfig: "+=", kadm.SubtractConfig: "-="}[c.Op]
+		parts = append(parts, c.Name+operator+secret.Value(c.Name, *c.Value))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -175,7 +172,9 @@ func (a *App) configSetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set topic/NAME|group/NAME|broker/ID|brokers [KEY=VALUE...]", Short: "Set and unset properties",
 		Args: atLeastOne("topic/NAME|group/NAME|broker/ID|brokers"), ValidArgsFunction: a.completeResources,
-		Example: "  brokerctl config set brokers log.retention.ms=86400000\n  brokerctl config set topic/orders --delete retention.ms\n  brokerctl config set group/workers share.auto.offset.reset=earliest",
+		Example: "  brokerctl config set brokers log.retention.ms=86400000 --confirm brokers\n" +
+			"  brokerctl config set topic/orders --delete retention.ms --dry-run\n" +
+			"  brokerctl config set group/workers share.auto.offset.reset=earliest",
 		RunE: a.prepared(func(args []string) (err error) {
 			if r, err = parseResource(args[0]); err != nil {
 				return err
@@ -183,18 +182,13 @@ func (a *App) configSetCommand() *cobra.Command {
 			f.set = append(f.set, args[1:]...)
 			changes, err = f.changes()
 			return err
-		}, func(s *session, _ []string) (err error) {
-			switch r.Kind {
-			case kmsg.ConfigResourceTypeTopic:
-				if err = f.exist(s, r.Name); err == nil {
-					err = s.AlterTopic(r.Name, changes, f.dry)
+		}, func(s *session, _ []string) error {
+			if r.Kind == kmsg.ConfigResourceTypeTopic {
+				if err := f.exist(s, r.Name); err != nil {
+					return err
 				}
-			case kmsg.ConfigResourceTypeGroupConfig:
-				err = s.alterGroup(r, changes, f.dry)
-			default:
-				err = s.alterBroker(r, changes, f.dry)
 			}
-			if err != nil {
+			if _, err := s.Alter([]ops.Resource{r}, changes, f.dry); err != nil {
 				return err
 			}
 			return s.showResults(f.dry, []topicResult{{r.String(), describeChanges(changes)}}, nil)
@@ -202,56 +196,4 @@ func (a *App) configSetCommand() *cobra.Command {
 	}
 	f.addTo(cmd)
 	return cmd
-}
-
-func (s *session) alterBroker(r ops.Resource, changes []kadm.AlterConfig, dry bool) error {
-	var ids []int32
-	if r.Name != "" {
-		id, err := strconv.ParseInt(r.Name, 10, 32)
-		if err != nil {
-			return problem.Input("broker/%s: %w", r.Name, err)
-		}
-		ids = append(ids, int32(id))
-	}
-	alter := s.admin.AlterBrokerConfigs
-	if dry {
-		alter = s.admin.ValidateAlterBrokerConfigs
-	}
-	responses, err := alter(s.ctx, changes, ids...)
-	if err != nil {
-		return err
-	}
-	for _, response := range responses {
-		if err := ops.Refusal("alter the configuration of "+r.String(), response.Err, response.ErrMessage); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// alterGroup sends the request itself because kadm alters topics and brokers only.
-func (s *session) alterGroup(r ops.Resource, changes []kadm.AlterConfig, dry bool) error {
-	wanted := kmsg.NewIncrementalAlterConfigsRequestResource()
-	wanted.ResourceType, wanted.ResourceName = r.Kind, r.Name
-	for _, c := range changes {
-		wanted.Configs = append(wanted.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: c.Name, Op: kmsg.IncrementalAlterConfigOp(c.Op), Value: c.Value})
-	}
-	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	request.Resources, request.ValidateOnly = append(request.Resources, wanted), dry
-	ctx, cancel := s.Limited()
-	defer cancel()
-	response, err := request.RequestWith(ctx, s.client)
-	if err != nil {
-		return err
-	}
-	for _, answer := range response.Resources {
-		words := ""
-		if answer.ErrorMessage != nil {
-			words = *answer.ErrorMessage
-		}
-		if err := ops.Refusal("alter the configuration of "+r.String(), kerr.ErrorForCode(answer.ErrorCode), words); err != nil {
-			return err
-		}
-	}
-	return nil
 }

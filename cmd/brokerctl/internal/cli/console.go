@@ -39,7 +39,8 @@ func (a *App) consoleCommand() *cobra.Command {
 		Long: `Serve a web console until Ctrl-C: health, topics, records, groups, and what the loss
 of a zone or broker would do. It has the permissions of this connection's user.
 To listen beyond loopback it needs a password, in a file or in
-` + consolePasswordVariable + `. It serves plain HTTP, so put a TLS proxy in front of it.`,
+` + consolePasswordVariable + `. It serves plain HTTP, so put a TLS proxy in front of it.
+Without a password, only the printed address with its token opens the console.`,
 		Example: "  brokerctl console --brokers localhost:9092\n  brokerctl console --read-only --listen :8080 --password-file secret --allow-host kafka.example.com",
 		RunE:    a.prepared(func([]string) error { return f.check(a.Env) }, func(s *session, _ []string) error { return s.serveConsole(&f) }),
 	}
@@ -105,7 +106,7 @@ func (s *session) serveConsole(f *consoleFlags) error {
 	if at.IP.IsUnspecified() {
 		address = net.JoinHostPort("localhost", strconv.Itoa(at.Port))
 	}
-	if _, err := fmt.Fprintf(s.Stdout, "http://%s\n", address); err != nil {
+	if _, err := fmt.Fprintf(s.Stdout, "%s\n", web.URL(address)); err != nil {
 		return errors.Join(fmt.Errorf("print to stdout: %w", err), listener.Close())
 	}
 	s.note("The console is at the address above. Ctrl-C stops it.")

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // formatTail prints a line for each record, with long values cut, as
@@ -79,9 +80,11 @@ func (f *consumeFlags) addTo(cmd *cobra.Command) {
 	set.StringVar(&f.null, "null", "NULL", "the `text` to print for a null key or value")
 	set.IntVar(&f.cut, "max-length", 0, "truncate keys and values to this `number` of characters; 0 is no limit, or 80 with --format tail")
 	set.BoolVar(&f.readCommitted, "read-committed", false, "skip records of aborted or open transactions")
+	addConfirmFlag(cmd)
 }
 
 const consumeHelp = `Read records from the start, or from where --offset says, until Ctrl-C, -n or -e.
+With -n or -e, the exit status is 0 only if all those records were printed.
 
 --format text prints topic, partition, offset, length and value of each record;
 tail does the same with long values truncated, wide adds time, key and headers, json
@@ -138,8 +141,8 @@ func (a *App) consume(cmd *cobra.Command, topics []string, f *consumeFlags) erro
 	if flushErr := out.Flush(); err == nil && flushErr != nil {
 		err = fmt.Errorf("print to stdout: %w", flushErr)
 	}
-	// Ctrl-C is how one leaves a tail.
-	if errors.Is(err, context.Canceled) {
+	isTail := !f.untilEnd && f.count == 0
+	if isTail && errors.Is(err, context.Canceled) { // Ctrl-C is how one leaves a tail
 		return nil
 	}
 	return reader.client.Explain(err)
@@ -148,9 +151,10 @@ func (a *App) consume(cmd *cobra.Command, topics []string, f *consumeFlags) erro
 // consumePlan is where to read and where to stop.
 type consumePlan struct {
 	options []kgo.Opt
-	// ends are the offsets to reach with --until-end, of the partitions that have
-	// not been read to the end yet; nil without it.
-	ends map[ops.TopicPartition]int64
+	// planner has connections of its own. On the reader's, a request would wait behind the reader's fetch.
+	planner *session
+	// unread has the partitions that --until-end has not read to their end yet. It is nil without that flag.
+	unread map[ops.TopicPartition]unreadRange
 }
 
 func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, error) {
@@ -167,7 +171,7 @@ func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, e
 			return nil, err
 		}
 	}
-	plan := &consumePlan{options: []kgo.Opt{kgo.KeepControlRecords(), kgo.FetchMaxWait(time.Second)}}
+	plan := &consumePlan{planner: s, options: []kgo.Opt{kgo.KeepControlRecords(), kgo.FetchMaxWait(time.Second)}}
 	if f.readCommitted {
 		plan.options = append(plan.options, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
@@ -186,12 +190,15 @@ func (s *session) planConsume(topics []string, f *consumeFlags) (*consumePlan, e
 			assigned[b.Topic][b.Partition] = kgo.NewOffset().At(starts[b.TopicPartition])
 		}
 		plan.options = append(plan.options, kgo.ConsumePartitions(assigned))
+		if f.untilEnd || f.count > 0 { // the client would silently skip records that are deleted during the read
+			plan.options = append(plan.options, kgo.ConsumeResetOffset(kgo.NoResetOffset()))
+		}
 	}
 	if f.untilEnd {
-		plan.ends = map[ops.TopicPartition]int64{}
+		plan.unread = map[ops.TopicPartition]unreadRange{}
 		for _, b := range bounds {
 			if starts[b.TopicPartition] < b.End {
-				plan.ends[b.TopicPartition] = b.End
+				plan.unread[b.TopicPartition] = unreadRange{starts[b.TopicPartition], b.End}
 			}
 		}
 	}
@@ -205,8 +212,8 @@ func (s *session) endAtStable(bounds []ops.Bounds, topics []string) error {
 		return err
 	}
 	for i, b := range bounds {
-		if found, ok := stable.Lookup(b.Topic, b.Partition); ok && found.Err == nil {
-			bounds[i].End = found.Offset
+		if bounds[i].End, err = ops.ListedOffset(stable, b.TopicPartition); err != nil {
+			return s.TopicProblem("read the last stable offsets of topic", b.Topic, err, "")
 		}
 	}
 	return nil
@@ -216,6 +223,9 @@ func (s *session) endAtStable(bounds []ops.Bounds, topics []string) error {
 func (s *session) asMember(topics []string, bounds []ops.Bounds, starts map[ops.TopicPartition]int64, f *consumeFlags) ([]kgo.Opt, error) {
 	lag, err := s.GroupLag(f.group)
 	if err != nil && problem.StatusOf(err) != problem.StatusMissing {
+		return nil, err
+	}
+	if err := s.ConfirmJoin(lag, topics); err != nil {
 		return nil, err
 	}
 	shared := f.protocol.value == survey.TypeShare
@@ -232,10 +242,23 @@ func (s *session) asMember(topics []string, bounds []ops.Bounds, starts map[ops.
 		return options, nil
 	}
 	options := []kgo.Opt{kgo.ConsumeTopics(topics...), kgo.ConsumerGroup(f.group), kgo.AutoCommitMarks()}
+	options = append(options, kgo.WithContext(markingCommits(context.Background()))) // for the automatic commits
 	if f.protocol.value == survey.TypeConsumer {
 		options = append(options, kgo.ServerSideBalancer())
 	}
 	return options, s.startGroup(lag, bounds, starts, f)
+}
+
+// markingCommits returns a context whose commits have ops.ReaderMark as their metadata.
+func markingCommits(ctx context.Context) context.Context {
+	return kgo.PreCommitFnContext(ctx, func(request *kmsg.OffsetCommitRequest) error {
+		for _, topic := range request.Topics {
+			for i := range topic.Partitions {
+				topic.Partitions[i].Metadata = new(ops.ReaderMark)
+			}
+		}
+		return nil
+	})
 }
 
 // startGroup commits the offsets of --offset for the partitions where the group
@@ -251,7 +274,7 @@ func (s *session) startGroup(lag survey.Group, bounds []ops.Bounds, starts map[o
 			starts[b.TopicPartition] = max(before, b.Start)
 			continue
 		}
-		commits.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: starts[b.TopicPartition], LeaderEpoch: -1})
+		commits.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: starts[b.TopicPartition], LeaderEpoch: -1, Metadata: ops.ReaderMark})
 	}
 	if len(commits) == 0 {
 		return nil
@@ -260,49 +283,61 @@ func (s *session) startGroup(lag survey.Group, bounds []ops.Bounds, starts map[o
 }
 
 // done tells whether all ends are reached.
-func (p *consumePlan) done() bool { return p.ends != nil && len(p.ends) == 0 }
+func (p *consumePlan) done() bool { return p.unread != nil && len(p.unread) == 0 }
 
-// wants tells whether a record is one to print, and strikes off an end that it reaches.
-func (p *consumePlan) wants(r *kgo.Record) bool {
+// covers tells whether a record lies before the end of its partition, and notes that it has been read.
+func (p *consumePlan) covers(r *kgo.Record) bool {
 	at := ops.TopicPartition{Topic: r.Topic, Partition: r.Partition}
-	end, open := p.ends[at]
-	if open && r.Offset >= end-1 {
-		delete(p.ends, at)
+	rest, isUnread := p.unread[at]
+	if !isUnread {
+		return p.unread == nil
 	}
-	return !r.Attrs.IsControl() && (p.ends == nil || open && r.Offset < end)
+	p.advance(at, r.Offset+1)
+	return r.Offset < rest.end
+}
+
+// advance notes the next offset to read of an unread partition.
+func (p *consumePlan) advance(at ops.TopicPartition, next int64) {
+	if end := p.unread[at].end; next < end {
+		p.unread[at] = unreadRange{next, end}
+	} else {
+		delete(p.unread, at)
+	}
 }
 
 // readRecords prints until it is told to stop, -n records are printed, or all
 // ends are reached. Control records are not printed, but an end may be one.
 func (s *session) readRecords(plan *consumePlan, f *consumeFlags, print func(*kgo.Record) error, flush func() error) error {
 	printed := int64(0)
-	for (f.count == 0 || printed < f.count) && !plan.done() {
-		fetches, err := s.poll(f)
-		if err != nil {
+	wantsMore := func() bool { return (f.count == 0 || printed < f.count) && !plan.done() }
+	// Records behind the ends are no progress: a busy partition must not hide one that has stalled.
+	progressAt := time.Now()
+	for wantsMore() {
+		fetches := s.poll(f, progressAt)
+		var batch []*kgo.Record
+		progressed := false
+		for iterator := fetches.RecordIter(); !iterator.Done() && wantsMore(); {
+			record := iterator.Next()
+			isCovered := plan.covers(record)
+			progressed = progressed || isCovered
+			if isCovered && !record.Attrs.IsControl() {
+				batch = append(batch, record)
+				printed++
+			}
+		}
+		if err := s.deliver(batch, f, print, flush); err != nil {
+			s.client.MarkAcks(kgo.AckRelease)
+			return fmt.Errorf("print to stdout: %w", err)
+		}
+		if progressed {
+			progressAt = time.Now()
+		}
+		if err := s.fetchProblem(fetches, plan); err != nil && wantsMore() {
 			return err
 		}
-		if fetches == nil {
-			s.note("brokerctl: no record arrived for %s before the end was reached; the last offsets may hold no records", s.client.Timeout())
+		if f.untilEnd && time.Since(progressAt) >= s.client.Timeout() {
+			plan.planner.checkEnds(plan, f)
 			break
-		}
-		for iterator := fetches.RecordIter(); !iterator.Done() && (f.count == 0 || printed < f.count); {
-			record := iterator.Next()
-			if !plan.wants(record) {
-				continue
-			}
-			if err := print(record); err != nil {
-				return fmt.Errorf("print to stdout: %w", err)
-			}
-			printed++
-			if f.protocol.value == survey.TypeShare {
-				record.Ack(kgo.AckAccept)
-			} else if f.group != "" {
-				s.client.MarkCommitRecords(record)
-			}
-		}
-		// What has come is shown at once: a tail is watched.
-		if err := flush(); err != nil {
-			return fmt.Errorf("print to stdout: %w", err)
 		}
 	}
 	switch {
@@ -312,8 +347,25 @@ func (s *session) readRecords(plan *consumePlan, f *consumeFlags, print func(*kg
 		s.client.MarkAcks(kgo.AckRelease) // what came and was not printed
 		return s.client.FlushAcks(s.ctx)
 	}
-	if err := s.client.CommitMarkedOffsets(s.ctx); err != nil {
-		return s.GroupProblem("commit for group", f.group, err)
+	return s.GroupProblem("commit for group", f.group, s.client.CommitMarkedOffsets(markingCommits(s.ctx)))
+}
+
+// deliver prints records at once, because a tail is watched. A group commits them only after stdout has taken them.
+func (s *session) deliver(records []*kgo.Record, f *consumeFlags, print func(*kgo.Record) error, flush func() error) error {
+	for _, record := range records {
+		if err := print(record); err != nil {
+			return err
+		}
+	}
+	if err := flush(); err != nil {
+		return err
+	}
+	if f.protocol.value == survey.TypeShare {
+		for _, record := range records {
+			record.Ack(kgo.AckAccept)
+		}
+	} else if f.group != "" {
+		s.client.MarkCommitRecords(records...)
 	}
 	return nil
 }
@@ -326,25 +378,25 @@ func joinsAgain(e kgo.FetchError) bool {
 	return errors.As(e.Err, &session) && (!errors.As(session.Err, &refusal) || refusal.Retriable)
 }
 
-// poll waits for records. It gives nil when --until-end waits in vain: the last
-// records before an end may have been compacted away.
-func (s *session) poll(f *consumeFlags) (kgo.Fetches, error) {
-	ctx, cancel := s.ctx, func() {}
-	if f.untilEnd {
-		ctx, cancel = s.Limited()
+// poll waits for records. With --until-end it waits only until the timeout has passed since the last progress.
+func (s *session) poll(f *consumeFlags, progressAt time.Time) kgo.Fetches {
+	if !f.untilEnd {
+		return s.client.PollFetches(s.ctx)
 	}
+	ctx, cancel := context.WithDeadline(s.ctx, progressAt.Add(s.client.Timeout()))
 	defer cancel()
-	fetches := s.client.PollFetches(ctx)
-	failures := slices.DeleteFunc(fetches.Errors(), joinsAgain)
-	if len(failures) == 0 {
-		return fetches, nil
+	return s.client.PollFetches(ctx)
+}
+
+// fetchProblem returns the first error of a poll that ends the command.
+func (s *session) fetchProblem(fetches kgo.Fetches, plan *consumePlan) error {
+	for _, failed := range slices.DeleteFunc(fetches.Errors(), joinsAgain) {
+		switch {
+		case s.ctx.Err() != nil:
+			return s.ctx.Err()
+		case !errors.Is(failed.Err, context.DeadlineExceeded):
+			return plan.stopped(ops.TopicPartition{Topic: failed.Topic, Partition: failed.Partition}, s.readProblem(failed.Topic, failed.Err))
+		}
 	}
-	failed := failures[0]
-	switch {
-	case f.untilEnd && s.ctx.Err() == nil && errors.Is(failed.Err, context.DeadlineExceeded):
-		return nil, nil
-	case errors.Is(failed.Err, context.Canceled):
-		return nil, failed.Err
-	}
-	return nil, s.TopicProblem("read topic", failed.Topic, failed.Err, "")
+	return nil
 }

@@ -1,9 +1,14 @@
 package cli
 
 import (
+	"cmp"
+	"fmt"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/spf13/cobra"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 func (a *App) groupCommand() *cobra.Command {
@@ -35,9 +40,10 @@ func (a *App) groupListCommand() *cobra.Command {
 		Use: "list", Short: "List groups with their state and lag", Args: exactly(),
 		RunE: a.connected(func(s *session, _ []string) error {
 			listed, err := s.admin.ListGroups(s.ctx)
-			if err = partly(err); err != nil {
+			if err = s.partly("the groups", err); err != nil {
 				return err
 			}
+			s.checkCoordinators(ops.OffsetsTopic, "some groups")
 			lags, err := s.Lags(listed.Groups())
 			if err != nil {
 				return err
@@ -45,9 +51,14 @@ func (a *App) groupListCommand() *cobra.Command {
 			view := groupList{Groups: []groupRow{}}
 			for _, g := range listed.Sorted() {
 				row := groupRow{Name: g.Group, State: g.State, Type: g.GroupType, Coordinator: g.Coordinator, Lag: show.Count{Unknown: true}.Total()}
-				if lag, ok := lags[g.Group]; ok && lag.Error() == nil {
-					row.Members = new(len(lag.Members))
-					row.Lag = totalLag(lag)
+				switch lag := lags[g.Group]; {
+				case lag.Error() != nil:
+					s.incomplete(fmt.Sprintf("the members and the lag of group %q", g.Group), lag.Error())
+				case lag.State == survey.StateDead: // listed by one broker, but unknown to its coordinator
+					s.incomplete(fmt.Sprintf("the members and the lag of group %q", g.Group), kerr.GroupIDNotFound)
+				default:
+					row.Members, row.Lag = new(len(lag.Members)), totalLag(lag)
+					s.checkLag(lag)
 				}
 				view.Groups = append(view.Groups, row)
 			}
@@ -111,10 +122,24 @@ func (a *App) groupDescribeCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				s.checkLag(lag)
 				view.Groups = append(view.Groups, describeGroup(lag))
 			}
 			return s.show(view)
 		}),
+	}
+}
+
+// checkLag records a failure if a part of a group's lag is unknown.
+func (s *session) checkLag(group survey.Group) {
+	for _, p := range group.Lag.Sorted() {
+		if err := cmp.Or(p.End.Err, p.Start.Err); err != nil {
+			s.incomplete(fmt.Sprintf("the lag of group %q in %s/%d", group.Group, p.Topic, p.Partition), err)
+			return
+		}
+	}
+	if _, known := group.TotalLag(); !known {
+		s.incomplete(fmt.Sprintf("the lag of group %q", group.Group), problem.Refused("its coordinator did not return every offset"))
 	}
 }
 
@@ -174,41 +199,29 @@ func (r groupResults) Text(t *show.Text) {
 }
 
 func (a *App) groupDeleteCommand() *cobra.Command {
-	var confirm confirmation
 	cmd := &cobra.Command{
 		Use: "delete GROUP...", Short: "Delete groups and their committed offsets",
 		Args: atLeastOne("GROUP"), ValidArgsFunction: a.completeGroups,
 		Example: "  brokerctl group delete billing --confirm billing",
 		RunE: a.connected(func(s *session, args []string) error {
-			for _, name := range args {
-				if _, err := s.GroupLag(name); err != nil {
-					return err
-				}
-			}
-			if err := confirm.demand(a, "deleting group", args); err != nil {
-				return err
-			}
-			responses, err := s.admin.DeleteGroups(s.ctx, args...)
-			if err != nil {
+			responses, err := s.DeleteGroups(args...)
+			if err = s.partly("the groups", err); err != nil {
 				return err
 			}
 			var view groupResults
-			var failed error
 			for _, r := range responses.Sorted() {
 				if r.Err == nil {
 					view.Results = append(view.Results, groupResult{r.Group, "deleted"})
-				} else if failed == nil {
-					failed = s.GroupProblem("delete group", r.Group, r.Err)
+				} else {
+					s.fail(s.GroupProblem("delete group", r.Group, r.Err))
 				}
 			}
-			if len(view.Results) > 0 {
-				if err := s.show(view); err != nil {
-					return err
-				}
+			if len(view.Results) == 0 {
+				return nil
 			}
-			return failed
+			return s.show(view)
 		}),
 	}
-	confirm.addTo(cmd)
+	addConfirmFlag(cmd)
 	return cmd
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
@@ -32,7 +31,6 @@ func (v forgottenOffsets) Text(t *show.Text) {
 }
 
 func (a *App) groupDeleteOffsetsCommand() *cobra.Command {
-	var confirm confirmation
 	var topics []string
 	var chosen []ops.ChosenTopic
 	var dry bool
@@ -58,7 +56,7 @@ reads them again, auto.offset.reset decides where it starts.`,
 				return problem.Input("group %q is a share group, whose offsets can only be deleted for whole topics; write --topic %s", lag.Group, chosen[i].Name)
 			}
 			view := forgottenOffsets{Group: lag.Group, Dry: dry, Partitions: []forgottenRow{}}
-			offsets := kadm.TopicsSet{}
+			var partitions []kadm.GroupMemberLag
 			for _, p := range lag.Lag.Sorted() {
 				if !slices.ContainsFunc(chosen, func(c ops.ChosenTopic) bool { return c.Has(p.Topic, p.Partition) }) {
 					continue
@@ -70,31 +68,25 @@ reads them again, auto.offset.reset decides where it starts.`,
 					continue
 				}
 				view.Partitions = append(view.Partitions, row)
-				offsets.Add(p.Topic, p.Partition)
+				partitions = append(partitions, p)
 			}
-			if !dry && len(offsets) > 0 {
-				if err := confirm.demand(a, "deleting offsets of group", args); err != nil {
+			for _, topic := range chosen {
+				if _, isRead := lag.Lag[topic.Name]; isRead {
+					continue
+				}
+				if _, err := s.LookupTopics([]string{topic.Name}); err != nil {
 					return err
 				}
-				if err := s.deleteOffsets(lag, offsets); err != nil {
-					return s.GroupProblem("delete offsets of group", lag.Group, err)
-				}
+			}
+			if err := s.DeleteOffsets(lag, partitions, dry); err != nil {
+				return err
 			}
 			return s.show(view)
 		}),
 	}
 	cmd.Flags().StringArrayVar(&topics, "topic", nil, "this `topic[:partitions]`, such as orders or orders:0,2-4; may be repeated")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted without deleting it")
-	confirm.addTo(cmd)
+	addConfirmFlag(cmd)
 	completeFlag(cmd, "topic", a.completeTopics)
 	return cmd
-}
-
-func (s *session) deleteOffsets(lag survey.Group, offsets kadm.TopicsSet) error {
-	if lag.ProtocolType == survey.TypeShare {
-		responses, err := s.admin.DeleteShareGroupOffsets(s.ctx, lag.Group, offsets.Topics()...)
-		return cmp.Or(err, responses.Error())
-	}
-	responses, err := s.admin.DeleteOffsets(s.ctx, lag.Group, offsets)
-	return cmp.Or(err, responses.Error())
 }

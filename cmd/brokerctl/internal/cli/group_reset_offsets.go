@@ -48,6 +48,7 @@ func (f *resetFlags) addTo(cmd *cobra.Command) {
 	set.StringVar(&f.moment, "to-datetime", "", "to the first record at or after this `time`, such as 2026-01-31T15:04:05Z")
 	set.StringArrayVar(&f.topics, "topic", nil, "only this `topic[:partitions]`, such as orders or orders:0,2-4; may be repeated")
 	set.BoolVar(&f.dry, "dry-run", false, "show the new offsets without committing them")
+	addConfirmFlag(cmd)
 }
 
 // check wants exactly one target, and reads it.
@@ -95,11 +96,14 @@ func (a *App) groupResetOffsetsCommand() *cobra.Command {
 		Use: "reset-offsets GROUP", Short: "Reset the committed offsets of an empty group", Args: exactly("GROUP"),
 		ValidArgsFunction: first(a.completeGroups),
 		Long: `Reset the committed offsets of a group that has no members. Without --topic, it resets
-every topic for which the group has offsets. With --topic, a group that does not exist
-yet is created as a consumer group.`,
+every partition that group describe lists. With --topic, a group that does not exist
+yet is created as a consumer group. A reset that skips records needs a confirmation.`,
 		Example: "  brokerctl group reset-offsets billing --to-datetime 2026-01-31 --dry-run\n  brokerctl group reset-offsets billing --shift-by -100 --topic orders:0",
 		RunE: a.prepared(func([]string) error { return f.check(a.Now()) }, func(s *session, args []string) error {
 			f.reset.Dry = f.dry
+			if target := f.reset.Target; target.From == ops.FromTime {
+				s.note("the time is %s", show.Instant(target.At.UnixMilli()))
+			}
 			rows, err := s.ResetOffsets(args[0], f.reset)
 			if err != nil {
 				return err

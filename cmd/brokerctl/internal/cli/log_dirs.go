@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/problem"
@@ -65,7 +66,12 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 				}
 			}
 			described, err := s.admin.DescribeAllLogDirs(s.ctx, only)
-			if err = partly(err); err != nil {
+			if len(brokers) == 0 {
+				err = s.checkEveryBroker(err)
+			} else if len(described) > 0 { // only the chosen brokers matter
+				err = nil
+			}
+			if err != nil {
 				return err
 			}
 			wanted := map[int32]bool{}
@@ -80,6 +86,7 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 			for _, d := range described.Sorted() {
 				if len(wanted) == 0 || wanted[d.Broker] {
 					view.add(d, remote)
+					s.fail(ops.Refusal(fmt.Sprintf("describe %s of broker %d", d.Dir, d.Broker), d.Err, ""))
 				}
 			}
 			return s.show(view)
@@ -92,6 +99,18 @@ func (a *App) logDirsDescribeCommand() *cobra.Command {
 	cmd.Flags().Lookup("broker").DefValue = "" // help would print "(default [])"
 	completeFlag(cmd, "topic", a.completeTopics)
 	return cmd
+}
+
+// checkEveryBroker records a failure for each broker that has not described its directories, or is down and was not asked.
+func (s *session) checkEveryBroker(describeErr error) error {
+	if err := s.partly("the directories", describeErr); err != nil {
+		return err
+	}
+	metadata, err := s.admin.Metadata(s.ctx)
+	for _, down := range ops.DownBrokers(metadata) {
+		s.incomplete("the directories of "+down.Where, problem.Unreachable("%s", down.Detail))
+	}
+	return err
 }
 
 func (v *logDirs) add(d kadm.DescribedLogDir, remote ops.RemoteUsage) {

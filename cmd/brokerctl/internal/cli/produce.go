@@ -51,6 +51,7 @@ func (f *produceFlags) addTo(cmd *cobra.Command) {
 	set.Var(&f.acks, "acks", "the acknowledgements to wait for")
 	set.Var(&f.compression, "compression", "compression codec")
 	set.BoolVarP(&f.quiet, "quiet", "q", false, "do not print each record's partition and offset")
+	addConfirmFlag(cmd)
 }
 
 // producedRow is the receipt of one record.
@@ -106,6 +107,9 @@ func (a *App) produce(cmd *cobra.Command, topic string, values []string, f *prod
 	details, err := s.LookupTopics([]string{topic})
 	if err != nil {
 		return s.client.Explain(err)
+	}
+	if err := s.ConfirmWrite(topic); err != nil {
+		return err
 	}
 	writer := &recordWriter{s: s, topic: topic, partitions: len(details[0].Partitions), quiet: f.quiet, unasked: f.acks.value == "0", out: bufio.NewWriter(a.Stdout)}
 	writer.ctx, writer.stop = context.WithCancelCause(s.ctx)

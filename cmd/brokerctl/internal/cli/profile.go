@@ -8,6 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/connect"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/spf13/cobra"
 )
 
@@ -92,7 +93,7 @@ func (a *App) profileListCommand() *cobra.Command {
 			}
 			list := profileList{Profiles: []profileRow{}}
 			for _, name := range store.Names() {
-				list.Profiles = append(list.Profiles, profileRow{name, name == store.Current, store.Profiles[name]["brokers"]})
+				list.Profiles = append(list.Profiles, profileRow{name, name == store.Current, secret.Hide(store.Profiles[name]["brokers"])})
 			}
 			return a.show(list)
 		},
@@ -155,7 +156,7 @@ func (a *App) profileShowCommand() *cobra.Command {
 				return err
 			}
 			for _, name := range slices.Sorted(maps.Keys(values)) {
-				row := settingRow{name, values[name]}
+				row := settingRow{name, secret.Hide(values[name])}
 				if s, err := connect.Lookup(name); err == nil && s.Secret {
 					row.Value = "(hidden)"
 				}

@@ -232,8 +232,13 @@ func (a *App) reassignCancelCommand() *cobra.Command {
 				moves = slices.DeleteFunc(moves, func(m moveInProgress) bool { return !slices.Contains(args, m.Topic) })
 			}
 			request := kadm.AlterPartitionAssignmentsReq{}
+			originals := ops.Assignments{}
 			for _, m := range moves {
 				request.CancelAssign(m.Topic, m.Partition)
+				originals[ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}] = lists.Without(m.Replicas, m.Adding)
+			}
+			if err := s.ConfirmCancellation(originals); err != nil {
+				return err
 			}
 			if len(moves) > 0 {
 				if err := s.alterAssignments("cancel the move of", request); err != nil {
@@ -251,5 +256,6 @@ func (a *App) reassignCancelCommand() *cobra.Command {
 		}),
 	}
 	preserve.addTo(cmd)
+	addConfirmFlag(cmd)
 	return cmd
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/wait"
 )
 
 // planBytesMax bounds a plan file.
@@ -105,6 +107,7 @@ func (f *executeFlags) addTo(cmd *cobra.Command) {
 	cmd.Flags().Var(&f.wait, "wait", "wait this long for the moves to finish; exit with 3 if they have not")
 	cmd.Flags().Var(&f.throttle, "throttle", "bytes per second that each broker may send and receive for moves, such as "+
 		"10MB; --wait or reassign verify removes the throttle")
+	addConfirmFlag(cmd)
 }
 
 // refreshBefore replaces what the plan says about the past by the present, and
@@ -154,6 +157,13 @@ func (s *session) execute(plan *reassignPlan, f *executeFlags) error {
 	if f.dry {
 		plan.said = "dry run; this would be the result:"
 	}
+	targets := ops.Assignments{}
+	for _, m := range plan.Partitions {
+		targets[ops.TopicPartition{Topic: m.Topic, Partition: m.Partition}] = m.Replicas
+	}
+	if err := s.ConfirmMoves(targets); err != nil {
+		return err
+	}
 	if f.dry || len(plan.Partitions) == 0 {
 		return s.show(plan)
 	}
@@ -173,6 +183,9 @@ func (s *session) execute(plan *reassignPlan, f *executeFlags) error {
 		if err := s.waitForMoves(request, f.wait.duration); err != nil {
 			return err
 		}
+		if err := s.awaitReplicas(plan); err != nil {
+			return err
+		}
 		plan.said = "done:"
 		if f.throttle.bytesPerSecond > 0 {
 			if err := s.unthrottle(plan.topics()); err != nil {
@@ -188,12 +201,18 @@ func (s *session) alterAssignments(attempted string, request kadm.AlterPartition
 	if err != nil {
 		return err
 	}
+	refused := 0
+	var first error
 	for _, r := range responses.Sorted() {
-		if err := ops.Refusal(fmt.Sprintf("%s %s/%d", attempted, r.Topic, r.Partition), r.Err, r.ErrMessage); err != nil {
-			return err
+		if r.Err != nil {
+			refused++
+			first = cmp.Or(first, ops.Refusal(fmt.Sprintf("%s %s/%d", attempted, r.Topic, r.Partition), r.Err, r.ErrMessage))
 		}
 	}
-	return nil
+	if accepted := len(responses.Sorted()) - refused; refused > 0 && accepted > 0 {
+		return fmt.Errorf("%w; the cluster has accepted the change of %s, and refused %d", first, plural.Of(accepted, "partition"), refused)
+	}
+	return first
 }
 
 // movePollInterval is how often a waiting command looks.
@@ -221,6 +240,27 @@ func (s *session) waitForMoves(request kadm.AlterPartitionAssignmentsReq, limit 
 		case <-deadline.C:
 			return problem.Unreachable("not done after %s: %s still moving; see brokerctl reassign status",
 				limit, plural.Of(len(list), "partition"))
+		}
+	}
+}
+
+// awaitReplicas checks that moves which have ended were completed, and not cancelled or replaced. A broker learns of their end
+// a moment after the controller.
+func (s *session) awaitReplicas(plan *reassignPlan) error {
+	ctx, cancel := s.Limited()
+	defer cancel()
+	for {
+		verdict, err := s.verify(plan)
+		if err != nil {
+			return err
+		}
+		i := slices.IndexFunc(verdict.Moves, func(m verifiedMove) bool { return m.State != moveDone })
+		if i < 0 {
+			return nil
+		}
+		if m := verdict.Moves[i]; !wait.Sleep(ctx, movePollInterval) {
+			const cancelled = "%s/%d is on brokers %s, and not on %s: its move was cancelled or replaced"
+			return cmp.Or(s.ctx.Err(), problem.Refused(cancelled, m.Topic, m.Partition, m.Replicas, m.Planned))
 		}
 	}
 }

@@ -88,11 +88,16 @@ func (s *session) throttle(plan *reassignPlan, bytesPerSecond int64) error {
 	slices.Sort(brokers)
 	for _, id := range slices.Compact(brokers) {
 		rates := setEach(throttledRates, func(string) string { return strconv.FormatInt(bytesPerSecond, 10) })
-		if err := s.alterBroker(ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: strconv.Itoa(int(id))}, rates, false); err != nil {
+		if err := s.alterBroker(strconv.Itoa(int(id)), rates); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (s *session) alterBroker(id string, changes []kadm.AlterConfig) error {
+	_, err := s.Alter([]ops.Resource{{Kind: kmsg.ConfigResourceTypeBroker, Name: id}}, changes, false)
+	return err
 }
 
 func setEach(properties []string, value func(property string) string) (out []kadm.AlterConfig) {
@@ -129,6 +134,7 @@ func (s *session) unthrottle(topics []string) error {
 	}
 	lifted := false
 	for _, topic := range throttled {
+		s.fail(ops.Refusal("remove the throttle of topic "+topic.Name, topic.Err, topic.ErrMessage))
 		if set := ownOf(topic, throttledReplicas, kmsg.ConfigSourceDynamicTopicConfig); len(set) > 0 {
 			lifted = true
 			if err := s.AlterTopic(topic.Name, set, false); err != nil {
@@ -144,9 +150,10 @@ func (s *session) unthrottle(topics []string) error {
 		return err
 	}
 	for _, broker := range throttled {
+		s.fail(ops.Refusal("remove the throttle of broker "+broker.Name, broker.Err, broker.ErrMessage))
 		if set := ownOf(broker, throttledRates, kmsg.ConfigSourceDynamicBrokerConfig); len(set) > 0 {
 			lifted = true
-			if err := s.alterBroker(ops.Resource{Kind: kmsg.ConfigResourceTypeBroker, Name: broker.Name}, set, false); err != nil {
+			if err := s.alterBroker(broker.Name, set); err != nil {
 				return err
 			}
 		}

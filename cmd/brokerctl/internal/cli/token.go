@@ -29,7 +29,7 @@ type tokenRow struct {
 	Issued    show.Instant `json:"issued" head:"ISSUED" wide:"yes" doc:"when it was created"`
 	Requester string       `json:"requester" head:"REQUESTER" wide:"yes" doc:"the principal that requested it"`
 	Renewers  show.Names   `json:"renewers" head:"RENEWERS" wide:"yes" doc:"the principals that may renew and expire it, besides the owner"`
-	Password  string       `json:"password" doc:"the password to log in with: the token's HMAC in base64"`
+	Password  string       `json:"password" doc:"the password to log in with: the token's HMAC in base64; (hidden) except in token create"`
 }
 
 func (r tokenRow) Text(t *show.Text) {
@@ -80,7 +80,9 @@ func (a *App) tokenListCommand() *cobra.Command {
 			}
 			list := tokenList{Tokens: []tokenRow{}}
 			for i := range tokens {
-				list.Tokens = append(list.Tokens, tokenRowOf(&tokens[i]))
+				row := tokenRowOf(&tokens[i])
+				row.Password = "(hidden)"
+				list.Tokens = append(list.Tokens, row)
 			}
 			sortBy(list.Tokens, func(r tokenRow) string { return r.Owner + "\x00" + r.ID })
 			return s.show(list)

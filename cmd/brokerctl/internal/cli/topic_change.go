@@ -35,6 +35,7 @@ func (f *createFlags) addTo(cmd *cobra.Command) {
 	set.StringArrayVarP(&f.config, "config", "c", nil, "`key=value` of a topic property; may be repeated")
 	set.BoolVar(&f.ifNotExists, "if-not-exists", false, "succeed if the topic already exists")
 	set.BoolVar(&f.dry, "dry-run", false, "validate the request without changing anything")
+	addConfirmFlag(cmd)
 }
 
 // properties joins the flags to Kafka's properties.
@@ -59,6 +60,9 @@ func (a *App) topicCreateCommand() *cobra.Command {
 			properties, err = f.properties()
 			return err
 		}, func(s *session, args []string) error {
+			if err := s.ConfirmCreation(args...); err != nil {
+				return err
+			}
 			create := s.admin.CreateTopics
 			if f.dry {
 				create = s.admin.ValidateCreateTopics
@@ -68,7 +72,6 @@ func (a *App) topicCreateCommand() *cobra.Command {
 				return err
 			}
 			var results []topicResult
-			var failed error
 			for _, r := range responses.Sorted() {
 				switch {
 				case r.Err == nil && r.NumPartitions > 0:
@@ -78,11 +81,11 @@ func (a *App) topicCreateCommand() *cobra.Command {
 					results = append(results, topicResult{r.Topic, "created"})
 				case f.ifNotExists && errors.Is(r.Err, kerr.TopicAlreadyExists):
 					results = append(results, topicResult{r.Topic, "exists already"})
-				case failed == nil:
-					failed = s.TopicProblem("create topic", r.Topic, r.Err, r.ErrMessage)
+				default:
+					s.fail(s.TopicProblem("create topic", r.Topic, r.Err, r.ErrMessage))
 				}
 			}
-			return s.showResults(f.dry, results, failed)
+			return s.showResults(f.dry, results, nil)
 		}),
 	}
 	f.addTo(cmd)
@@ -90,34 +93,26 @@ func (a *App) topicCreateCommand() *cobra.Command {
 }
 
 func (a *App) topicDeleteCommand() *cobra.Command {
-	var confirm confirmation
 	cmd := &cobra.Command{
 		Use: "delete TOPIC...", Short: "Delete topics and all their records", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
 		Example: "  brokerctl topic delete orders --confirm orders",
 		RunE: a.connected(func(s *session, args []string) error {
-			if _, err := s.LookupTopics(args); err != nil {
-				return err
-			}
-			if err := confirm.demand(a, "deleting topic", args); err != nil {
-				return err
-			}
-			responses, err := s.admin.DeleteTopics(s.ctx, args...)
+			responses, err := s.DeleteTopics(args...)
 			if err != nil {
 				return err
 			}
 			var results []topicResult
-			var failed error
 			for _, r := range responses.Sorted() {
 				if r.Err == nil {
 					results = append(results, topicResult{r.Topic, "deleted"})
-				} else if failed == nil {
-					failed = s.TopicProblem("delete topic", r.Topic, r.Err, r.ErrMessage)
+				} else {
+					s.fail(s.TopicProblem("delete topic", r.Topic, r.Err, r.ErrMessage))
 				}
 			}
-			return s.showResults(false, results, failed)
+			return s.showResults(false, results, nil)
 		}),
 	}
-	confirm.addTo(cmd)
+	addConfirmFlag(cmd)
 	return cmd
 }
 
@@ -159,6 +154,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 	cmd.Flags().IntVarP(&add, "num", "n", 0, "`number` of partitions to add")
 	cmd.Flags().IntVar(&total, "total", 0, "`number` of partitions to reach")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
+	addConfirmFlag(cmd)
 	return cmd
 }
 
@@ -167,7 +163,7 @@ func (a *App) topicAlterConfigCommand() *cobra.Command {
 	var changes []kadm.AlterConfig
 	cmd := &cobra.Command{
 		Use: "alter-config TOPIC...", Short: "Set and unset properties of topics", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
-		Example: "  brokerctl topic alter-config orders --set retention.ms=86400000 --delete max.message.bytes",
+		Example: "  brokerctl topic alter-config orders --set retention.ms=86400000 --delete max.message.bytes --confirm orders",
 		RunE: a.prepared(func([]string) (err error) {
 			changes, err = f.changes()
 			return err
@@ -178,15 +174,16 @@ func (a *App) topicAlterConfigCommand() *cobra.Command {
 			if err := f.exist(s, args[0]); err != nil {
 				return err
 			}
-			slices.Sort(args)
-			var results []topicResult
-			for _, topic := range args {
-				if err := s.AlterTopic(topic, changes, f.dry); err != nil {
-					return s.showResults(f.dry, results, err)
-				}
-				results = append(results, topicResult{topic, describeChanges(changes)})
+			var resources []ops.Resource
+			for _, topic := range slices.Compact(slices.Sorted(slices.Values(args))) {
+				resources = append(resources, ops.TopicResource(topic))
 			}
-			return s.showResults(f.dry, results, nil)
+			changed, err := s.Alter(resources, changes, f.dry)
+			var results []topicResult
+			for _, r := range changed {
+				results = append(results, topicResult{r.Name, describeChanges(changes)})
+			}
+			return s.showResults(f.dry, results, err)
 		}),
 	}
 	f.addTo(cmd)

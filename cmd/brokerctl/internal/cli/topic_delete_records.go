@@ -5,7 +5,6 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
-	"github.com/twmb/franz-go/pkg/kadm"
 )
 
 type deletedRow struct {
@@ -29,7 +28,6 @@ func (v deletedRecords) Text(t *show.Text) {
 }
 
 func (a *App) topicDeleteRecordsCommand() *cobra.Command {
-	var confirm confirmation
 	var before, partitions string
 	var wanted []int32
 	var target ops.Position
@@ -56,14 +54,21 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if !dry {
-				if err := confirm.demand(a, "deleting records of topic", args); err != nil {
-					return err
+			responses, err := s.DeleteRecords(bounds, targets, dry)
+			if err = s.partly("the partitions", err); err != nil {
+				return err
+			}
+			view := deletedRecords{Dry: dry, Partitions: []deletedRow{}}
+			for _, b := range bounds {
+				switch r, isRequested := responses.Lookup(b.Topic, b.Partition); {
+				case r.Err != nil:
+					s.fail(ops.Refusal("delete records of "+b.String(), r.Err, ""))
+				case isRequested:
+					view.Partitions = append(view.Partitions, deletedRow{b.Topic, b.Partition, b.Start, r.LowWatermark, r.LowWatermark - b.Start})
 				}
 			}
-			view, err := s.deleteRecords(bounds, targets, dry)
-			if err != nil {
-				return err
+			if len(view.Partitions) == 0 && len(s.failures) > 0 {
+				return nil
 			}
 			return s.show(view)
 		}),
@@ -71,38 +76,6 @@ func (a *App) topicDeleteRecordsCommand() *cobra.Command {
 	cmd.Flags().StringVar(&before, "before", "", "`offset`: N, end, +N after the start, -N before the end, @time")
 	cmd.Flags().StringVarP(&partitions, "partitions", "p", "", "only these `partitions`, such as 0,3,5-7")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be deleted without deleting it")
-	confirm.addTo(cmd)
+	addConfirmFlag(cmd)
 	return cmd
-}
-
-func (s *session) deleteRecords(bounds []ops.Bounds, targets map[ops.TopicPartition]int64, dry bool) (*deletedRecords, error) {
-	view := &deletedRecords{Dry: dry, Partitions: []deletedRow{}}
-	request := kadm.Offsets{}
-	starts := map[ops.TopicPartition]int64{}
-	for _, b := range bounds {
-		target := targets[b.TopicPartition]
-		if target <= b.Start {
-			continue
-		}
-		starts[b.TopicPartition] = b.Start
-		request.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: target})
-		if dry {
-			view.Partitions = append(view.Partitions, deletedRow{b.Topic, b.Partition, b.Start, target, target - b.Start})
-		}
-	}
-	if dry || len(request) == 0 {
-		return view, nil
-	}
-	responses, err := s.admin.DeleteRecords(s.ctx, request)
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range responses.Sorted() {
-		if r.Err != nil {
-			return nil, s.TopicProblem("delete records of topic", r.Topic, r.Err, "")
-		}
-		start := starts[ops.TopicPartition{Topic: r.Topic, Partition: r.Partition}]
-		view.Partitions = append(view.Partitions, deletedRow{r.Topic, r.Partition, start, r.LowWatermark, r.LowWatermark - start})
-	}
-	return view, nil
 }

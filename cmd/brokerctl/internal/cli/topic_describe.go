@@ -143,12 +143,12 @@ func (s *session) describeTopic(topic kadm.TopicDetail, row topicRow) (*topicDes
 			}
 		}
 	}
-	starts, err := s.admin.ListStartOffsets(s.ctx, topic.Topic)
-	if err = evenIfNoLeader(err); err != nil {
+	starts, err := s.listOffsets(s.admin.ListStartOffsets, kadm.TopicDetails{topic.Topic: topic})
+	if err != nil {
 		return nil, err
 	}
-	ends, err := s.admin.ListEndOffsets(s.ctx, topic.Topic)
-	if err = evenIfNoLeader(err); err != nil {
+	ends, err := s.listOffsets(s.admin.ListEndOffsets, kadm.TopicDetails{topic.Topic: topic})
+	if err != nil {
 		return nil, err
 	}
 	leaderSizes := s.leaderSizes(topic)
@@ -171,13 +171,10 @@ func offsetOf(listed kadm.ListedOffsets, topic string, partition int32) *int64 {
 }
 
 // leaderSizes are the bytes of the leaders' logs by partition, as far as they
-// are told.
+// are told. The request also goes to followers that are down, so its error is left to sizes.
 func (s *session) leaderSizes(topic kadm.TopicDetail) map[int32]int64 {
-	described, err := s.admin.DescribeAllLogDirs(s.ctx, kadm.TopicDetails{topic.Topic: topic}.TopicsSet())
+	described, _ := s.admin.DescribeAllLogDirs(s.ctx, kadm.TopicDetails{topic.Topic: topic}.TopicsSet())
 	out := map[int32]int64{}
-	if partly(err) != nil {
-		return out
-	}
 	described.Each(func(d kadm.DescribedLogDir) {
 		d.Topics.Each(func(p kadm.DescribedLogDirPartition) {
 			if topic.Partitions[p.Partition].Leader == d.Broker {
@@ -212,11 +209,12 @@ func (s *session) producers(topic kadm.TopicDetail) *int {
 func (s *session) readers() map[string]show.Names {
 	out := map[string]show.Names{}
 	listed, err := s.admin.ListGroups(s.ctx)
-	if partly(err) != nil {
+	if s.partly("the groups", err) != nil {
 		return out
 	}
 	lags, err := s.Lags(listed.Groups())
 	if err != nil {
+		s.incomplete("the groups", err)
 		return out
 	}
 	for _, group := range slices.Sorted(maps.Keys(lags)) {

@@ -23,7 +23,7 @@ func (a *App) topicCompactionCommand() *cobra.Command {
 age and size is unchanged; brokerctl topic retention TOPIC disable turns that off.
 Disabling compaction on a topic that is only compacted needs --retention, because the
 brokers' default retention would otherwise delete old records.`,
-		Example: "  brokerctl topic compaction state enable\n  brokerctl topic compaction state disable --retention 10d",
+		Example: "  brokerctl topic compaction state enable --confirm state\n  brokerctl topic compaction state disable --retention 10d",
 		RunE: a.prepared(func(args []string) error {
 			_, err := ops.Lifetime{}.WithCompaction(args[0], args[1], retention)
 			return err
@@ -41,6 +41,7 @@ brokers' default retention would otherwise delete old records.`,
 	}
 	cmd.Flags().StringVar(&retention, "retention", "", "from now on delete records after a `duration` such as 36h or 10d, or disable")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
+	addConfirmFlag(cmd)
 	return cmd
 }
 
@@ -51,7 +52,8 @@ func (a *App) topicRetentionCommand() *cobra.Command {
 		Args: exactly("TOPIC", "DURATION|SIZE|disable"), ValidArgsFunction: inOrder(a.completeTopics, words("36h", "7d", "1GiB", ops.WordDisable)),
 		Long: `Delete records after a time such as 36h or 10d, or the oldest records when a partition
 exceeds a size such as 1GiB. disable turns off both. Compaction is unchanged.`,
-		Example: "  brokerctl topic retention orders 36h\n  brokerctl topic retention orders 1GiB\n  brokerctl topic retention state disable",
+		Example: "  brokerctl topic retention orders 36h --dry-run\n  brokerctl topic retention orders 1GiB --confirm orders\n" +
+			"  brokerctl topic retention state disable",
 		RunE: a.prepared(func(args []string) error {
 			_, err := ops.Lifetime{}.WithRetention(args[1])
 			return err
@@ -68,5 +70,6 @@ exceeds a size such as 1GiB. disable turns off both. Compaction is unchanged.`,
 		}),
 	}
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "validate the request without changing anything")
+	addConfirmFlag(cmd)
 	return cmd
 }

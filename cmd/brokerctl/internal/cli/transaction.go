@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -36,16 +38,27 @@ func (l transactionList) Text(t *show.Text) {
 	t.Table(l.Transactions, "no transaction that this user can see")
 }
 
+var transactionStates = []string{
+	"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "PrepareEpochFence", "Dead",
+}
+
 func (a *App) transactionListCommand() *cobra.Command {
 	var states []string
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the transactional ids with their state", Args: exactly(),
 		Example: "  brokerctl transaction list --state Ongoing",
-		RunE: a.connected(func(s *session, _ []string) error {
+		RunE: a.prepared(func([]string) error {
+			if unknown := lists.Without(states, transactionStates); len(unknown) > 0 { // brokers would list nothing
+				otherwise := "expected " + strings.Join(transactionStates, ", ")
+				return problem.Input("--state: unknown %q%s", unknown[0], problem.Nearest(unknown[0], transactionStates, otherwise))
+			}
+			return nil
+		}, func(s *session, _ []string) error {
 			listed, err := s.admin.ListTransactions(s.ctx, nil, states)
-			if err = partly(err); err != nil {
+			if err = s.partly("the transactions", err); err != nil {
 				return err
 			}
+			s.checkCoordinators(ops.TransactionsTopic, "some transactions")
 			view := transactionList{Transactions: []transactionRow{}}
 			for _, t := range listed.Sorted() {
 				view.Transactions = append(view.Transactions, transactionRow{t.TxnID, t.State, t.ProducerID, t.Coordinator})
@@ -54,7 +67,7 @@ func (a *App) transactionListCommand() *cobra.Command {
 		}),
 	}
 	cmd.Flags().StringSliceVar(&states, "state", nil, "only those in these `states`")
-	completeFlag(cmd, "state", words("Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort"))
+	completeFlag(cmd, "state", words(transactionStates...))
 	return cmd
 }
 
@@ -156,7 +169,6 @@ func (r transactionResults) Text(t *show.Text) {
 }
 
 func (a *App) transactionAbortCommand() *cobra.Command {
-	var confirm confirmation
 	cmd := &cobra.Command{
 		Use: "abort ID...", Short: "Abort open transactions and fence their producers",
 		Long: "Abort the open transaction of each transactional id, for example after its producer has died:\nread_committed " +
@@ -164,12 +176,15 @@ func (a *App) transactionAbortCommand() *cobra.Command {
 		Args: atLeastOne("ID"), ValidArgsFunction: a.completeTransactions,
 		Example: "  brokerctl transaction abort payments-3 --confirm payments-3",
 		RunE: a.connected(func(s *session, args []string) error {
+			var transactions []kadm.DescribedTransaction
 			for _, id := range args {
-				if _, err := s.transaction(id); err != nil {
+				d, err := s.transaction(id)
+				if err != nil {
 					return err
 				}
+				transactions = append(transactions, d)
 			}
-			if err := confirm.demand(a, "aborting transaction", args); err != nil {
+			if err := s.ConfirmAbort(transactions); err != nil {
 				return err
 			}
 			var view transactionResults
@@ -185,7 +200,7 @@ func (a *App) transactionAbortCommand() *cobra.Command {
 			return s.show(view)
 		}),
 	}
-	confirm.addTo(cmd)
+	addConfirmFlag(cmd)
 	return cmd
 }
 

@@ -175,6 +175,9 @@ func (a *App) userDeleteCommand() *cobra.Command {
 			if err != nil {
 				return ops.Refusal("find user "+args[0], err, "")
 			}
+			if user := users[args[0]]; user.Err != nil && !errors.Is(user.Err, kerr.ResourceNotFound) {
+				return ops.Refusal("find user "+args[0], user.Err, user.ErrMessage)
+			}
 			mechanisms = nil
 			for _, credential := range users[args[0]].CredInfos {
 				mechanisms = append(mechanisms, credential.Mechanism)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -16,7 +17,7 @@ import (
 // contentPolicy lets a page load nothing but the console's own files and run no inline script.
 const contentPolicy = "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// protect checks the Host, the Origin and the password of every request.
+// protect checks the Host, the Origin and the password or token of every request.
 func (c *Console) protect(next http.Handler) http.Handler {
 	next = sameorigin.Protect(next, c.ownHost)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -32,10 +33,42 @@ func (c *Console) protect(next http.Handler) http.Handler {
 		case c.options.Password != "" && !equalSecrets(password, c.options.Password):
 			header.Set("WWW-Authenticate", `Basic realm="brokerctl console", charset="UTF-8"`)
 			http.Error(w, "Log in with any user name and the console's password.", http.StatusUnauthorized)
+		case c.options.Password == "" && !c.admit(w, r):
+			http.Error(w, "Open the address that brokerctl console has printed, with its token.", http.StatusForbidden)
 		default:
 			next.ServeHTTP(w, r)
 		}
 	})
+}
+
+// tokenParameter carries the access token in the console's URL.
+const tokenParameter = "token"
+
+// URL returns the address that opens a console which listens on host:port.
+func (c *Console) URL(address string) string {
+	if c.accessToken == "" {
+		return "http://" + address
+	}
+	return "http://" + address + "/?" + tokenParameter + "=" + c.accessToken
+}
+
+// admit reports whether a request has the access token. Every user of a machine can reach loopback, and the console acts
+// with its operator's Kafka login. A token in the URL moves to a cookie, so that no link of a page repeats it.
+func (c *Console) admit(w http.ResponseWriter, r *http.Request) bool {
+	// Browsers share cookies among the ports of a host, so each port's console needs its own name.
+	name := "brokerctl_token_" + (&url.URL{Host: r.Host}).Port()
+	query := r.URL.Query()
+	inURL := query.Get(tokenParameter)
+	if query.Has(tokenParameter) {
+		query.Del(tokenParameter)
+		r.URL.RawQuery = query.Encode()
+	}
+	if equalSecrets(inURL, c.accessToken) {
+		http.SetCookie(w, &http.Cookie{Name: name, Value: c.accessToken, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode})
+		return true
+	}
+	cookie, err := r.Cookie(name)
+	return err == nil && equalSecrets(cookie.Value, c.accessToken)
 }
 
 // ownHost reports whether browsers may reach the console under a name. Any other name could

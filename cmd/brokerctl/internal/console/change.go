@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -25,6 +26,8 @@ type change struct {
 	form  url.Values
 	// topic is the topic in the URL's path, if there is one.
 	topic string
+	// isPreview is set by a handler that changes nothing, and so needs no confirmation.
+	isPreview bool
 }
 
 // outcome is the result of a change: the next page and a notice for it, or a preview.
@@ -57,8 +60,13 @@ func (c *Console) serveChange(handler changeHandler) http.HandlerFunc {
 		defer cancel()
 		admin := kadm.NewClient(c.client.Client)
 		admin.SetTimeoutMillis(int32(c.client.Timeout().Milliseconds()))
-		result, err := handler(&change{Session: ops.NewSession(ctx, c.client), ctx: ctx, admin: admin, form: r.PostForm, topic: r.PathValue("topic")})
+		ch := &change{ctx: ctx, admin: admin, form: r.PostForm, topic: r.PathValue("topic")}
+		ch.Session = ops.NewSession(ctx, c.client, ch.confirm)
+		result, err := handler(ch)
+		unconfirmed, needsConfirmation := errors.AsType[*unconfirmedError](err)
 		switch {
+		case needsConfirmation:
+			c.askToConfirm(w, r, unconfirmed.loss)
 		case err != nil:
 			err = c.client.Explain(err)
 			http.Error(w, err.Error(), statusCode(err))

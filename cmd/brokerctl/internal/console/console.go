@@ -19,7 +19,7 @@ type Options struct {
 	Refresh time.Duration
 	// ReadOnly refuses every change.
 	ReadOnly bool
-	// Password, if set, is required with HTTP basic authentication.
+	// Password, if set, is required with HTTP basic authentication. Without one, the token of the console's URL is required.
 	Password string
 	// Public says that the console listens beyond loopback, so any IP address is accepted as its host.
 	Public bool
@@ -34,9 +34,11 @@ type Console struct {
 	client  *connect.Client
 	options Options
 	// token is in every form. A page of another site cannot read it.
-	token   string
-	monitor *monitor
-	pages   pageTemplates
+	token string
+	// accessToken is in the console's URL, and then in a cookie. It is empty if there is a password.
+	accessToken string
+	monitor     *monitor
+	pages       pageTemplates
 
 	configs   cache[[]ops.ConfigRow]
 	scans     cache[*scanResult]
@@ -49,10 +51,14 @@ const concurrentReadsMax = 4
 
 // New returns a console that works until ctx ends. Its pages have data once Poll has begun.
 func New(ctx context.Context, client *connect.Client, options Options) *Console {
-	return &Console{
+	c := &Console{
 		ctx: ctx, client: client, options: options, token: rand.Text(),
 		monitor: newMonitor(client, options.Refresh), pages: parseTemplates(), readSlots: make(chan struct{}, concurrentReadsMax),
 	}
+	if options.Password == "" {
+		c.accessToken = rand.Text()
+	}
+	return c
 }
 
 // Poll reads the cluster again and again until the console's context ends.
@@ -88,6 +94,7 @@ func (c *Console) Handler() http.Handler {
 	for pattern, change := range c.changes() {
 		mux.Handle("POST "+pattern, c.serveChange(change))
 	}
+	mux.HandleFunc("GET /topics/{topic}/records/{partition}/{offset}/{part}", c.serveRecord)
 	mux.HandleFunc("GET /scenario.yaml", c.serveScenario)
 	mux.HandleFunc("GET /assets/{file}", serveAsset)
 	return c.protect(mux)

@@ -101,6 +101,7 @@ func (f *fixture) commit(group string, offsets kadm.Offsets) {
 func (f *fixture) send(method, path string, form url.Values, edit func(*http.Request)) *httptest.ResponseRecorder {
 	request := httptest.NewRequest(method, "http://localhost:8080"+path, strings.NewReader(form.Encode()))
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	request.AddCookie(&http.Cookie{Name: "brokerctl_token_8080", Value: f.accessToken})
 	if edit != nil {
 		edit(request)
 	}
@@ -235,6 +236,30 @@ func TestEveryChangeIsGuarded(t *testing.T) {
 	}
 }
 
+// Goal: without a password, no page and no change works without the token of the printed URL, and no page repeats that token.
+func TestAccessToken(t *testing.T) {
+	f := newFixture(t, Options{})
+	f.write(0, 2*recordsPerPage)
+	f.poll()
+	stranger := func(r *http.Request) { r.Header.Set("Cookie", "brokerctl_token_8080=") }
+	for _, path := range []string{"/", "/?token=", "/?token=" + f.token, "/topics/orders/records", "/topics/orders/records/0/0/value"} {
+		if response := f.send("GET", path, nil, stranger); response.Code != http.StatusForbidden {
+			t.Errorf("GET %s: status %d", path, response.Code)
+		}
+	}
+	form := url.Values{"token": {f.token}, "name": {"new"}}
+	if response := f.send("POST", "/topics", form, stranger); response.Code != http.StatusForbidden {
+		t.Errorf("POST: status %d", response.Code)
+	}
+	response := f.send("GET", "/topics/orders/records"+strings.TrimPrefix(f.URL(""), "http:///"), nil, stranger)
+	if cookies := response.Result().Cookies(); response.Code != http.StatusOK || len(cookies) != 1 || !cookies[0].HttpOnly {
+		t.Errorf("status %d, cookies %v", response.Code, cookies)
+	}
+	if page := response.Body.String(); !moreLink.MatchString(page) || strings.Contains(page, f.accessToken) {
+		t.Errorf("the page has no link, or has the token:\n%s", page)
+	}
+}
+
 func TestPassword(t *testing.T) {
 	f := newFixture(t, Options{Password: "sesame"})
 	for password, want := range map[string]int{"": http.StatusUnauthorized, "sesam": http.StatusUnauthorized, "sesame": http.StatusOK} {
@@ -332,7 +357,7 @@ func TestHosts(t *testing.T) {
 	} {
 		f := newFixture(t, c.options)
 		f.poll()
-		response := f.send("GET", "/", nil, func(r *http.Request) { r.Host = c.host })
+		response := f.send("GET", "/", nil, func(r *http.Request) { r.Host, r.URL.RawQuery = c.host, "token="+f.accessToken })
 		if served := response.Code != http.StatusForbidden; served != c.served {
 			t.Errorf("%+v, Host %s: status %d", c.options, c.host, response.Code)
 		}

@@ -23,6 +23,7 @@ var templateFuncs = template.FuncMap{
 	"count":      plural.Of[int],
 	"total":      total,
 	"size":       size,
+	"records":    recordCount,
 	"recordRate": recordRate,
 	"byteRate":   byteRate,
 	"offset":     offsetText,
@@ -48,6 +49,14 @@ func sumText(sum survey.Sum, text string) string {
 }
 
 func total(sum survey.Sum) string { return sumText(sum, plural.Number(sum.Value)) }
+
+// recordCount writes how many records a topic has. Compaction removes records and keeps their offsets, so it leaves only a bound.
+func recordCount(t topicRow) string {
+	if records := t.Stored.Records; t.Compacted && records.Missing == 0 && records.Value > 0 {
+		return "≤ " + total(records)
+	}
+	return total(t.Stored.Records)
+}
 
 func size(sum survey.Sum) string { return sumText(sum, show.Bytes(sum.Value).String()) }
 

@@ -2,11 +2,13 @@ package console
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/internal/lists"
@@ -107,11 +109,13 @@ type resetView struct {
 	Rows  []ops.ResetRow
 	// Replayed and Skipped count the records that the group would read again, and never read.
 	Replayed, Skipped int64
-	// Plan has a line for each partition. Applying it commits exactly the offsets that were shown.
+	// Uncommitted counts the partitions for which the group has no offset yet.
+	Uncommitted int
+	// At is the time that the reset goes to, as the console has understood it. It is zero for other targets.
+	At time.Time
+	// Plan is Rows as JSON. Applying it commits exactly the offsets that were shown.
 	Plan string
 }
-
-const planLine = "%s %d %d\n"
 
 // previewReset computes new offsets and changes nothing.
 func (c *Console) previewReset(ch *change) (outcome, error) {
@@ -119,20 +123,21 @@ func (c *Console) previewReset(ch *change) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	v := &resetView{frame: frame{Template: "group"}, Group: ch.form.Get("group")}
+	ch.isPreview = true
+	v := &resetView{frame: frame{Template: "group"}, Group: ch.form.Get("group"), At: reset.Target.At}
 	if v.Rows, err = ch.ResetOffsets(v.Group, reset); err != nil {
 		return outcome{}, err
 	}
-	var plan strings.Builder
 	for _, row := range v.Rows {
-		fmt.Fprintf(&plan, planLine, row.Topic, row.Partition, row.After)
-		if row.Before != nil {
-			v.Replayed += max(*row.Before-row.After, 0)
-			v.Skipped += max(row.After-*row.Before, 0)
+		v.Replayed += row.Replayed
+		v.Skipped += row.Skipped
+		if row.Before == nil {
+			v.Uncommitted++
 		}
 	}
-	v.Plan = plan.String()
-	return outcome{preview: v}, nil
+	plan, err := json.Marshal(v.Rows)
+	v.Plan = string(plan)
+	return outcome{preview: v}, err
 }
 
 func (c *Console) resetOf(ch *change) (reset ops.Reset, err error) {
@@ -167,22 +172,9 @@ func (c *Console) resetOf(ch *change) (reset ops.Reset, err error) {
 // applyReset commits the offsets of a preview.
 func (c *Console) applyReset(ch *change) (outcome, error) {
 	group := ch.form.Get("group")
-	reset := ops.Reset{Offsets: map[ops.TopicPartition]int64{}}
-	for line := range strings.Lines(ch.text("plan")) {
-		var p ops.TopicPartition
-		var offset int64
-		if _, err := fmt.Sscanf(line, planLine, &p.Topic, &p.Partition, &offset); err != nil {
-			return outcome{}, problem.Input("the preview is damaged; preview the reset again")
-		}
-		reset.Offsets[p] = offset
-		if n := len(reset.Topics); n == 0 || reset.Topics[n-1].Name != p.Topic {
-			reset.Topics = append(reset.Topics, ops.ChosenTopic{Name: p.Topic})
-		}
-		last := &reset.Topics[len(reset.Topics)-1]
-		last.Partitions = append(last.Partitions, p.Partition)
-	}
-	if len(reset.Offsets) == 0 {
-		return outcome{}, problem.Input("preview the reset first")
+	var reset ops.Reset
+	if err := json.Unmarshal([]byte(ch.text("plan")), &reset.Preview); err != nil || len(reset.Preview) == 0 {
+		return outcome{}, problem.Input("the preview is missing or damaged; preview the reset again")
 	}
 	rows, err := ch.ResetOffsets(group, reset)
 	if err != nil {

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,11 +27,8 @@ const (
 	slowAfter = 5 * time.Second
 	// positionsKept is how many polls a tab that follows a topic may fall behind.
 	positionsKept = 8
-)
-
-const (
-	minInSyncReplicas = "min.insync.replicas"
-	uncleanElection   = "unclean.leader.election.enable"
+	// storeProbePause limits the reads from the object store, each of which may be billed.
+	storeProbePause = 10 * time.Second
 )
 
 // monitor polls the cluster and publishes what it finds.
@@ -42,8 +40,8 @@ type monitor struct {
 	history history
 
 	// polling is held during a poll, and guards the fields below.
-	polling   sync.Mutex
-	configsAt time.Time
+	polling                  sync.Mutex
+	configsAt, storeProbedAt time.Time
 	// sampled is the snapshot behind the newest point of the history.
 	sampled *survey.Snapshot
 	// nextBaseline becomes state.baseline when it is old enough.
@@ -62,6 +60,8 @@ func (m *monitor) poll(ctx context.Context, configs bool) *state {
 	m.polling.Lock()
 	defer m.polling.Unlock()
 	previous := m.latest.Load()
+	probe := time.AfterFunc(probeAfter, func() { m.probeBrokers(ctx, previous) })
+	defer probe.Stop()
 	snapshot, err := survey.Take(ctx, m.client.Client, m.client.Timeout())
 	if err != nil {
 		failed := *previous
@@ -71,8 +71,8 @@ func (m *monitor) poll(ctx context.Context, configs bool) *state {
 		return &failed
 	}
 	s := &state{
-		number: previous.number + 1, snapshot: snapshot, baseline: previous.baseline,
-		configs: previous.configs, voters: previous.voters, rates: previous.rates,
+		number: previous.number + 1, snapshot: withoutUnreachable(snapshot), measured: snapshot, baseline: previous.baseline,
+		configs: previous.configs, voters: previous.voters, rates: previous.rates, storeFindings: previous.storeFindings,
 		brokers: rememberBrokers(previous.brokers, snapshot.Metadata.Brokers), positions: addPositions(previous.positions, snapshot),
 	}
 	if configs = configs || m.configsDue(previous, snapshot); configs {
@@ -95,6 +95,7 @@ func (m *monitor) poll(ctx context.Context, configs bool) *state {
 	if sample {
 		s.rates, m.sampled = ratesBetween(m.sampled, snapshot), snapshot
 	}
+	m.assess(s)
 	s.summarize()
 	if sample {
 		m.history.add(snapshot.At, s.points())
@@ -114,26 +115,43 @@ func (m *monitor) readConfigs(ctx context.Context, s *state) {
 	defer cancel()
 	// The pages show the properties of a topic that is missing here as unknown.
 	s.configs, _ = survey.Configs(ctx, m.client.Client, kmsg.ConfigResourceTypeTopic, s.snapshot.Metadata.Topics.Names(),
-		ops.CleanupPolicy, ops.RetentionMillis, ops.RetentionBytes, minInSyncReplicas, uncleanElection, ops.RemoteStorage)
+		ops.CleanupPolicy, ops.RetentionMillis, ops.RetentionBytes, ops.MinInSyncReplicas, ops.UncleanElection, ops.RemoteStorage)
 	m.configsAt = m.now()
 }
 
-// readHealth applies the checks of brokerctl cluster health.
+// readHealth sends the requests of brokerctl cluster health that a snapshot lacks.
 func (m *monitor) readHealth(ctx context.Context, s *state) {
+	metadata, session := s.snapshot.Metadata, ops.NewSession(ctx, m.client, nil)
+	s.Controllers, s.silentControllers, s.Limited = session.AssessQuorum(&metadata)
+	s.Controller = metadata.Controller
+	tiered := s.tieredTopics()
+	if len(tiered) == 0 {
+		s.storeFindings = nil
+	} else if m.now().Sub(m.storeProbedAt) >= storeProbePause {
+		s.storeFindings = session.AssessObjectStore(tiered, ops.TieredOffsets{Starts: s.snapshot.Starts, LocalStarts: s.snapshot.LocalStarts})
+		m.storeProbedAt = m.now()
+	}
+}
+
+// assess applies the checks of brokerctl cluster health.
+func (m *monitor) assess(s *state) {
+	if s.lacksQuorum() {
+		s.Controller, s.Controllers = -1, nil
+	}
 	metadata := s.snapshot.Metadata
-	controllers, silent, limited := ops.NewSession(ctx, m.client).AssessQuorum(&metadata)
-	s.Controller, s.Controllers, s.Limited = metadata.Controller, controllers, limited
-	s.findings = ops.DownBrokers(metadata)
+	metadata.Controller = s.Controller
+	dead := ops.DownBrokers(metadata)
 	for _, b := range metadata.Brokers {
 		if err := s.snapshot.Unreachable[b.NodeID]; err != nil {
-			s.findings = append(s.findings, ops.Finding{Problem: "broker unreachable", Where: brokerName(b.NodeID), Detail: address(b) + ": " + m.client.Reason(err)})
+			detail := address(b) + ": " + m.client.Reason(err)
+			dead = append(dead, ops.Finding{Problem: "broker unreachable", Where: brokerName(b.NodeID), Detail: detail})
 		}
 	}
 	minimums := map[string]int{}
 	for name, topic := range metadata.Topics {
 		minimums[name], _ = s.minInSync(topic.Partitions[0])
 	}
-	s.findings = foldEffects(metadata, s.findings, append(silent, ops.Assess(metadata, minimums)...))
+	s.findings = foldEffects(metadata, dead, slices.Concat(s.silentControllers, s.storeFindings, ops.Assess(metadata, minimums)))
 }
 
 // rememberBrokers keeps the address and zone of brokers that are down: metadata lists only live ones.
@@ -186,6 +204,8 @@ func (m *monitor) status(s *state) status {
 		st.Headline, st.Detail = "The cluster cannot be reached.", s.err.Error()
 	case s.snapshot == nil:
 		st.Headline = "Reading the cluster…"
+	case st.Age > m.refresh+slowAfter && len(s.snapshot.Unreachable) > 0:
+		st.Headline, st.Detail = s.unreachableText()
 	case st.Age > m.refresh+slowAfter:
 		st.Headline, st.Detail = "The cluster is slow to respond.", "a broker or the controller keeps the console waiting"
 	}

@@ -15,7 +15,7 @@ import (
 func foldEffects(metadata kadm.Metadata, dead, others []ops.Finding) []ops.Finding {
 	absent := map[string][]string{}
 	metadata.Topics.EachPartition(func(p kadm.PartitionDetail) {
-		absent[fmt.Sprintf("%s/%d", p.Topic, p.Partition)] = absentBrokers(p)
+		absent[fmt.Sprintf("%s/%d", p.Topic, p.Partition)] = absentBrokers(p, dead)
 	})
 	effects := map[string][]ops.Finding{}
 	for _, broker := range dead {
@@ -44,10 +44,11 @@ func foldEffects(metadata kadm.Metadata, dead, others []ops.Finding) []ops.Findi
 
 const controllerPrefix = "controller "
 
-// absentBrokers names the brokers whose replicas do not serve a partition.
-func absentBrokers(p kadm.PartitionDetail) (names []string) {
+// absentBrokers names the brokers whose replicas do not serve a partition. A live replica that is in sync only waits for an election.
+func absentBrokers(p kadm.PartitionDetail, dead []ops.Finding) (names []string) {
 	for _, id := range p.Replicas {
-		if p.Leader < 0 || !slices.Contains(p.ISR, id) || slices.Contains(p.OfflineReplicas, id) {
+		isDead := slices.ContainsFunc(dead, func(f ops.Finding) bool { return f.Where == brokerName(id) })
+		if p.Leader < 0 && isDead || !slices.Contains(p.ISR, id) || slices.Contains(p.OfflineReplicas, id) {
 			names = append(names, brokerName(id))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -20,6 +21,9 @@ func (c *Console) produce(ch *change) (outcome, error) {
 	}
 	topics, err := ch.LookupTopics([]string{ch.topic})
 	if err != nil {
+		return outcome{}, err
+	}
+	if err := ch.ConfirmWrite(ch.topic); err != nil {
 		return outcome{}, err
 	}
 	// A client of its own has fresh metadata, so a key goes where other producers now send it.
@@ -40,6 +44,8 @@ func (c *Console) produce(ch *change) (outcome, error) {
 	switch err := producer.ProduceSync(ctx, record).FirstErr(); {
 	case errors.Is(err, context.DeadlineExceeded):
 		return outcome{}, problem.Unreachable("the cluster did not acknowledge the record within %s; it may have been written all the same", c.client.Timeout())
+	case errors.Is(err, kerr.InvalidRecord) && record.Key == nil:
+		return outcome{}, problem.Refused("topic %q has refused the record; a compacted topic requires a key", ch.topic)
 	case err != nil:
 		return outcome{}, ch.TopicProblem("write to topic", ch.topic, err, "")
 	}

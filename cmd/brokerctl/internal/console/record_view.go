@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"time"
 	"unicode"
@@ -24,6 +25,8 @@ const (
 )
 
 type recordView struct {
+	// URL is the beginning of the links that download the record's parts.
+	URL        string
 	Partition  int32
 	Offset     int64
 	Time       time.Time
@@ -48,10 +51,9 @@ type content struct {
 
 func viewRecord(r *kgo.Record) recordView {
 	v := recordView{Partition: r.Partition, Offset: r.Offset, Time: r.Timestamp, Key: viewContent(r.Key), Value: viewContent(r.Value), HeaderCount: len(r.Headers)}
+	v.URL = fmt.Sprintf("%s/records/%d/%d", topicURL(r.Topic), r.Partition, r.Offset)
 	for _, h := range r.Headers[:min(len(r.Headers), headersMax)] {
-		name, value := viewContent([]byte(h.Key)), viewContent(h.Value)
-		name.Full, value.Full = "", "" // a header is shown on one line
-		v.Headers = append(v.Headers, headerView{name, value})
+		v.Headers = append(v.Headers, headerView{viewContent([]byte(h.Key)), viewContent(h.Value)})
 	}
 	return v
 }

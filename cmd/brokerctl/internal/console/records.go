@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/internal/problem"
@@ -31,8 +32,10 @@ func recordQueryOf(query url.Values) recordQuery {
 
 type recordsView struct {
 	topicFrame
-	Query    recordQuery
-	Records  []recordView
+	Query recordQuery
+	Rows  []recordRow
+	// At is the time of the query, as the console has understood it. It is zero for other queries.
+	At       time.Time
 	Searched int
 	// Unavailable counts the partitions whose records are left out because no leader responds.
 	Unavailable int
@@ -41,6 +44,20 @@ type recordsView struct {
 	Problem string
 	// Follow is set while the page adds new records as they come.
 	Follow *following
+}
+
+// recordRow is a record, or a mark where a tab that follows a topic has missed records.
+type recordRow struct {
+	Record *recordView
+	Gap    *gap
+}
+
+func rowsOf(records []recordView) []recordRow {
+	rows := make([]recordRow, len(records))
+	for i := range records {
+		rows[i].Record = &records[i]
+	}
+	return rows
 }
 
 func (c *Console) recordsPage(r *http.Request, s *state) (view, error) {
@@ -52,7 +69,7 @@ func (c *Console) recordsPage(r *http.Request, s *state) (view, error) {
 	v := &recordsView{topicFrame: heading, Query: recordQueryOf(query)}
 	v.Static = true
 	if query.Has("follow") {
-		v.Query.From, v.Follow = "newest", &following{URL: followURL(v, s.number)}
+		v.Query.From, v.Follow = "newest", &following{URL: s.followURL(v, s.number)}
 	}
 	if err := c.browse(s, v, r.URL); err != nil {
 		v.Problem = c.client.Explain(err).Error()
@@ -70,8 +87,13 @@ func (c *Console) browse(s *state, v *recordsView, page *url.URL) error {
 	if err != nil {
 		return err
 	}
+	if v.Query.From == "time" {
+		if v.At, err = ops.ParseMoment(isoTime(v.Query.At), c.monitor.now()); err != nil {
+			return err
+		}
+	}
 	result, err := c.scans.get(cacheKey{s.number, fmt.Sprintf("browse %s %q %s", topic, v.Query, cursor)}, func() (*scanResult, error) {
-		spans, err := c.startingSpans(bounds, v.Query, cursor)
+		spans, err := c.startingSpans(bounds, v, cursor)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +102,7 @@ func (c *Console) browse(s *state, v *recordsView, page *url.URL) error {
 	if err != nil {
 		return err
 	}
-	v.Records, v.Searched = result.records, result.searched
+	v.Rows, v.Searched = rowsOf(result.records), result.searched
 	if len(result.rest) > 0 && v.Follow == nil {
 		v.Next = withParameter(page, "cursor", formatCursor(result.rest))
 	}
@@ -110,7 +132,8 @@ func (s *state) readable(v *recordsView) ([]ops.Bounds, error) {
 }
 
 // startingSpans returns what is left to search: from the query's position, or what the previous page's cursor says.
-func (c *Console) startingSpans(bounds []ops.Bounds, q recordQuery, cursor string) ([]span, error) {
+func (c *Console) startingSpans(bounds []ops.Bounds, v *recordsView, cursor string) ([]ops.Span, error) {
+	q := v.Query
 	if cursor != "" {
 		return parseCursor(cursor, bounds)
 	}
@@ -123,20 +146,17 @@ func (c *Console) startingSpans(bounds []ops.Bounds, q recordQuery, cursor strin
 		}
 		position.From = ops.FromZero
 	case "time":
-		if position.At, err = ops.ParseMoment(isoTime(q.At), c.monitor.now()); err != nil {
-			return nil, err
-		}
-		position.From = ops.FromTime
+		position = ops.Position{From: ops.FromTime, At: v.At}
 	}
 	if len(bounds) == 0 {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(c.ctx, c.client.Timeout())
 	defer cancel()
-	starts, err := ops.NewSession(ctx, c.client).Resolve(bounds, position)
-	spans := make([]span, len(bounds))
+	starts, err := ops.NewSession(ctx, c.client, nil).Resolve(bounds, position)
+	spans := make([]ops.Span, len(bounds))
 	for i, b := range bounds {
-		spans[i] = span{b.Partition, starts[b.TopicPartition], b.End}
+		spans[i] = ops.Span{Partition: b.Partition, From: starts[b.TopicPartition], To: b.End}
 	}
 	return spans, err
 }
@@ -149,43 +169,43 @@ func isoTime(text string) string {
 	return strings.Replace(strings.TrimSuffix(text, " UTC"), " ", "T", 1)
 }
 
-func (c *Console) scan(s *state, v *recordsView, spans []span) (*scanResult, error) {
+func (c *Console) scan(s *state, v *recordsView, spans []ops.Span) (*scanResult, error) {
 	c.readSlots <- struct{}{}
 	defer func() { <-c.readSlots }()
 	ctx, cancel := context.WithTimeout(c.ctx, c.client.Timeout())
 	defer cancel()
 	search := scan{
-		fetcher:  fetcher{client: c.client.Client, topic: s.snapshot.Metadata.Topics[v.Topic.Name]},
+		Fetcher:  ops.Fetcher{Client: c.client.Client, Topic: s.snapshot.Metadata.Topics[v.Topic.Name]},
 		backward: v.Query.From == "newest", filter: bytes.ToLower([]byte(v.Query.Filter)),
 		recordBytes: v.Topic.Stored.Bytes.Value / max(v.Topic.Stored.Records.Value, 1),
 	}
 	result, err := search.run(ctx, spans)
-	return result, ops.Refusal(fmt.Sprintf("read topic %q", v.Topic.Name), err, "")
+	return result, s.readProblem(v.Topic.Name, err)
 }
 
 // formatCursor writes spans as partition.from.to, joined by underscores.
-func formatCursor(spans []span) string {
+func formatCursor(spans []ops.Span) string {
 	words := make([]string, len(spans))
 	for i, s := range spans {
-		words[i] = fmt.Sprintf("%d.%d.%d", s.partition, s.from, s.to)
+		words[i] = fmt.Sprintf("%d.%d.%d", s.Partition, s.From, s.To)
 	}
 	return strings.Join(words, "_")
 }
 
 // parseCursor reads spans and cuts them to what the partitions hold now.
-func parseCursor(cursor string, bounds []ops.Bounds) ([]span, error) {
-	given := map[int32]span{}
+func parseCursor(cursor string, bounds []ops.Bounds) ([]ops.Span, error) {
+	given := map[int32]ops.Span{}
 	for word := range strings.SplitSeq(cursor, "_") {
-		var s span
-		if _, err := fmt.Sscanf(word, "%d.%d.%d", &s.partition, &s.from, &s.to); err != nil {
+		var s ops.Span
+		if _, err := fmt.Sscanf(word, "%d.%d.%d", &s.Partition, &s.From, &s.To); err != nil {
 			return nil, problem.Input("the link's cursor is damaged; search again")
 		}
-		given[s.partition] = s
+		given[s.Partition] = s
 	}
-	var spans []span
+	var spans []ops.Span
 	for _, b := range bounds {
 		if s, ok := given[b.Partition]; ok {
-			spans = append(spans, span{b.Partition, max(s.from, b.Start), min(s.to, b.End)})
+			spans = append(spans, ops.Span{Partition: b.Partition, From: max(s.From, b.Start), To: min(s.To, b.End)})
 		}
 	}
 	return spans, nil

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -21,16 +22,20 @@ type state struct {
 	err error
 	// snapshot is nil before the first successful poll. baseline is an older one.
 	snapshot, baseline *survey.Snapshot
-	configs            map[string]survey.Config
-	brokers            map[int32]kadm.BrokerDetail
-	voters             []int32
-	remote             ops.RemoteUsage
-	rates              map[string]rate
+	// measured is snapshot as the cluster has reported it, before withoutUnreachable.
+	measured *survey.Snapshot
+	configs  map[string]survey.Config
+	brokers  map[int32]kadm.BrokerDetail
+	voters   []int32
+	remote   ops.RemoteUsage
+	rates    map[string]rate
 	// positions are the end offsets of the latest polls; the last is this poll's.
 	positions []positions
-	findings  []ops.Finding
-	topics    []topicRow
-	groups    []groupRow
+	// silentControllers and storeFindings need requests of their own. They are also in findings.
+	silentControllers, storeFindings []ops.Finding
+	findings                         []ops.Finding
+	topics                           []topicRow
+	groups                           []groupRow
 	summary
 }
 
@@ -121,7 +126,7 @@ type groupRow struct {
 // minInSync returns how many replicas of a partition must be in sync for acks=all.
 // Brokers never require more than the partition has (KIP-966).
 func (s *state) minInSync(p kadm.PartitionDetail) (minimum int, known bool) {
-	minimum, err := strconv.Atoi(s.configs[p.Topic][minInSyncReplicas].Value)
+	minimum, err := strconv.Atoi(s.configs[p.Topic][ops.MinInSyncReplicas].Value)
 	return min(minimum, len(p.Replicas)), err == nil
 }
 
@@ -150,8 +155,12 @@ func (s *state) liveAddress(seeds []string) string {
 	return append(live, seeds...)[0]
 }
 
+var errNotDescribed = errors.New("a broker lists this group, but its coordinator does not know it")
+
 // summarize computes the rows and totals that all pages share.
 func (s *state) summarize() {
+	s.topics, s.groups = nil, nil
+	s.summary = summary{Controller: s.Controller, Controllers: s.Controllers, Limited: s.Limited}
 	for _, topic := range s.snapshot.Metadata.Topics.Sorted() {
 		row := s.topicRow(topic)
 		s.topics = append(s.topics, row)
@@ -162,8 +171,11 @@ func (s *state) summarize() {
 			s.Rate.Bytes.Merge(row.Rate.Bytes)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.snapshot.Groups)) {
-		g := s.snapshot.Groups[name]
+	for _, name := range slices.Sorted(slices.Values(s.snapshot.ListedGroups)) {
+		g, isDescribed := s.snapshot.Groups[name]
+		if !isDescribed {
+			g.DescribeErr = cmp.Or(s.snapshot.GroupsErr, errNotDescribed)
+		}
 		row := groupRow{Name: name, Type: g.Type(), State: g.State, Members: len(g.Members), Topics: slices.Sorted(maps.Keys(g.Lag)), Lag: g.LagSum()}
 		if err := g.Error(); err != nil {
 			row.Problem = err.Error()

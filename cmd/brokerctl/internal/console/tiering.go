@@ -2,11 +2,14 @@ package console
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/internal/survey"
 )
 
@@ -14,14 +17,23 @@ func (s *state) isTiered(topic string) bool {
 	return strings.EqualFold(s.configs[topic][ops.RemoteStorage].Value, "true")
 }
 
+func (s *state) tieredTopics() kadm.TopicDetails {
+	tiered := maps.Clone(s.snapshot.Metadata.Topics)
+	maps.DeleteFunc(tiered, func(name string, _ kadm.TopicDetail) bool { return !s.isTiered(name) })
+	return tiered
+}
+
+// readProblem explains the error of a fetch.
+func (s *state) readProblem(topic string, err error) error {
+	if s.isTiered(topic) && ops.IsObjectStoreFailure(err) {
+		return problem.Refused("read topic %q: %s", topic, ops.ObjectStoreHint)
+	}
+	return ops.Refusal(fmt.Sprintf("read topic %q", topic), err, "")
+}
+
 // readRemoteUsage sends no request to a cluster without tiered topics, or to one that does not describe its logs.
 func (m *monitor) readRemoteUsage(ctx context.Context, s *state) {
-	var tiered kadm.TopicsSet
-	for name, topic := range s.snapshot.Metadata.Topics {
-		if s.isTiered(name) {
-			tiered.Add(name, topic.Partitions.Numbers()...)
-		}
-	}
+	tiered := s.tieredTopics().TopicsSet()
 	if len(tiered) > 0 && len(s.snapshot.LogDirs) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, m.client.Timeout())
 		defer cancel()

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 func (c *Console) createTopic(ch *change) (outcome, error) {
@@ -29,12 +30,11 @@ func (c *Console) createTopic(ch *change) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	// Checked first, since NewTopicConfig would name the command's flag.
-	if _, err := (ops.Lifetime{}).WithCompaction(name, "enable", ch.text("retention")); err != nil {
-		return outcome{}, err
-	}
 	config, err := ops.NewTopicConfig(pairs, ch.text("retention"), ch.text("compaction") != "")
 	if err != nil {
+		return outcome{}, err
+	}
+	if err := ch.ConfirmCreation(name); err != nil {
 		return outcome{}, err
 	}
 	created, err := ch.admin.CreateTopic(ch.ctx, int32(partitions), int16(replicas), config, name)
@@ -112,6 +112,9 @@ func (c *Console) changeLifetime(ch *change, edit func(before ops.Lifetime) (ops
 // setConfig sets a property or, if the form has the field unset, returns it to its default.
 func (c *Console) setConfig(ch *change) (outcome, error) {
 	name, value := ch.text("name"), ch.text("value")
+	if value == "" && !ch.form.Has("unset") {
+		return outcome{}, problem.Input("give %s a value; to return it to its default, use Unset", name)
+	}
 	describe := func() (ops.ConfigRow, error) {
 		rows, err := ch.DescribeConfig(kmsg.ConfigResourceTypeTopic, ch.topic)
 		if err == nil {
@@ -126,7 +129,8 @@ func (c *Console) setConfig(ch *change) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	alter, notice := kadm.AlterConfig{Op: kadm.SetConfig, Name: name, Value: &value}, fmt.Sprintf("Set %s to %s.", name, value)
+	alter := kadm.AlterConfig{Op: kadm.SetConfig, Name: name, Value: &value}
+	notice := fmt.Sprintf("Set %s to %s.", name, secret.Value(name, value))
 	if ch.form.Has("unset") {
 		alter, notice = kadm.AlterConfig{Op: kadm.DeleteConfig, Name: name}, fmt.Sprintf("%s has its default again.", name)
 	}
@@ -141,12 +145,12 @@ func (c *Console) setConfig(ch *change) (outcome, error) {
 }
 
 func (c *Console) deleteTopic(ch *change) (outcome, error) {
-	if ch.text("confirm") != ch.topic {
-		return outcome{}, problem.Input("type the topic's name, %s, to delete it; nothing was deleted", ch.topic)
-	}
-	deleted, err := ch.admin.DeleteTopic(ch.ctx, ch.topic)
+	deleted, err := ch.DeleteTopics(ch.topic)
 	if err != nil {
-		return outcome{}, ch.TopicProblem("delete topic", ch.topic, err, deleted.ErrMessage)
+		return outcome{}, err
+	}
+	if result := deleted[ch.topic]; result.Err != nil {
+		return outcome{}, ch.TopicProblem("delete topic", ch.topic, result.Err, result.ErrMessage)
 	}
 	c.monitor.await(c.ctx, func(s *state) bool { return !s.snapshot.Metadata.Topics.Has(ch.topic) })
 	return outcome{next: "/topics", notice: fmt.Sprintf("Deleted topic %s.", ch.topic)}, nil

@@ -150,7 +150,7 @@ func (c *Console) settingsPage(r *http.Request, s *state) (view, error) {
 		if s.err != nil {
 			return nil, s.err
 		}
-		return ops.NewSession(c.ctx, c.client).DescribeConfig(kmsg.ConfigResourceTypeTopic, name)
+		return ops.NewSession(c.ctx, c.client, nil).DescribeConfig(kmsg.ConfigResourceTypeTopic, name)
 	})
 	if err == nil {
 		v.Lifetime, err = ops.LifetimeFrom(name, rows)

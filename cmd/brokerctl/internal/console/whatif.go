@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -58,7 +59,7 @@ type outageModel struct {
 func newOutageModel(s *state) outageModel {
 	m := outageModel{state: s, partitions: make([]placement, 0, s.Partitions.All)}
 	for _, topic := range s.topics {
-		unclean := s.configs[topic.Name][uncleanElection].Value == "true"
+		unclean := s.configs[topic.Name][ops.UncleanElection].Value == "true"
 		for _, p := range s.snapshot.Metadata.Topics[topic.Name].Partitions.Sorted() {
 			minimum, known := s.minInSync(p)
 			m.partitions = append(m.partitions, placement{p, minimum, known, unclean})
@@ -148,6 +149,8 @@ type whatIfView struct {
 	// ControllersElsewhere is set if some controllers are not brokers, so that their zones are unknown.
 	ControllersElsewhere bool
 	ScenarioURL          string
+	// NoScenario says why the chosen failure cannot be downloaded. It is empty if it can.
+	NoScenario string
 }
 
 type outageRow struct {
@@ -187,6 +190,9 @@ func (c *Console) whatIfPage(r *http.Request, s *state) (view, error) {
 		frame: frame{Template: "whatif", Title: "What if", Section: "what-if"}, Chosen: outageName(outage),
 		ControllersElsewhere: len(s.voters) == 0 || slices.ContainsFunc(s.voters, func(id int32) bool { return s.brokers[id].Host == "" }),
 		ScenarioURL:          "/scenario.yaml?" + url.Values{"zone": query["zone"], "broker": query["broker"]}.Encode(),
+	}
+	if err := s.checkRunning(outage); err != nil {
+		v.NoScenario = err.Error()
 	}
 	for _, z := range s.Zones {
 		if z.Name != "" {
@@ -238,6 +244,26 @@ func (s *state) outageOf(query url.Values) (outage importer.Outage, failed []int
 	return outage, failed, nil
 }
 
+// checkRunning refuses the failure of a zone or broker that is down already. A scenario has only the running brokers,
+// so it would fail something else.
+func (s *state) checkRunning(outage importer.Outage) error {
+	const cure = "A scenario has only the running brokers, so it cannot fail %s, which is down. Untick it, or wait until it is back."
+	for _, z := range s.Zones {
+		isZoneRunning := false
+		for _, b := range z.Brokers {
+			isRunning := b.Up && !b.Unreachable
+			if !isRunning && slices.Contains(outage.Brokers, b.ID) {
+				return problem.Refused(cure, brokerName(b.ID))
+			}
+			isZoneRunning = isZoneRunning || isRunning
+		}
+		if !isZoneRunning && slices.Contains(outage.Zones, z.Name) {
+			return problem.Refused(cure, "zone "+z.Name)
+		}
+	}
+	return nil
+}
+
 func outageName(outage importer.Outage) string {
 	var names []string
 	for _, zone := range outage.Zones {
@@ -258,13 +284,16 @@ func (c *Console) serveScenario(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	outage, _, err := s.outageOf(r.URL.Query())
+	if err == nil {
+		err = s.checkRunning(outage)
+	}
 	var text []byte
 	if err == nil {
 		text, err = c.scenarios.get(cacheKey{s.number, fmt.Sprintf("%q %d", outage.Zones, outage.Brokers)}, func() ([]byte, error) {
 			ctx, cancel := context.WithTimeout(c.ctx, c.client.Timeout())
 			defer cancel()
 			cluster, _ := importer.Read(nil, importer.Options{}) // it reads no file
-			cluster.Measure(ctx, c.client.Client, s.baseline, s.snapshot)
+			cluster.Measure(ctx, c.client.Client, s.baseline, s.measured)
 			text, _, err := cluster.Scenario(outage)
 			return text, err
 		})

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -117,7 +118,7 @@ func configRowOf(c kmsg.DescribeConfigsResponseResourceConfig) ConfigRow {
 	case c.IsSensitive:
 		row.Value = "(hidden)"
 	case c.Value != nil:
-		row.Value = *c.Value
+		row.Value = secret.Value(c.Name, *c.Value) // a broker may not know that a plug-in's property is a secret
 	}
 	if c.Documentation != nil {
 		row.Doc = *c.Documentation
@@ -125,7 +126,7 @@ func configRowOf(c kmsg.DescribeConfigsResponseResourceConfig) ConfigRow {
 	for _, synonym := range c.ConfigSynonyms {
 		out := SynonymRow{Name: synonym.Name, Source: sourceName(synonym.Source)}
 		if synonym.Value != nil && !c.IsSensitive {
-			out.Value = *synonym.Value
+			out.Value = secret.Value(synonym.Name, *synonym.Value)
 		}
 		row.Synonyms = append(row.Synonyms, out)
 	}

@@ -75,7 +75,7 @@ func (s *Session) Commit(attempted, group string, offsets kadm.Offsets) error {
 	return nil
 }
 
-// GroupProblem says why something failed for a group.
+// GroupProblem says why something failed for a group. It returns nil for nil.
 func (s *Session) GroupProblem(attempted, name string, err error) error {
 	if errors.Is(err, kerr.GroupIDNotFound) {
 		// Only for the suggestion: without it the error is still said.

@@ -12,7 +12,7 @@ import (
 
 // Finding is one thing that is wrong.
 type Finding struct {
-	Problem string `json:"problem" head:"PROBLEM" doc:"what is wrong: broker down, broker unreachable, controller silent, no controller, no leader, under min.insync.replicas, replica offline or not in sync"`
+	Problem string `json:"problem" head:"PROBLEM" doc:"what is wrong: broker down, broker unreachable, controller silent, no controller, object store failing, topic unavailable, no leader, under min.insync.replicas, replica offline or not in sync"`
 	Where   string `json:"where" head:"WHERE" doc:"the broker, the controller, or topic/partition"`
 	Detail  string `json:"detail" head:"DETAIL" doc:"more about it"`
 }
@@ -60,6 +60,9 @@ func inSyncText(p kadm.PartitionDetail) string {
 func Assess(metadata kadm.Metadata, minimums map[string]int) []Finding {
 	var noLeader, belowMinimum, notInSync []Finding
 	for _, topic := range metadata.Topics.Sorted() {
+		if topic.Err != nil {
+			noLeader = append(noLeader, Finding{"topic unavailable", topic.Topic, topic.Err.Error()})
+		}
 		for _, p := range topic.Partitions.Sorted() {
 			where := fmt.Sprintf("%s/%d", topic.Topic, p.Partition)
 			inSync := inSyncText(p)

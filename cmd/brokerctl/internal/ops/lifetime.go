@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -50,9 +51,7 @@ func (l Lifetime) String() string {
 		parts = append(parts, "the last record of each key is kept")
 	}
 	switch {
-	case !l.policy.Delete && l.policy.Compact:
-		parts = append(parts, "nothing is deleted by age or size")
-	case l.millis < 0 && l.bytes < 0:
+	case !l.policy.Delete, l.millis < 0 && l.bytes < 0:
 		parts = append(parts, "nothing is deleted by age or size")
 	case l.bytes < 0:
 		parts = append(parts, "records are deleted after "+show.Millis(l.millis).String())
@@ -120,6 +119,9 @@ func (s *Session) SetLifetime(topic string, before, after Lifetime, dry bool) er
 	return s.AlterTopic(topic, changes, dry)
 }
 
+// ErrNeedsRetention ends the error of a change that needs a retention. The caller may add where to give it.
+var ErrNeedsRetention = errors.New("give a retention such as 10d, or disable to keep all")
+
 // WithCompaction turns compaction on or off (word is enable or disable), with an optional new retention.
 func (l Lifetime) WithCompaction(topic, word, retention string) (Lifetime, error) {
 	after := l
@@ -128,9 +130,8 @@ func (l Lifetime) WithCompaction(topic, word, retention string) (Lifetime, error
 		after.policy.Compact = true
 	case WordDisable:
 		if l.policy.Compact && !l.policy.Delete && retention == "" {
-			return l, problem.Input("topic %q is only compacted, and without compaction records older than %s would be deleted; "+
-				"give --retention DURATION, or --retention disable to keep all",
-				topic, show.Millis(l.millis))
+			return l, problem.Input("topic %q is only compacted, and without compaction records older than %s would be deleted; %w",
+				topic, show.Millis(l.millis), ErrNeedsRetention)
 		}
 		after.policy = Policy{Delete: true}
 	default:

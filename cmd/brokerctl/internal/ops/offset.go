@@ -2,6 +2,7 @@ package ops
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,12 +11,26 @@ import (
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/units"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // TopicPartition names a partition.
 type TopicPartition struct {
 	Topic     string
 	Partition int32
+}
+
+func (p TopicPartition) String() string { return fmt.Sprintf("%s/%d", p.Topic, p.Partition) }
+
+// ListedOffset returns a partition's offset, or why the list lacks it.
+func ListedOffset(listed kadm.ListedOffsets, p TopicPartition) (int64, error) {
+	found, ok := listed.Lookup(p.Topic, p.Partition)
+	if !ok {
+		whole, _ := listed.Lookup(p.Topic, -1) // where kadm puts the error of a whole topic
+		return 0, cmp.Or(whole.Err, error(kerr.LeaderNotAvailable))
+	}
+	return found.Offset, found.Err
 }
 
 // Bounds are the offsets that a partition has.
@@ -50,12 +65,13 @@ func (s *Session) Bounds(topics []string, wanted []int32) ([]Bounds, error) {
 			if wanted != nil && !slices.Contains(wanted, p) {
 				continue
 			}
-			start, _ := starts.Lookup(topic.Topic, p)
-			end, _ := ends.Lookup(topic.Topic, p)
-			if err := cmp.Or(start.Err, end.Err); err != nil {
+			at := TopicPartition{topic.Topic, p}
+			start, startErr := ListedOffset(starts, at)
+			end, endErr := ListedOffset(ends, at)
+			if err := cmp.Or(startErr, endErr); err != nil {
 				return nil, s.TopicProblem("read the offsets of topic", topic.Topic, err, "")
 			}
-			out = append(out, Bounds{TopicPartition{topic.Topic, p}, start.Offset, end.Offset})
+			out = append(out, Bounds{at, start, end})
 		}
 	}
 	return out, nil
@@ -141,12 +157,12 @@ func (s *Session) resolveMoment(bounds []Bounds, at time.Time) (map[TopicPartiti
 	}
 	out := map[TopicPartition]int64{}
 	for _, b := range bounds {
-		found, _ := listed.Lookup(b.Topic, b.Partition)
-		if found.Err != nil {
-			return nil, s.TopicProblem("look up a time in topic", b.Topic, found.Err, "")
+		offset, err := ListedOffset(listed, b.TopicPartition)
+		if err != nil {
+			return nil, s.TopicProblem("look up a time in topic", b.Topic, err, "")
 		}
-		out[b.TopicPartition] = found.Offset
-		if found.Offset < 0 {
+		out[b.TopicPartition] = offset
+		if offset < 0 {
 			out[b.TopicPartition] = b.End
 		}
 	}
@@ -157,8 +173,24 @@ func (s *Session) resolveMoment(bounds []Bounds, at time.Time) (map[TopicPartiti
 // otherwise.
 var momentLayouts = []string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly}
 
-// secondsDigits are the digits of a moment in seconds: 2001 to 2286.
-const secondsDigits = 10
+// The digits of a Unix time between 2001 and 2286.
+const (
+	secondsDigits = 10
+	millisDigits  = 13
+)
+
+// unixMoment reads a Unix time. It refuses a number that is more likely a date without dashes, such as 20270105.
+func unixMoment(text string, number int64) (time.Time, error) {
+	asDate, err := time.Parse("2006010215", text)
+	isDateAndHour := err == nil && asDate.Year() >= 2000
+	switch {
+	case number == 0, len(text) == millisDigits:
+		return time.UnixMilli(number), nil
+	case len(text) == secondsDigits && !isDateAndHour:
+		return time.Unix(number, 0), nil
+	}
+	return time.Time{}, problem.Input("time %q is ambiguous: write a date as 2026-01-31, or milliseconds since 1970 with 13 digits", text)
+}
 
 // ParseMoment reads a date, a time, a Unix time or a duration before now such as -36h.
 func ParseMoment(text string, now time.Time) (time.Time, error) {
@@ -170,10 +202,7 @@ func ParseMoment(text string, now time.Time) (time.Time, error) {
 		return now.Add(-duration), nil
 	}
 	if number, err := strconv.ParseInt(text, 10, 64); err == nil {
-		if len(text) == secondsDigits {
-			return time.Unix(number, 0), nil
-		}
-		return time.UnixMilli(number), nil
+		return unixMoment(text, number)
 	}
 	for _, layout := range momentLayouts {
 		if at, err := time.ParseInLocation(layout, text, time.UTC); err == nil {

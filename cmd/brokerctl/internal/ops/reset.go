@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/shell"
 	"github.com/windtunnel/windtunnel/internal/survey"
 )
 
@@ -18,9 +20,9 @@ type Reset struct {
 	Target Position
 	// Shift, if set, moves each committed offset by this many records instead.
 	Shift *int64
-	// Offsets, if set, gives each partition its own target instead, such as the result of a dry run.
-	Offsets map[TopicPartition]int64
-	// Topics limits the reset. Without any, it covers every partition that the group has committed.
+	// Preview, if set, is the result of a dry run. The reset commits exactly its offsets, and fails if it is out of date.
+	Preview []ResetRow
+	// Topics limits the reset. Without any, it covers every partition that the group's description lists.
 	Topics []ChosenTopic
 	// Dry computes the new offsets and commits nothing.
 	Dry bool
@@ -33,6 +35,10 @@ type ResetRow struct {
 	Before    *int64 `json:"before" head:"BEFORE" doc:"committed offset before; null when there was none"`
 	After     int64  `json:"after" head:"AFTER" doc:"committed offset afterwards"`
 	Lag       int64  `json:"lag" head:"LAG" doc:"records from there to the end"`
+	// Skipped and Replayed count the records that the group will never read, and will read again.
+	// A partition without a commit counts from its first record, as its lag does.
+	Skipped  int64 `json:"-"`
+	Replayed int64 `json:"-"`
 }
 
 // ChosenTopic is a topic, or some partitions of it.
@@ -45,7 +51,10 @@ type ChosenTopic struct {
 func ChosenTopics(words []string) ([]ChosenTopic, error) {
 	var chosen []ChosenTopic
 	for _, word := range words {
-		name, partitions, _ := strings.Cut(word, ":")
+		name, partitions, hasColon := strings.Cut(word, ":")
+		if name == "" || hasColon && partitions == "" {
+			return nil, problem.Input("%q is incomplete; write a topic such as orders, or its partitions such as orders:0,2-4", word)
+		}
 		numbers, err := PartitionNumbers(partitions)
 		if err != nil {
 			return nil, err
@@ -60,92 +69,168 @@ func (c ChosenTopic) Has(topic string, partition int32) bool {
 	return c.Name == topic && (c.Partitions == nil || slices.Contains(c.Partitions, partition))
 }
 
+// The ends of errors to which the caller may add where to give the missing input.
+var (
+	ErrNeedsTopic  = errors.New("name a topic")
+	ErrNeedsCommit = errors.New("choose another target, or only the partitions that have an offset")
+)
+
 // ResetOffsets moves the committed offsets of a group that has no members.
 func (s *Session) ResetOffsets(group string, f Reset) ([]ResetRow, error) {
+	if f.Preview != nil {
+		f.Topics = topicsOf(f.Preview)
+	}
 	lag, err := s.GroupLag(group)
 	if err != nil && (problem.StatusOf(err) != problem.StatusMissing || len(f.Topics) == 0) {
 		return nil, err
 	}
 	if len(lag.Members) > 0 {
 		return nil, problem.Refused("group %q has %s that would overwrite the reset; brokerctl group describe %s lists what to stop first",
-			group, plural.Of(len(lag.Members), "member"), group)
+			group, plural.Of(len(lag.Members), "member"), shell.Word(group))
 	}
-	bounds, err := s.resetBounds(lag, f)
+	rows, err := s.planReset(lag, f)
 	if err != nil {
 		return nil, err
 	}
-	targets, err := s.resetTargets(bounds, lag, f)
-	if err != nil {
+	if err := s.confirm(resetLoss(group, rows)); err != nil {
 		return nil, err
 	}
-	rows := []ResetRow{}
-	commits := kadm.Offsets{}
-	for _, b := range bounds {
-		target := targets[b.TopicPartition]
-		row := ResetRow{Topic: b.Topic, Partition: b.Partition, After: target, Lag: b.End - target}
-		if before, ok := lag.Committed(b.Topic, b.Partition); ok {
-			row.Before = &before
-		}
-		rows = append(rows, row)
-		commits.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: target, LeaderEpoch: -1})
-	}
-	if f.Dry || len(commits) == 0 {
+	if f.Dry {
 		return rows, nil
+	}
+	commits := kadm.Offsets{}
+	for _, row := range rows {
+		commit := kadm.Offset{Topic: row.Topic, Partition: row.Partition, At: row.After, LeaderEpoch: -1}
+		if before, _ := lag.Lag.Lookup(row.Topic, row.Partition); isReadersCommit(before.Commit) {
+			commit.Metadata = ReaderMark
+		}
+		commits.Add(commit)
 	}
 	if lag.ProtocolType != survey.TypeShare {
 		return rows, s.Commit("reset group", group, commits)
 	}
 	responses, err := s.admin.AlterShareGroupOffsets(s.ctx, group, commits)
-	if err = cmp.Or(err, responses.Error()); err != nil {
-		return nil, s.GroupProblem("reset group", group, err)
+	return rows, s.GroupProblem("reset group", group, cmp.Or(err, responses.Error()))
+}
+
+// topicsOf returns the partitions of rows that are grouped by topic.
+func topicsOf(rows []ResetRow) (topics []ChosenTopic) {
+	for _, row := range rows {
+		if len(topics) == 0 || topics[len(topics)-1].Name != row.Topic {
+			topics = append(topics, ChosenTopic{Name: row.Topic})
+		}
+		last := &topics[len(topics)-1]
+		last.Partitions = append(last.Partitions, row.Partition)
+	}
+	return topics
+}
+
+func (s *Session) planReset(lag survey.Group, f Reset) ([]ResetRow, error) {
+	bounds, err := s.resetBounds(lag, f)
+	if err != nil {
+		return nil, err
+	}
+	var targets map[TopicPartition]int64
+	switch {
+	case f.Preview != nil:
+		targets, err = previewedTargets(bounds, lag, f.Preview)
+	case f.Shift != nil:
+		targets, err = shiftedTargets(bounds, lag, *f.Shift)
+	default:
+		targets, err = s.Resolve(bounds, f.Target)
+	}
+	if err != nil {
+		return nil, err
+	}
+	rows := []ResetRow{}
+	for _, b := range bounds {
+		target, next := targets[b.TopicPartition], b.Start
+		row := ResetRow{Topic: b.Topic, Partition: b.Partition, After: target, Lag: b.End - target}
+		if before, ok := lag.Committed(b.Topic, b.Partition); ok {
+			row.Before, next = &before, min(max(before, b.Start), b.End)
+		}
+		row.Skipped, row.Replayed = max(target-next, 0), max(next-target, 0)
+		rows = append(rows, row)
 	}
 	return rows, nil
 }
 
-// resetBounds are the partitions to move: those of --topic, or all that the
-// group has committed.
+// resetBounds returns each partition to move once: the chosen ones, or all that the group's description lists.
 func (s *Session) resetBounds(lag survey.Group, f Reset) ([]Bounds, error) {
 	var out []Bounds
+	seen := map[TopicPartition]bool{}
 	for _, topic := range f.Topics {
 		bounds, err := s.Bounds([]string{topic.Name}, topic.Partitions)
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, bounds...)
+		for _, b := range bounds {
+			if !seen[b.TopicPartition] {
+				seen[b.TopicPartition] = true
+				out = append(out, b)
+			}
+		}
 	}
 	if len(f.Topics) > 0 {
 		return out, nil
 	}
 	for _, p := range lag.Lag.Sorted() {
-		if p.Commit.At < 0 && lag.ProtocolType != survey.TypeShare { // which has partitions before it has read them
-			continue
-		}
-		if p.End.Err != nil || p.Start.Err != nil {
-			return nil, s.TopicProblem("read the offsets of topic", p.Topic, errors.Join(p.End.Err, p.Start.Err), "")
+		if err := cmp.Or(p.End.Err, p.Start.Err); err != nil {
+			return nil, s.TopicProblem("read the offsets of topic", p.Topic, err, "")
 		}
 		out = append(out, Bounds{TopicPartition{p.Topic, p.Partition}, p.Start.Offset, p.End.Offset})
 	}
 	if len(out) == 0 {
-		return nil, problem.Input("group %q has no committed offsets; name a topic with --topic", lag.Group)
+		return nil, problem.Input("group %q has no committed offsets; %w", lag.Group, ErrNeedsTopic)
 	}
 	return out, nil
 }
 
-func (s *Session) resetTargets(bounds []Bounds, lag survey.Group, f Reset) (map[TopicPartition]int64, error) {
-	if f.Shift == nil && f.Offsets == nil {
-		return s.Resolve(bounds, f.Target)
-	}
-	out := map[TopicPartition]int64{}
+func shiftedTargets(bounds []Bounds, lag survey.Group, shift int64) (map[TopicPartition]int64, error) {
+	targets := map[TopicPartition]int64{}
 	for _, b := range bounds {
-		if offset, ok := f.Offsets[b.TopicPartition]; ok {
-			out[b.TopicPartition] = min(max(offset, b.Start), b.End)
-			continue
-		}
 		from, ok := lag.Committed(b.Topic, b.Partition)
-		if !ok || f.Shift == nil {
-			return nil, problem.Input("--shift-by: group %q has no committed offset for %s/%d; use --to-offset", lag.Group, b.Topic, b.Partition)
+		if !ok {
+			return nil, problem.Input("group %q has no committed offset to shift for %s; %w", lag.Group, b.TopicPartition, ErrNeedsCommit)
 		}
-		out[b.TopicPartition] = min(max(from+*f.Shift, b.Start), b.End)
+		targets[b.TopicPartition] = from + min(max(shift, b.Start-from), b.End-from)
 	}
-	return out, nil
+	return targets, nil
+}
+
+// previewedTargets returns the offsets of a preview, if its counts are still true.
+func previewedTargets(bounds []Bounds, lag survey.Group, preview []ResetRow) (map[TopicPartition]int64, error) {
+	const outdated = "the preview is out of date: %s; nothing was changed, so preview the reset again"
+	targets := map[TopicPartition]int64{}
+	for _, row := range preview {
+		at := TopicPartition{row.Topic, row.Partition}
+		committed, hasCommit := lag.Committed(row.Topic, row.Partition)
+		if hasCommit != (row.Before != nil) || hasCommit && committed != *row.Before {
+			return nil, problem.Refused(outdated, fmt.Sprintf("the group's offset for %s has moved", at))
+		}
+		targets[at] = row.After
+	}
+	for _, b := range bounds {
+		if target := targets[b.TopicPartition]; target < b.Start || target > b.End {
+			return nil, problem.Refused(outdated, fmt.Sprintf("%s has no offset %d", b.TopicPartition, target))
+		}
+	}
+	return targets, nil
+}
+
+func resetLoss(group string, rows []ResetRow) Loss {
+	loss := Loss{Name: group, Action: fmt.Sprintf("resetting group %q", group)}
+	var partitions []string
+	skipped := int64(0)
+	for _, row := range rows {
+		if row.Skipped > 0 {
+			partitions = append(partitions, TopicPartition{row.Topic, row.Partition}.String())
+			skipped += row.Skipped
+		}
+	}
+	if skipped > 0 {
+		what := fmt.Sprintf("The group will skip %s that it has not read, in %s.", plural.Of(skipped, "record"), nameList(partitions))
+		loss.Effects = []Effect{{What: what}}
+	}
+	return loss
 }

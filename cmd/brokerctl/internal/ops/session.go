@@ -1,5 +1,5 @@
 // Package ops holds the operations on a cluster that brokerctl's commands and its web console
-// share. It returns values and errors of package problem, and never prints.
+// share, and works out what each change loses. It returns values and errors of package problem, and never prints.
 package ops
 
 import (
@@ -16,11 +16,13 @@ type Session struct {
 	ctx    context.Context
 	client *connect.Client
 	admin  *kadm.Client
+	// askOperator is nil in a session that only reads.
+	askOperator Confirm
 }
 
-// NewSession returns a session whose requests end when ctx does.
-func NewSession(ctx context.Context, client *connect.Client) *Session {
-	s := &Session{ctx: ctx, client: client, admin: kadm.NewClient(client.Client)}
+// NewSession returns a session whose requests end when ctx does. confirm may be nil if the session only reads.
+func NewSession(ctx context.Context, client *connect.Client, confirm Confirm) *Session {
+	s := &Session{ctx: ctx, client: client, admin: kadm.NewClient(client.Client), askOperator: confirm}
 	s.admin.SetTimeoutMillis(int32(client.Timeout().Milliseconds()))
 	return s
 }

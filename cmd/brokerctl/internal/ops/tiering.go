@@ -1,13 +1,17 @@
 package ops
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // RemoteStorage is the topic property that switches tiered storage on.
@@ -66,4 +70,39 @@ func (u RemoteUsage) OfTopic(topic kadm.TopicDetail) (sum remotelog.Usage, known
 		sum = sum.Plus(usage)
 	}
 	return sum, true
+}
+
+// ObjectStoreHint explains the error with which brokerd and Apache Kafka report that a read from the object store has failed.
+const ObjectStoreHint = "the broker could not read these records from the object store; its log says why"
+
+// IsObjectStoreFailure reports whether the error of a fetch from a tiered topic comes from the object store.
+func IsObjectStoreFailure(err error) bool { return errors.Is(err, kerr.UnknownServerError) }
+
+// TieredOffsets are the first offsets of partitions: in all, and on the leaders' disks.
+type TieredOffsets struct{ Starts, LocalStarts kadm.ListedOffsets }
+
+// AssessObjectStore finds the brokers that cannot read their object store. No request of the Kafka protocol reports
+// that, so it fetches from each broker one record that only the store has.
+func (s *Session) AssessObjectStore(topics kadm.TopicDetails, offsets TieredOffsets) (findings []Finding) {
+	ctx, cancel := s.Limited()
+	defer cancel()
+	probed := map[int32]bool{}
+	for _, topic := range topics.Sorted() {
+		for _, p := range topic.Partitions.Sorted() {
+			at := TopicPartition{p.Topic, p.Partition}
+			start, startErr := ListedOffset(offsets.Starts, at)
+			localStart, localErr := ListedOffset(offsets.LocalStarts, at)
+			if probed[p.Leader] || cmp.Or(startErr, localErr) != nil || localStart <= start {
+				continue
+			}
+			fetcher := Fetcher{Client: s.client.Client, Topic: topic}
+			_, err := fetcher.Probe(ctx, Span{p.Partition, start, start + 1})
+			if IsObjectStoreFailure(err) {
+				detail := fmt.Sprintf("it cannot read offset %d of %s; its log says why", start, at)
+				findings = append(findings, Finding{"object store failing", fmt.Sprintf("broker %d", p.Leader), detail})
+			}
+			probed[p.Leader] = !errors.Is(err, kerr.TopicAuthorizationFailed)
+		}
+	}
+	return findings
 }

@@ -37,6 +37,10 @@ func (s *Session) TopicProblem(attempted, name string, err error, brokerWords st
 
 // SetPartitions grows a topic to want partitions. With dry the cluster only checks the request.
 func (s *Session) SetPartitions(topic string, want int, dry bool) error {
+	const harm = "Brokers look for each entry in a partition that depends on the number of partitions, so they lose the existing entries."
+	if err := s.confirmIfInternal("adding partitions to", harm, topic); err != nil {
+		return err
+	}
 	update := s.admin.UpdatePartitions
 	if dry {
 		update = s.admin.ValidateUpdatePartitions
@@ -53,31 +57,13 @@ func (s *Session) SetPartitions(topic string, want int, dry bool) error {
 	return nil
 }
 
-// AlterTopic changes properties of one topic, all or none.
-func (s *Session) AlterTopic(topic string, changes []kadm.AlterConfig, dry bool) error {
-	alter := s.admin.AlterTopicConfigs
-	if dry {
-		alter = s.admin.ValidateAlterTopicConfigs
-	}
-	responses, err := alter(s.ctx, changes, topic)
-	if err != nil {
-		return err
-	}
-	for _, r := range responses {
-		if r.Err != nil {
-			return s.TopicProblem("alter the configuration of topic", topic, r.Err, r.ErrMessage)
-		}
-	}
-	return nil
-}
-
 // NewTopicConfig joins the properties of a new topic with its retention, such as 36h, and compaction.
 func NewTopicConfig(pairs [][2]string, retention string, compaction bool) (map[string]*string, error) {
 	policy := Policy{Compact: compaction, Delete: !compaction}
 	if retention != "" {
 		text, err := retentionText(retention)
 		if err != nil {
-			return nil, problem.Input("--retention: %w", err)
+			return nil, problem.Input("retention: %w", err)
 		}
 		pairs = append(pairs, [2]string{RetentionMillis, text})
 		policy.Delete = policy.Delete || text != "-1"

@@ -5,6 +5,13 @@
 const FOLLOWED_RECORDS_MAX = 300;
 const poller = document.getElementById("poller");
 
+// The access token is in a cookie by now. In the address bar it would be copied along with a link.
+const address = new URL(location);
+if (address.searchParams.has("token")) {
+  address.searchParams.delete("token");
+  history.replaceState(null, "", address);
+}
+
 // Refreshing
 
 // A GET that swaps nothing (the poller, a search) takes every live element from the response.
@@ -59,8 +66,9 @@ for (const failure of ["htmx:sendError", "htmx:timeout", "htmx:responseError"]) 
   });
 }
 
-document.addEventListener("htmx:afterSwap", () => {
-  for (const old of document.querySelectorAll(`#records > details:nth-child(n+${FOLLOWED_RECORDS_MAX + 1}):not([open])`)) old.remove();
+document.addEventListener("htmx:afterSwap", ({ target }) => {
+  if (target.id === "confirmation" && !target.open) target.showModal();
+  for (const old of document.querySelectorAll(`#records > :nth-child(n+${FOLLOWED_RECORDS_MAX + 1}):not([open])`)) old.remove();
 });
 
 // Forms
@@ -79,6 +87,11 @@ document.addEventListener("htmx:confirm", (event) => {
 document.addEventListener("input", ({ target }) => {
   if (target.form?.dataset.clears) document.getElementById(target.form.dataset.clears).replaceChildren();
 });
+
+// It is also void once its dialog closes, because the cluster moves on. The event does not bubble.
+document.addEventListener("close", ({ target }) => {
+  (target.id === "confirmation" ? target : target.querySelector("#preview"))?.replaceChildren();
+}, true);
 
 // A choice that needs a value reveals the field for it.
 for (const select of document.querySelectorAll("[data-reveals]")) {

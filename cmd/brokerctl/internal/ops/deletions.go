@@ -1,0 +1,119 @@
+package ops
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/survey"
+)
+
+// DeleteTopics deletes topics, all of which must exist.
+func (s *Session) DeleteTopics(names ...string) (kadm.DeleteTopicResponses, error) {
+	topics, err := s.LookupTopics(names)
+	if err != nil {
+		return nil, err
+	}
+	var losses []Loss
+	for _, topic := range topics {
+		amount := s.count(func(s *Session) (string, error) { return s.countAll([]string{topic.Topic}) })
+		const what = "The topic will be deleted with all its records, and with the groups' offsets for it."
+		losses = append(losses, topicLoss("deleting", topic.Topic, Effect{what, amount}))
+	}
+	if err := s.confirm(losses...); err != nil {
+		return nil, err
+	}
+	return s.admin.DeleteTopics(s.ctx, names...)
+}
+
+// DeleteRecords deletes the records of one topic before each partition's target. With dry it returns what the brokers would.
+func (s *Session) DeleteRecords(bounds []Bounds, targets map[TopicPartition]int64, dry bool) (kadm.DeleteRecordsResponses, error) {
+	request, planned, records := kadm.Offsets{}, map[int32]kadm.DeleteRecordsResponse{}, int64(0)
+	for _, b := range bounds {
+		if target := targets[b.TopicPartition]; target > b.Start {
+			request.Add(kadm.Offset{Topic: b.Topic, Partition: b.Partition, At: target})
+			planned[b.Partition] = kadm.DeleteRecordsResponse{Topic: b.Topic, Partition: b.Partition, LowWatermark: target}
+			records += target - b.Start
+		}
+	}
+	if records == 0 {
+		return nil, nil
+	}
+	topic := bounds[0].Topic
+	what := fmt.Sprintf("The oldest records of %s will be deleted.", plural.Of(len(planned), "partition"))
+	if err := s.confirm(topicLoss("deleting records of", topic, Effect{what, shareText(records, bounds)})); err != nil {
+		return nil, err
+	}
+	if dry {
+		return kadm.DeleteRecordsResponses{topic: planned}, nil
+	}
+	return s.admin.DeleteRecords(s.ctx, request)
+}
+
+// DeleteGroups deletes groups, all of which must exist.
+func (s *Session) DeleteGroups(names ...string) (kadm.DeleteGroupResponses, error) {
+	var losses []Loss
+	for _, name := range names {
+		group, err := s.GroupLag(name)
+		if err != nil {
+			return nil, err
+		}
+		effect := forgetEffect("The group will be deleted with all its committed offsets.", group.Lag.Sorted())
+		losses = append(losses, Loss{Name: name, Action: fmt.Sprintf("deleting group %q", name), Effects: []Effect{effect}})
+	}
+	if err := s.confirm(losses...); err != nil {
+		return nil, err
+	}
+	return s.admin.DeleteGroups(s.ctx, names...)
+}
+
+// DeleteOffsets deletes a group's committed offsets for some of its partitions.
+func (s *Session) DeleteOffsets(group survey.Group, partitions []kadm.GroupMemberLag, dry bool) error {
+	if len(partitions) == 0 {
+		return nil
+	}
+	effect := forgetEffect(fmt.Sprintf("The committed offsets of %s will be deleted.", plural.Of(len(partitions), "partition")), partitions)
+	err := s.confirm(Loss{Name: group.Group, Action: fmt.Sprintf("deleting offsets of group %q", group.Group), Effects: []Effect{effect}})
+	if err != nil || dry {
+		return err
+	}
+	var offsets kadm.TopicsSet
+	for _, p := range partitions {
+		offsets.Add(p.Topic, p.Partition)
+	}
+	if group.Type() == survey.TypeShare {
+		responses, err := s.admin.DeleteShareGroupOffsets(s.ctx, group.Group, offsets.Topics()...)
+		return s.GroupProblem("delete offsets of group", group.Group, cmp.Or(err, responses.Error()))
+	}
+	responses, err := s.admin.DeleteOffsets(s.ctx, group.Group, offsets)
+	return s.GroupProblem("delete offsets of group", group.Group, cmp.Or(err, responses.Error()))
+}
+
+// forgetEffect says what a group's consumers do once the offsets of some partitions are gone.
+func forgetEffect(what string, partitions []kadm.GroupMemberLag) Effect {
+	effect := Effect{What: what + " Its consumers then skip what they have not read, or read everything again (auto.offset.reset)."}
+	unread := int64(0)
+	for _, p := range partitions {
+		unread += p.Lag
+	}
+	if !slices.ContainsFunc(partitions, func(p kadm.GroupMemberLag) bool { return p.Err != nil }) {
+		effect.Amount = fmt.Sprintf("At the moment the lag is %s.", plural.Of(unread, "record"))
+	}
+	return effect
+}
+
+// ConfirmAbort must precede the fencing of transactional producers.
+func (s *Session) ConfirmAbort(transactions []kadm.DescribedTransaction) error {
+	var losses []Loss
+	for _, t := range transactions {
+		effect := Effect{"The producer will be fenced, and the records of its open transaction will be discarded.", "No transaction is open."}
+		if len(t.Topics) > 0 {
+			effect.Amount = fmt.Sprintf("The transaction has written to %s.", nameList(slices.Sorted(slices.Values(t.Topics.Topics()))))
+		}
+		losses = append(losses, Loss{Name: t.TxnID, Action: fmt.Sprintf("aborting transaction %q", t.TxnID), Effects: []Effect{effect}})
+	}
+	return s.confirm(losses...)
+}
