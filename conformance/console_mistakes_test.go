@@ -242,7 +242,7 @@ func TestConsoleWithDeadBrokers(t *testing.T) {
 	}
 	led := strings.Count(string(leaders), `"leader": 3`)
 	c.kill(t, 2)
-	o.open(o.site+"/", "Broker 3 does not respond.")
+	o.open(o.site+"/", "Brokers 2, 3 do not respond.")
 	o.expect(fmt.Sprintf("Offline: %d of 6 partitions. No majority of the controllers is left", led))
 	o.expect(fmt.Sprintf("Offline partitions\n%d", led))
 	o.picture("no-majority")

@@ -135,8 +135,8 @@ func (m *monitor) readHealth(ctx context.Context, s *state) {
 
 // assess applies the checks of brokerctl cluster health.
 func (m *monitor) assess(s *state) {
-	if s.lacksQuorum() {
-		s.Controller, s.Controllers = -1, nil
+	if s.Controllers == nil && s.lacksQuorum() {
+		s.Controller = -1
 	}
 	metadata := s.snapshot.Metadata
 	metadata.Controller = s.Controller

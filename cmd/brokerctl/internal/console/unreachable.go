@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
@@ -51,6 +52,9 @@ func (m *monitor) probeBrokers(ctx context.Context, previous *state) {
 	probes.Wait()
 	s := *previous
 	s.measured, s.snapshot = &measured, withoutUnreachable(&measured)
+	if s.lacksQuorum() { // what the controller has reported is out of date
+		s.Controllers = nil
+	}
 	m.assess(&s)
 	s.summarize()
 	m.latest.CompareAndSwap(previous, &s)
@@ -88,15 +92,26 @@ func withoutUnreachable(measured *survey.Snapshot) *survey.Snapshot {
 	return &snapshot
 }
 
-// lacksQuorum reports whether the unreachable brokers are so many of the controllers that no majority is left.
+// lacksQuorum reports whether so many controllers are unreachable or silent that no majority is left.
 func (s *state) lacksQuorum() bool {
-	live := lists.Filter(s.voters, func(id int32) bool { return s.snapshot.Unreachable[id] == nil })
+	live := lists.Filter(s.voters, func(id int32) bool {
+		isSilent := slices.ContainsFunc(s.silentControllers, func(f ops.Finding) bool { return f.Where == fmt.Sprint(controllerPrefix, id) })
+		return s.snapshot.Unreachable[id] == nil && !isSilent
+	})
 	return len(s.voters) > 0 && len(live) <= len(s.voters)/2
 }
 
 // unreachableText names the brokers that do not respond, and what follows from that.
 func (s *state) unreachableText() (headline, detail string) {
-	ids := slices.Sorted(maps.Keys(s.snapshot.Unreachable))
+	var ids []int32
+	for _, z := range s.Zones {
+		for _, b := range z.Brokers {
+			if !b.Up || b.Unreachable {
+				ids = append(ids, b.ID)
+			}
+		}
+	}
+	slices.Sort(ids)
 	headline = fmt.Sprintf("Broker %d does not respond.", ids[0])
 	if len(ids) > 1 {
 		headline = fmt.Sprintf("Brokers %s do not respond.", strings.ReplaceAll(show.IDs(ids).String(), ",", ", "))
