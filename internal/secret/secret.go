@@ -20,7 +20,7 @@ var (
 		`user[._-]?info|connection[._-]?string|(keystore|ssl)[._-]key([._-]pem)?$|bootstrap[._]scram|oauthbearer[._]config`)
 	// aboutSecret matches the names of settings that only describe a secret, or say where it is.
 	aboutSecret = regexp.MustCompile(`(?i)tokeniz|^(old)?pwd$|[._-](file|path|dir|location|url|endpoint|class|type|source|provider|` +
-		`mechanism|algorithm|enabled?|ms|seconds|stdin|failed)$`)
+		`mechanism|algorithm|enabled?|ms|seconds|stdin|failed|client[._-]auth)$`)
 	// harmlessValue matches a switch, and a reference to a variable, a command or a config provider.
 	harmlessValue = regexp.MustCompile(`^(|true|false|null|` + Hidden + `|\$[A-Z_][A-Z0-9_]*|\$\{[^}]*\}|\$\(.*)$`)
 )

@@ -72,6 +72,7 @@ func TestHideLeavesTheRest(t *testing.T) {
 		`delegation.token.max.lifetime.ms=604800000`, `--password-file secret`, `PGPASSWORD=$DB_PASSWORD psql`, `password=${file:/a:b}`,
 		`postgres://app@localhost:5432/db`, `http://127.0.0.1:{port}/orders`, `--key '{customer}' --seed 3`, `--no-password --port 80`,
 		`topics.password-resets.config.retention.ms=5`, `PASS: 3 bypass=1`, `TOPIC_AUTHORIZATION_FAILED: no access`, `PWD=/home/app`,
+		`ssl.client.auth=required`,
 	} {
 		if got := Hide(text); got != text {
 			t.Errorf("%s gives %s", text, got)

@@ -53,6 +53,10 @@ func (a *App) Main(ctx context.Context, args []string) int {
 	stdout := &watchedWriter{Writer: a.Stdout}
 	root.SetOut(stdout)
 	root.SetErr(a.Stderr)
+	root.InitDefaultCompletionCmd(args...)
+	if completion, _, _ := root.Find([]string{"completion"}); completion != root { // cobra would take an unknown shell for a success
+		completion.Args, completion.RunE = cobra.ArbitraryArgs, helpOrUnknown
+	}
 	if err := root.ExecuteContext(ctx); err != nil {
 		a.failures = append(a.failures, inFlags(err))
 	} else if stdout.err != nil {
