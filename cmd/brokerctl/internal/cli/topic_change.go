@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -72,7 +73,8 @@ func (a *App) topicCreateCommand() *cobra.Command {
 				return err
 			}
 			var results []topicResult
-			for _, r := range responses.Sorted() {
+			for _, name := range slices.Sorted(maps.Keys(responses)) { // kadm would sort them by their random ids
+				r := responses[name]
 				switch {
 				case r.Err == nil && r.NumPartitions > 0:
 					results = append(results, topicResult{r.Topic, fmt.Sprintf("created with %s and %s",
@@ -102,7 +104,8 @@ func (a *App) topicDeleteCommand() *cobra.Command {
 				return err
 			}
 			var results []topicResult
-			for _, r := range responses.Sorted() {
+			for _, name := range slices.Sorted(maps.Keys(responses)) { // kadm would sort them by their random ids
+				r := responses[name]
 				if r.Err == nil {
 					results = append(results, topicResult{r.Topic, "deleted"})
 				} else {
