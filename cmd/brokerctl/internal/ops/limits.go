@@ -27,13 +27,10 @@ type settings map[string]string
 
 const unlimited = math.MaxInt64
 
-// limit reads a number, where a negative number means no limit. A value that is no number may mean anything, so it counts as 0.
+// limit reads a number, where a negative number means no limit. A broker deletes nothing by a value that is no number.
 func (v settings) limit(name string) int64 {
 	number, err := strconv.ParseInt(strings.TrimSpace(v[name]), 10, 64)
-	switch {
-	case err != nil:
-		return 0
-	case number < 0:
+	if err != nil || number < 0 {
 		return unlimited
 	}
 	return number

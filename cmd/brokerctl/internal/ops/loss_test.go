@@ -71,3 +71,11 @@ func TestEveryGuardedPropertyCanHarm(t *testing.T) {
 		}
 	}
 }
+
+// Goal: replacing a stored value that is no number starts deletions, so it needs a confirmation.
+func TestUnreadableLimit(t *testing.T) {
+	defaults := layers{}.topicDefaults()
+	if harms := harmsBetween(settings{RetentionMillis: "7 days"}.over(defaults), defaults); len(harms) != 1 {
+		t.Errorf("%d harms", len(harms))
+	}
+}
