@@ -67,7 +67,7 @@ func layered(names []Synonym, layers *Layers) (found []SynonymValue, scale int64
 
 // DescribeTopic lists the topic properties that have an effect, by name, with
 // the value that is in force and every place that it could come from. names
-// nil means all; unknown names are left out, as Kafka does.
+// nil means all; unknown names are left out unless the topic has them, as in Kafka.
 func DescribeTopic(topic []KV, layers *Layers, names []string) []Entry {
 	return describe(topicTable, topic, SourceDynamicTopic, layers, names)
 }
@@ -113,6 +113,20 @@ func describe[T any](t *Table[T], own []KV, source Source, layers *Layers, names
 		}
 		out = append(out, entry)
 	}
+	return append(out, describeUnknown(t, own, source, names)...)
+}
+
+// describeUnknown lists the stored properties that only a newer release knows, so that an operator can find and remove them.
+// As in Kafka, their values are hidden, because any of them may be a password.
+func describeUnknown[T any](t *Table[T], stored []KV, source Source, names []string) (out []Entry) {
+	for _, kv := range stored {
+		p, isKnown := t.Lookup(kv.Name)
+		if isKnown && !p.Inert || len(names) > 0 && !slices.Contains(names, kv.Name) {
+			continue
+		}
+		unknown := &Property{Name: kv.Name, Type: TypePassword, Null: true, Doc: "This release does not implement the property."}
+		out = append(out, Entry{Property: unknown, Null: true, Source: source, Synonyms: []SynonymValue{{kv.Name, "", true, source}}})
+	}
 	return out
 }
 
@@ -139,6 +153,9 @@ func DescribeBroker(layers *Layers, names []string) []Entry {
 		}
 		out = append(out, entry)
 	}
+	out = append(out, describeUnknown(brokerTable, layers.Broker, SourceDynamicBroker, names)...)
+	inherited := layers.Dynamic()[len(layers.Broker):]
+	out = append(out, describeUnknown(brokerTable, inherited, SourceDynamicDefault, names)...)
 	return sortedEntries(append(out, describeProcess(layers.Static, names)...))
 }
 

@@ -54,3 +54,17 @@ func TestEveryDefaultOfPartitionsIsLimited(t *testing.T) {
 		t.Errorf("%d such properties", found)
 	}
 }
+
+// Goal: DescribeConfigs names a stored property that this release does not know, and hides its value.
+func TestUnknownPropertiesAreDescribed(t *testing.T) {
+	stored := lines("future=hush")
+	for source, entries := range map[Source][]Entry{
+		SourceDynamicTopic:   DescribeTopic(stored, new(Layers), []string{"future", "other"}),
+		SourceDynamicBroker:  DescribeBroker(&Layers{Broker: stored, Default: stored}, []string{"future"}),
+		SourceDynamicDefault: DescribeDefault(stored, nil),
+	} {
+		if len(entries) != 1 || entries[0].Property.Name != "future" || entries[0].Source != source || !entries[0].Null {
+			t.Errorf("source %d: %+v", source, entries)
+		}
+	}
+}
