@@ -84,9 +84,8 @@ func (v *visitor) send(conn edge.ConnID, req kmsg.Request, version int16, out *e
 
 // unfit are the values with which no group can have a log, however well a node is.
 var unfit = map[string]string{
-	"offsets.topic.num.partitions=2147483647": "more partitions than may be created at once",
-	"offsets.topic.replication.factor=32767":  "more replicas than there are brokers",
-	"socket.request.max.bytes=1":              "no request is so short",
+	"offsets.topic.replication.factor=32767": "more replicas than there are brokers",
+	"socket.request.max.bytes=1":             "no request is so short",
 }
 
 // beside are the values without which a property's bound would contradict another one's
@@ -181,7 +180,12 @@ func TestExtremeProperties(t *testing.T) {
 				}
 				node := visit(t, &visitor{}, clock.Instant(time.Minute), properties...)
 				shards := node.Groups().Shards()
-				if fit := len(shards) == 1 && shards[0].State == coordinator.Active; unfit[name] == "" && (!fit || !node.Ready()) {
+				partitions := 1
+				if p.Name == "offsets.topic.num.partitions" {
+					partitions = int(value)
+				}
+				fit := len(shards) == partitions && shards[0].State == coordinator.Active
+				if unfit[name] == "" && (!fit || !node.Ready()) {
 					t.Errorf("ready: %v, coordinates %v", node.Ready(), shards)
 				}
 			})
