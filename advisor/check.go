@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/fileio"
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/runcache"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
@@ -150,7 +150,7 @@ const fileBytesMax = 2 * yamltree.FileBytesMax
 
 func readBaseline(dir string) (publish.Baseline, error) {
 	path := filepath.Join(dir, publish.FileJSON)
-	data, err := os.ReadFile(path)
+	data, err := output.Read(path)
 	if err != nil {
 		return nil, err
 	}

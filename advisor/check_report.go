@@ -3,20 +3,21 @@ package advisor
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
-	"golang.org/x/sync/errgroup"
 )
 
 // CheckReport is the result of a [Check]. Its JSON is that of simrun check, and has more than these fields.
@@ -94,34 +95,54 @@ func (r *CheckReport) Text(t Terminal) string {
 // Write puts the report into a directory as HTML, Markdown, JUnit, SARIF and JSON. A check keeps only the figures of its
 // runs, so Write repeats each drill's worst run for its timeline, until the context ends.
 func (r *CheckReport) Write(ctx context.Context, dir string) error {
+	out := output.Dir{Path: dir, Kind: output.Check}
+	if err := clearCheck(out); err != nil {
+		return err
+	}
 	d := r.document
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	if err := os.Remove(filepath.Join(dir, publish.FileJSON)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
 	var workers errgroup.Group
 	workers.SetLimit(r.lab.Parallel)
 	d.Timelines = nil
 	for _, row := range d.Rows {
 		if row.Figures != nil && row.Scenario != "" && ctx.Err() == nil {
 			d.Timelines = append(d.Timelines, row.Drill)
-			workers.Go(func() error { return r.writeDrill(ctx, filepath.Join(dir, publish.DirDrills, row.Drill), &row) })
+			drill := out.Child(path.Join(publish.DirDrills, row.Drill), output.Run)
+			workers.Go(func() error {
+				if err := out.Add(drill); err != nil {
+					return err
+				}
+				return r.writeDrill(ctx, drill.Path, &row)
+			})
 		}
 	}
 	if err := workers.Wait(); err != nil {
 		return err
 	}
-	return writeFiles(dir, d.Files)
+	return writeFiles(out, d.Files)
 }
 
-func writeFiles(dir string, render func(root string) ([]publish.File, error)) error {
-	files, err := render(repositoryRoot())
-	for i := 0; i < len(files) && err == nil; i++ {
-		err = os.WriteFile(filepath.Join(dir, files[i].Name), files[i].Data, 0o644)
+// clearCheck removes an earlier report. It keeps the runs on Apache Kafka, which are written while the check runs.
+func clearCheck(out output.Dir) error {
+	if err := out.Check(); err != nil {
+		return err
 	}
-	return err
+	var onKafka []string
+	entries, _ := os.ReadDir(filepath.Join(out.Path, DirKafka)) // most checks have no such directory
+	for _, e := range entries {
+		onKafka = append(onKafka, filepath.Join(out.Path, DirKafka, e.Name()))
+	}
+	return out.Clear(onKafka...)
+}
+
+// DirKafka is the directory of a check's report that has the runs on Apache Kafka.
+const DirKafka = "kafka"
+
+func writeFiles(out output.Dir, render func(root string) ([]output.Content, error)) error {
+	files, err := render(repositoryRoot())
+	if err != nil {
+		return err
+	}
+	return out.Write(files...)
 }
 
 func (r *CheckReport) writeDrill(ctx context.Context, dir string, row *Row) error {

@@ -4,12 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -19,6 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/runcache"
 	"github.com/windtunnel/windtunnel/reports"
@@ -334,16 +331,18 @@ func (r *TreeReport) Write(ctx context.Context, dir string) error {
 	if r.IsOfOneCluster() {
 		return r.Clusters[0].Write(ctx, dir)
 	}
-	if err := os.Remove(filepath.Join(dir, publish.FileJSON)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	out := output.Dir{Path: dir, Kind: output.Check}
+	if err := clearCheck(out); err != nil {
 		return err
 	}
 	for i, one := range r.Clusters {
-		if err := one.Write(ctx, filepath.Join(dir, r.overview.Clusters[i].Dir)); err != nil {
+		cluster := out.Child(r.overview.Clusters[i].Dir, output.Check)
+		if err := out.Add(cluster); err != nil {
+			return err
+		}
+		if err := one.Write(ctx, cluster.Path); err != nil {
 			return err
 		}
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	return writeFiles(dir, r.overview.Files)
+	return writeFiles(out, r.overview.Files)
 }

@@ -5,14 +5,11 @@ package reports
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
 	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -130,7 +127,10 @@ func TestWriteOverAnotherRun(t *testing.T) {
 	for _, e := range entries {
 		left = append(left, e.Name())
 	}
-	if diff := cmp.Diff([]string{"e2e.hgrm", "e2e.hlog", FileJUnit, "notes.txt", "produce.hgrm", "produce.hlog", FilePage, FileResult, FileSummary}, left); diff != "" {
+	want := []string{
+		".windtunnel-files", "e2e.hgrm", "e2e.hlog", FileJUnit, "notes.txt", "produce.hgrm", "produce.hlog", FilePage, FileResult, FileSummary,
+	}
+	if diff := cmp.Diff(want, left); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -208,31 +208,6 @@ func TestWriteWhereAFileIs(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(dir, FileResult)); err == nil {
 		t.Error("a result was written although its companions were not")
-	}
-}
-
-func TestWriteErrorsNameTheCure(t *testing.T) {
-	for err, want := range map[error]string{
-		syscall.EACCES: "make the directory writable", syscall.ENOSPC: "free some space", syscall.EROFS: "read-only",
-		syscall.ENOTDIR: "a file is where", syscall.EIO: "choose another directory",
-	} {
-		got := writeError("out/result.json", fmt.Errorf("step: %w", &os.PathError{Op: "write", Path: "/hidden/.tmp123", Err: err})).Error()
-		if !strings.Contains(got, want) || !strings.Contains(got, "out/result.json") || !strings.Contains(got, err.Error()) || strings.Contains(got, ".tmp123") {
-			t.Errorf("%v: %s", err, got)
-		}
-	}
-}
-
-// The device that is always full stands for a full disk.
-func TestAFullDiskHasItsCure(t *testing.T) {
-	f, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
-	if err != nil {
-		t.Logf("no full device here (%v): the mapping of ENOSPC is tested above", err)
-		return
-	}
-	_, err = f.WriteString("data")
-	if err := writeError("x", errors.Join(err, f.Close())); !strings.Contains(err.Error(), "free some space") {
-		t.Error(err)
 	}
 }
 

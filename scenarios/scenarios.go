@@ -10,15 +10,24 @@
 // `go doc ./scenarios/internal/model/spec Scenario` lists the fields and methods of one.
 package scenarios
 
-import "github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+import (
+	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
+)
 
 // Load reads and checks a scenario. name is used in errors and reports, and traces are looked for
 // beside it. The error is an [*Error], whose Next leads to the file's other errors.
 func Load(data []byte, name string) (*Scenario, error) { return spec.Load(data, name) }
 
 // Marshal writes a Scenario as a file that [Load] reads back to the same Scenario.
-// Keys that hold their default are left out.
+// Keys that hold their default are left out, and the secrets in a program's commands are hidden.
 func Marshal(s *Scenario) []byte { return spec.Marshal(s) }
+
+// WithoutSecrets returns the text of a scenario file as it may be copied into a report: with HIDDEN for each password or token.
+// The copy simulates as the original does. A file that has a secret loses its comments. known are further secrets.
+func WithoutSecrets(data []byte, known ...string) []byte {
+	return spec.WithoutSecrets(data, secret.NewSet(known...))
+}
 
 // Apply returns the text of a scenario file with the settings applied in order. [Load] accepts the result,
 // which has none of the file's comments. Without settings it is data itself.

@@ -7,14 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/wait"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -32,17 +31,13 @@ type Campaign struct {
 	Progress  io.Writer     // a line for every second; io.Discard is silence
 
 	limits []latencyLimit
+	inputs []string // the files of the workloads and of the baseline
 }
 
 // Do carries the campaign out and returns what it has, also when a run failed.
 func (c *Campaign) Do(ctx context.Context) ([]*Result, error) {
-	if c.Out != "" {
-		if err := os.MkdirAll(c.Out, 0o755); err != nil {
-			return nil, fmt.Errorf("create the --out directory: %w", err)
-		}
-		if err := c.clearReports(); err != nil {
-			return nil, err
-		}
+	if err := c.claimOut(); err != nil {
+		return nil, err
 	}
 	var results []*Result
 	for _, w := range c.Workloads {
@@ -79,37 +74,69 @@ func (c *Campaign) run(ctx context.Context, run *Run) (*Result, error) {
 	return r, c.write(r)
 }
 
+// claimOut refuses to replace a user's file, and removes an earlier campaign, whose runs would count as repeats of this one.
+func (c *Campaign) claimOut() error {
+	var runs []output.Dir
+	for _, series := range c.series() {
+		for repeat := range c.Repeats {
+			runs = append(runs, c.reportDir(series, repeat+1))
+		}
+	}
+	return c.outDir().Claim(runs...)
+}
+
+func (c *Campaign) outDir() output.Dir {
+	return output.Dir{Path: c.Out, Kind: output.Bench(c.series()), Inputs: c.inputs}
+}
+
+func (c *Campaign) reportDir(series string, repeat int) output.Dir {
+	return c.outDir().Child(fmt.Sprintf("%s/run-%d", series, repeat), output.Report)
+}
+
+// series returns the name of each workload on each target.
+func (c *Campaign) series() (names []string) {
+	for _, w := range c.Workloads {
+		for _, target := range c.Targets {
+			names = append(names, seriesName(w.Name, target.Name()))
+		}
+	}
+	return names
+}
+
+func seriesName(workload, target string) string { return fileName(workload) + "-" + fileName(target) }
+
 // write leaves a run's JSON, its histogram logs and its report.
 func (c *Campaign) write(r *Result) error {
 	if c.Out == "" {
 		return nil
 	}
-	base := filepath.Join(c.Out, fmt.Sprintf("%s-%s-%d", fileName(r.Workload.Name), fileName(r.Target), r.Repeat))
+	series := seriesName(r.Workload.Name, r.Target)
+	base := fmt.Sprintf("%s-%d", series, r.Repeat)
 	text, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode the result: %w", err)
 	}
-	err = os.WriteFile(base+".json", append(text, '\n'), 0o644)
+	files := []output.Content{{Name: base + ".json", Data: append(text, '\n')}}
 	for name, h := range r.Histograms() {
-		err = errors.Join(err, writeHistogramLog(base+"-"+name+".hlog", h, r))
+		log, err := histogramLog(h, r)
+		if err != nil {
+			return fmt.Errorf("encode the histogram %s: %w", name, err)
+		}
+		files = append(files, output.Content{Name: base + "-" + name + ".hlog", Data: log})
 	}
-	dir := filepath.Join(c.reportsDir(r.Workload.Name, r.Target), fmt.Sprintf("run-%d", r.Repeat))
-	return errors.Join(err, reports.Write(dir, r.report(c.limits), nil))
+	return errors.Join(c.outDir().Write(files...), reports.Write(c.reportDir(series, r.Repeat).Path, r.report(c.limits), nil))
 }
 
 // writeTable leaves the comparison beside the runs that it compares.
 func (c *Campaign) writeTable(results []*Result) error {
-	if c.Out == "" {
-		return nil
-	}
 	var text bytes.Buffer
 	PrintTable(&text, results)
-	return os.WriteFile(filepath.Join(c.Out, "table.md"), text.Bytes(), 0o644)
+	return c.outDir().Write(output.Content{Name: "table.md", Data: text.Bytes()})
 }
 
-// writeHistogramLog writes HdrHistogram's V2 log with one interval: the run. Its
+// histogramLog returns HdrHistogram's V2 log with one interval: the run. Its
 // values are nanoseconds, which HistogramLogProcessor assumes.
-func writeHistogramLog(path string, micros *hdrhistogram.Histogram, r *Result) error {
+func histogramLog(micros *hdrhistogram.Histogram, r *Result) ([]byte, error) {
 	h := hdrhistogram.New(1, 2*latencyMicrosMax*1000, significantDigit)
 	eachLatency(micros, func(latency time.Duration, count int64) {
 		_ = h.RecordValues(int64(latency), count) // within the bounds, it cannot fail
@@ -120,10 +147,7 @@ func writeHistogramLog(path string, micros *hdrhistogram.Histogram, r *Result) e
 	h.SetEndTimeMs(r.Begin.UnixMilli() + int64(r.Seconds*1000))
 	err := errors.Join(w.OutputComment("[nanoseconds from the intended send]"), w.OutputLogFormatVersion(),
 		w.OutputStartTime(r.Begin.UnixMilli()), w.OutputLegend(), w.OutputIntervalHistogram(h))
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return os.WriteFile(path, b.Bytes(), 0o644)
+	return b.Bytes(), err
 }
 
 // fileName keeps what every file system takes.

@@ -11,10 +11,12 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/windtunnel/windtunnel/bench/workloads"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/spf13/cobra"
 )
 
 // flags of the command.
@@ -98,7 +100,7 @@ func Execute(cmd *cobra.Command) int {
 	if err == nil {
 		return 0
 	}
-	for line := range strings.Lines(err.Error()) {
+	for line := range strings.Lines(secret.OfProcess().Hide(err.Error())) {
 		fmt.Fprintln(os.Stderr, "bench:", reports.CleanText(strings.TrimSuffix(line, "\n")))
 	}
 	if errors.Is(err, errUndecided) {
@@ -120,6 +122,11 @@ func (f *flags) carryOut(cmd *cobra.Command, files []string, schemes Scheme) err
 		if before, err = readBaseline(f.baseline, f.maxRegression); err != nil {
 			return badInput{err}
 		}
+		c.inputs = before.files
+	}
+	c.inputs = append(c.inputs, files...)
+	if err := c.outDir().Check(); err != nil {
+		return badInput{err}
 	}
 	if k, ok := c.Targets[0].(*Kafka); ok && k.clients.unused() != nil {
 		cmd.PrintErrf("bench: ignoring properties of Java's clients: %s\n", strings.Join(k.clients.unused(), ", "))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -75,6 +76,7 @@ func missedLimits(r *Result, limits []latencyLimit) (err error) {
 
 // baseline is what a campaign is compared with.
 type baseline struct {
+	files []string
 	runs  []*gate.Runs
 	limit float64
 }
@@ -96,6 +98,7 @@ func readBaseline(dir, maxRegression string) (*baseline, error) {
 			return nil, fmt.Errorf("--baseline: %w", err)
 		}
 		b.runs = gate.Add(b.runs, dir, r)
+		b.files = append(b.files, filepath.Join(one, reports.FileResult))
 	}
 	return b, nil
 }

@@ -2,7 +2,6 @@ package load
 
 import (
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -78,26 +77,6 @@ func (r *Result) part() *loadtest.Part {
 }
 
 func subscriptionName(i int) string { return fmt.Sprintf("subscription-%d", i) }
-
-// reportsDir has a directory for each run of a workload on a target.
-func (c *Campaign) reportsDir(workload, target string) string {
-	return filepath.Join(c.Out, fileName(workload)+"-"+fileName(target))
-}
-
-// clearReports removes those of an earlier campaign, which would count as repeats of this one.
-func (c *Campaign) clearReports() error {
-	for _, w := range c.Workloads {
-		for _, target := range c.Targets {
-			dirs, _ := reports.Find(c.reportsDir(w.Name, target.Name())) // there may be none
-			for _, dir := range dirs {
-				if err := reports.Clear(dir); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
-}
 
 // pack keeps a period's latencies, which are in microseconds, in few bytes.
 func pack(micros *hdrhistogram.Histogram) loadtest.Packed {

@@ -3,52 +3,49 @@ package fileio
 
 import (
 	"cmp"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
 )
 
-// Replacement is a file that takes the place of another only once it is complete. It is created by the first write.
+// Replacement is a file that takes the place of another only once it is complete. A failure or a crash leaves the old content.
 type Replacement struct {
 	Path string
+	Mode os.FileMode
 	file *os.File
 }
 
 func (r *Replacement) Write(b []byte) (n int, err error) {
 	if r.file == nil {
-		if r.file, err = os.Create(r.Path + ".partial"); err != nil {
+		if r.file, err = os.CreateTemp(filepath.Dir(r.Path), "."+filepath.Base(r.Path)+".*"); err != nil {
 			return 0, err
 		}
 	}
 	return r.file.Write(b)
 }
 
-// Finish puts the file in place, or removes it if writing has failed.
+// Finish puts the file in place. If err says that writing has failed, Finish discards the file and returns err.
 func (r *Replacement) Finish(err error) error {
+	if err == nil {
+		_, err = r.Write(nil) // an empty file has had no write
+	}
 	if r.file == nil {
 		return err
 	}
-	if err = errors.Join(err, r.file.Close()); err != nil {
-		return errors.Join(err, os.Remove(r.file.Name()))
-	}
-	return os.Rename(r.file.Name(), r.Path)
-}
-
-// WriteWhole replaces a file in one step. A failure or a crash leaves the old content.
-func WriteWhole(path string, data []byte, mode os.FileMode) error {
-	file, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err = cmp.Or(err, file.Chmod(mode), file.Sync(), file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
+	if err = cmp.Or(err, r.file.Chmod(r.Mode), r.file.Sync(), r.file.Close()); err == nil {
+		err = os.Rename(r.file.Name(), r.Path)
 	}
 	if err != nil {
-		_ = os.Remove(file.Name()) // the first failure is the one to report
+		_ = os.Remove(r.file.Name()) // the first failure is the one to report
 	}
 	return err
+}
+
+// WriteWhole replaces a file in one step.
+func WriteWhole(path string, data []byte, mode os.FileMode) error {
+	file := &Replacement{Path: path, Mode: mode}
+	_, err := file.Write(data)
+	return file.Finish(err)
 }
 
 // RealPath returns an absolute path without symbolic links, or as much of that as the file system can tell.

@@ -19,10 +19,10 @@ var (
 		`(api|access|private|account|license|signing|encryption|master|subscription)[._-]?key|authorization|cookie|signature|` +
 		`user[._-]?info|connection[._-]?string|(keystore|ssl)[._-]key([._-]pem)?$|bootstrap[._]scram|oauthbearer[._]config`)
 	// aboutSecret matches the names of settings that only describe a secret, or say where it is.
-	aboutSecret = regexp.MustCompile(`(?i)tokeniz|^(old)?pwd$|[._-](file|path|dir|location|url|endpoint|class|type|source|provider|` +
-		`mechanism|algorithm|enabled?|ms|seconds|stdin|failed|client[._-]auth)$`)
-	// harmlessValue matches a switch, and a reference to a variable, a command or a config provider.
-	harmlessValue = regexp.MustCompile(`^(|true|false|null|` + Hidden + `|\$[A-Z_][A-Z0-9_]*|\$\{[^}]*\}|\$\(.*)$`)
+	aboutSecret = regexp.MustCompile(`(?i)tokeniz|^(old)?pwd$|client[._]auth$|[._-](file|path|dir|location|url|endpoint|class|type|source|provider|` +
+		`mechanism|algorithm|enabled?|ms|seconds|stdin|failed)$`)
+	// harmlessValue matches a switch, a template's placeholder, and a reference to a variable, a command or a config provider.
+	harmlessValue = regexp.MustCompile(`^(|true|false|null|` + Hidden + `|\$[A-Z_][A-Z0-9_]*|\$\{[^}]*\}|\{[a-z_]+\}|\$\(.*)$`)
 )
 
 // IsName reports whether a property, variable, flag or header of this name holds a secret.
@@ -34,6 +34,19 @@ func Value(name, value string) string {
 		return Hidden
 	}
 	return Hide(value)
+}
+
+var (
+	// doubtfulName is much wider than secretWord.
+	doubtfulName = regexp.MustCompile(`(?i)pass|pw|key|cred|auth|sasl|cert|private|salt|seed|pin|user|login|account`)
+	// plainValue matches a small number, a version, and a few words in lower case, such as eu-west-1.
+	plainValue = regexp.MustCompile(`^(-?\d{1,7}|\d{1,2}(\.\d{1,2}){1,2}|[a-z]{1,12}([-_.]([a-z]{1,12}|\d{1,2})){0,2})$`)
+)
+
+// IsPlain reports whether both the name and the value of a variable rule out a secret. It is for a variable that can hold anything,
+// in a place where a hidden value costs little.
+func IsPlain(name, value string) bool {
+	return !secretWord.MatchString(name) && !doubtfulName.MatchString(name) && plainValue.MatchString(value)
 }
 
 // Hide returns free text, such as a message, a line of a log or a shell command, without the secrets that it can recognize.
@@ -71,6 +84,9 @@ var (
 
 // find returns the places of the secrets of a text. They may overlap.
 func find(text string) []span {
+	if !strings.ContainsAny(text, ":= \n") && !strings.Contains(text, "eyJ") { // most texts are one plain word
+		return nil
+	}
 	var found []span
 	for _, form := range forms {
 		for _, match := range form.FindAllStringSubmatchIndex(text, -1) {

@@ -132,3 +132,39 @@ func FuzzHide(f *testing.F) {
 		}
 	})
 }
+
+// Goal: a variable is plain only if both its name and its value are.
+func TestIsPlain(t *testing.T) {
+	for variable, want := range map[[2]string]bool{
+		{"environment", "production"}: true, {"region", "eu-west-1"}: true, {"RETRIES", "3"}: true, {"version", "3.9.1"}: true,
+		{"DB_PASSWORD", "production"}: false, {"api_key", "3"}: false, {"A", "hunter2"}: false, {"A", "x9Fq"}: false,
+		{"URL", "kafka://a:b@c"}: false, {"A", "123456789012"}: false, {"token_file", "a"}: false,
+	} {
+		if got := IsPlain(variable[0], variable[1]); got != want {
+			t.Errorf("%v: got %t", variable, got)
+		}
+	}
+}
+
+// Goal: a secret is hidden in every kind of field, and a password that is a common word garbles nothing else.
+func TestHideInFields(t *testing.T) {
+	type inner struct{ Text string }
+	type result struct {
+		inner
+		Pointer, Absent *inner
+		List            []inner
+		Counts          map[string]int
+		Texts           map[int]inner
+	}
+	with := func(text string) result {
+		one := inner{text + " at postgres"}
+		return result{one, new(one), nil, []inner{one}, map[string]int{text: 3}, map[int]inner{1: one}}
+	}
+	var secrets Set
+	secrets.AddEnvironment([]string{"API_TOKEN=made-up", "POSTGRES_PASSWORD=postgres"})
+	got := with("made-up")
+	HideInFields(&secrets, &got)
+	if diff := cmp.Diff(with(Hidden), got, cmp.AllowUnexported(result{})); diff != "" {
+		t.Error(diff)
+	}
+}

@@ -2,17 +2,33 @@ package secret
 
 import (
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 )
 
 // Set has the secrets that a program was given, so that they can be hidden wherever the program or a shell repeats them
-// without their names. The zero value is empty. Add to a Set before you share it between goroutines.
+// without their names. The zero value and nil are empty. Add to a Set before you share it between goroutines.
 type Set struct{ values []string }
 
-// valueBytesMin keeps a Set from hiding each occurrence of a value such as 1 or "on".
-const valueBytesMin = 4
+// commonWord matches values such as 1, test or postgres. Hiding each occurrence would garble commands and logs, and would show a
+// reader which word the password is.
+var commonWord = regexp.MustCompile(`^(.{0,3}|[a-z]{1,8})$`)
+
+// NewSet returns a Set of some values.
+func NewSet(values ...string) *Set { return &Set{values: values} }
+
+// Values returns the secrets themselves.
+func (s *Set) Values() []string { return slices.Clone(s.values) }
+
+// OfProcess returns the secrets in the environment and the arguments of this process.
+func OfProcess() *Set {
+	s := new(Set)
+	s.AddEnvironment(os.Environ())
+	s.AddArguments(os.Args)
+	return s
+}
 
 // AddText adds the secrets that [Hide] finds in a text.
 func (s *Set) AddText(text string) {
@@ -43,9 +59,9 @@ func (s *Set) AddArguments(words []string) {
 
 // add also adds each line of a value, because output is hidden line by line, and the value that a URL has escaped.
 func (s *Set) add(value string) {
-	unescaped, _ := url.PathUnescape(value) // a value that is no part of a URL gives "", which is too short
+	unescaped, _ := url.PathUnescape(value) // a value that is no part of a URL gives "", which is left out
 	for _, one := range append(strings.Split(value, "\n"), unescaped) {
-		if len(one) >= valueBytesMin && one != Hidden && !slices.Contains(s.values, one) {
+		if !commonWord.MatchString(one) && one != Hidden && !slices.Contains(s.values, one) {
 			s.values = append(s.values, one)
 		}
 	}
@@ -72,6 +88,9 @@ func (s *Set) HideArguments(words []string) []string {
 func HideArguments(words []string) []string { return new(Set).HideArguments(words) }
 
 func (s *Set) occurrences(text string) (places []span) {
+	if s == nil {
+		return nil
+	}
 	for _, value := range s.values {
 		for from := 0; strings.Contains(text[from:], value); {
 			start := from + strings.Index(text[from:], value)

@@ -43,7 +43,8 @@ const (
 )
 
 const (
-	magic   = "WTTRACE"
+	// Magic begins each trace.
+	Magic   = "WTTRACE"
 	version = 1
 
 	blockHeader  = 'H'
@@ -194,7 +195,7 @@ func (r *blockReader) record() (Record, error) {
 // Encode writes the trace in the binary format.
 func (t *Trace) Encode(out io.Writer) error {
 	w := &blockWriter{out: bufio.NewWriter(out)}
-	_, _ = w.out.Write(append([]byte(magic), version)) // Flush returns the error
+	_, _ = w.out.Write(append([]byte(Magic), version)) // Flush returns the error
 	header := binary.AppendUvarint(binary.AppendUvarint(nil, uint64(t.StartMillis)), uint64(t.LengthMillis))
 	for _, topic := range t.Topics {
 		header = append(binary.AppendUvarint(header, uint64(len(topic.Name))), topic.Name...)
@@ -245,12 +246,12 @@ func decode(file io.ReaderAt, size int64) (*Trace, error) {
 }
 
 func (t *Trace) decodeHeader(r *blockReader) error {
-	var head [len(magic) + 1]byte
+	var head [len(Magic) + 1]byte
 	if err := r.read(head[:]); err != nil {
 		return err
 	}
-	if got := head[len(magic)]; got != version {
-		return &Error{Offset: int64(len(magic)), Problem: fmt.Sprintf("the trace has format version %d, and this program reads version %d", got, version)}
+	if got := head[len(Magic)]; got != version {
+		return &Error{Offset: int64(len(Magic)), Problem: fmt.Sprintf("the trace has format version %d, and this program reads version %d", got, version)}
 	}
 	kind, err := r.nextBlock()
 	if err != nil {

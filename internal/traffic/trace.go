@@ -74,8 +74,8 @@ func Open(path string) (*Trace, error) {
 }
 
 func read(file io.ReaderAt, size int64) (t *Trace, err error) {
-	head := make([]byte, len(magic))
-	if n, _ := file.ReadAt(head, 0); n > 0 && string(head[:n]) == magic[:n] {
+	head := make([]byte, len(Magic))
+	if n, _ := file.ReadAt(head, 0); n > 0 && string(head[:n]) == Magic[:n] {
 		t, err = decode(file, size)
 	} else {
 		t, err = readText(io.NewSectionReader(file, 0, size))

@@ -36,6 +36,7 @@ func (s *Source) Fail(n *Node, message, got string, meant ...string) *Error {
 	if e.Line <= len(s.lines) {
 		e.Source = s.lines[e.Line-1]
 	}
+	e.hideSecrets()
 	return e
 }
 

@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // Property is the caller's type for one Kafka property.
 type Property interface{ ~struct{ Name, Value string } }
 
 // DecodeProperties reads a mapping of names to values, a list of name=value, or the text of a
-// .properties file. A list as a value becomes Kafka's comma-separated text.
+// .properties file. A list as a value becomes Kafka's comma-separated text. No run needs a secret, so none is kept.
 func DecodeProperties[P Property](d *Decoder, n *Node, path, what string, out *[]P) *Error {
 	if n.Kind != Mapping {
 		pairs := n.Empty(Mapping)
@@ -31,7 +32,7 @@ func DecodeProperties[P Property](d *Decoder, n *Node, path, what string, out *[
 		text, err := d.propertyText(key, value)
 		if d.Report(path, err) {
 			d.places[path+"//"+key.Text], d.places[path+"//"+key.Text+"="] = key, value
-			*out = append(*out, P{Name: key.Text, Value: text})
+			*out = append(*out, P{Name: key.Text, Value: secret.Value(key.Text, text)})
 		}
 	}
 	return nil

@@ -51,7 +51,7 @@ type SettingError struct {
 
 // Error returns the setting, the message and the suggestion on one line.
 func (e *SettingError) Error() string {
-	text := e.Setting.Path + "=" + clip(e.Setting.Value) + ": " + e.Message
+	text := e.Setting.Path + "=" + clip(e.Setting.Shown().Value) + ": " + e.Message
 	if e.Suggestion != "" {
 		text += fmt.Sprintf("; did you mean %q?", e.Suggestion)
 	} else if e.choices != "" {
@@ -205,7 +205,7 @@ func (e *editor) validText() ([]byte, error) {
 	}
 	header := "# Keys overridden on the command line:\n"
 	for _, s := range e.settings {
-		header += "#   " + strings.Map(Printable, clip(s.Path)+"="+clip(s.Value)) + "\n"
+		header += "#   " + strings.Map(Printable, clip(s.Path)+"="+clip(s.Shown().Value)) + "\n"
 	}
 	return append([]byte(header), text...), err
 }

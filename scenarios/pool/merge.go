@@ -1,12 +1,15 @@
 package pool
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/shard"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -33,6 +36,9 @@ func Merge(set *Shards, jobs []Job, out string, each func(index int, f Finished)
 			*j = *run.Job
 		}
 		j.Scenario = run.Scenario
+		if !filepath.IsLocal(cmp.Or(run.Report, ".")) {
+			return rebuilt, fmt.Errorf("the result of run %d in %s names a report outside that directory; run that shard again", unit, last.Dir)
+		}
 		from := filepath.Join(last.Dir, filepath.FromSlash(run.Report))
 		_, absent := os.Stat(filepath.Join(from, reports.FileResult))
 		if out != "" {
@@ -61,31 +67,14 @@ func copyReport(from, to string) error {
 	if fileio.Same(from, to) {
 		return nil
 	}
-	entries, err := os.ReadDir(from)
+	isResult := func(name string) bool { return name == reports.FileResult }
+	names, err := output.Dir{Path: from, Kind: output.Run}.Files()
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(to, 0o755); err != nil {
-		return err
+	var files []output.Content
+	for _, name := range append(slices.DeleteFunc(names, isResult), reports.FileResult) {
+		files = append(files, output.Content{Name: name, CopyOf: filepath.Join(from, name)})
 	}
-	if err := reports.Clear(to); err != nil {
-		return err
-	}
-	var names []string
-	for _, e := range entries {
-		// The report of a single run lies among the journals.
-		if isJournal, _ := filepath.Match(shard.FilePattern, e.Name()); e.Type().IsRegular() && !isJournal && e.Name() != reports.FileResult {
-			names = append(names, e.Name())
-		}
-	}
-	for _, name := range append(names, reports.FileResult) {
-		data, err := os.ReadFile(filepath.Join(from, name))
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(filepath.Join(to, name), data, 0o644); err != nil {
-			return err
-		}
-	}
-	return nil
+	return output.Dir{Path: to, Kind: output.Run}.Replace(files...)
 }

@@ -2,13 +2,11 @@ package pool
 
 import (
 	"bytes"
-	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
+	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -20,16 +18,16 @@ const FileScenario = "scenario.yaml"
 
 // WriteReport puts everything about a run into a directory.
 func WriteReport(dir string, j *Job, out *runner.Outcome) error {
-	files := map[string][]byte{FileScenario: j.Source}
+	files := map[string][]byte{FileScenario: scenarios.WithoutSecrets(j.Source)}
 	maps.Copy(files, out.Files)
 	if err := reports.Write(dir, out.Result, files); err != nil {
 		return err
 	}
-	return copyTraces(j, filepath.Join(dir, FileScenario))
+	return copyTraces(j, dir)
 }
 
-// copyTraces puts the traces that a job replays beside a copy of its scenario, which then runs without the originals.
-func copyTraces(j *Job, scenarioCopy string) error {
+// copyTraces puts the traces that a job replays beside the copy of its scenario, which then runs without the originals.
+func copyTraces(j *Job, dir string) error {
 	if j.File == "" || !bytes.Contains(bytes.ToLower(bytes.ReplaceAll(j.Source, []byte{0}, nil)), []byte("trace")) {
 		return nil
 	}
@@ -37,28 +35,14 @@ func copyTraces(j *Job, scenarioCopy string) error {
 	if err != nil {
 		return err
 	}
-	copied := map[string]bool{}
+	var traces []output.Content
 	for i := range s.Workload.Producers {
-		if p := &s.Workload.Producers[i]; p.Trace != "" && !copied[p.Trace] {
-			copied[p.Trace] = true
-			if err := copyFile(s.TracePath(p), scenarios.TraceCopy(scenarioCopy, p)); err != nil {
-				return fmt.Errorf("copy the trace %s: %w", p.Trace, err)
-			}
+		p := &s.Workload.Producers[i]
+		trace := output.Content{Name: filepath.ToSlash(scenarios.TraceCopy(FileScenario, p)), CopyOf: s.TracePath(p)}
+		isCopied := slices.ContainsFunc(traces, func(other output.Content) bool { return other.Name == trace.Name })
+		if p.Trace != "" && !isCopied {
+			traces = append(traces, trace)
 		}
 	}
-	return nil
-}
-
-func copyFile(from, to string) error {
-	in, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = in.Close() }() // it was only read
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-		return err
-	}
-	out := &fileio.Replacement{Path: to}
-	_, err = io.Copy(out, in)
-	return out.Finish(err)
+	return output.Dir{Path: dir, Kind: output.Run}.Write(traces...)
 }

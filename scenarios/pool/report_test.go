@@ -20,7 +20,7 @@ workload: { producers: [{ name: p, topic: t, trace: ../load.csv }] }
 	if err := os.WriteFile(trace, []byte("timestamp_ms,size\n0,100\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := copyTraces(&Job{File: filepath.Join(dir, "scenarios", "replayed.yaml"), Source: text}, copied); err != nil {
+	if err := copyTraces(&Job{File: filepath.Join(dir, "scenarios", "replayed.yaml"), Source: text}, filepath.Dir(copied)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(trace); err != nil {

@@ -1,6 +1,7 @@
 package real
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,7 +124,8 @@ func (r *run) finish(res *reports.Result, err error) (*reports.Result, error) {
 // emptyFolder makes a folder, or takes one that is empty: what an earlier run has
 // left would be taken for records of this one.
 func emptyFolder(dir string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	// Only the owner may read it, because it gets the records and the files of a user's program.
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(dir), 0o755), os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	entries, err := os.ReadDir(dir)

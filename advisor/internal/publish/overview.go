@@ -11,6 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/internal/junit"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -91,7 +92,7 @@ var overviewPage = template.Must(template.New("overview").Funcs(template.FuncMap
 `))
 
 // Files is like Document.Files. The clusters' own files are not among them.
-func (o *Overview) Files(root string) ([]File, error) {
+func (o *Overview) Files(root string) ([]output.Content, error) {
 	summary := fmt.Sprintf("### Windtunnel: %s\n\n%s.\n\n", strings.ToUpper(string(o.Verdict)), o.Headline())
 	var documents []*Document
 	var suites []*junit.Suite
@@ -116,9 +117,9 @@ func (o *Overview) Files(root string) ([]File, error) {
 	cases, errCases := junit.Marshal(suites...)
 	sarif, errSARIF := json.MarshalIndent(sarifOf(root, documents...), "", "  ")
 	whole, errWhole := json.MarshalIndent(o, "", "  ")
-	return []File{
-		{FileMarkdown, []byte(summary)}, {reports.FilePage, page.Bytes()}, {reports.FileJUnit, cases},
-		{FileSARIF, append(sarif, '\n')}, {FileJSON, append(whole, '\n')},
+	return []output.Content{
+		{Name: FileMarkdown, Data: []byte(summary)}, {Name: reports.FilePage, Data: page.Bytes()}, {Name: reports.FileJUnit, Data: cases},
+		{Name: FileSARIF, Data: append(sarif, '\n')}, {Name: FileJSON, Data: append(whole, '\n')},
 	}, errors.Join(errPage, errCases, errSARIF, errWhole)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/internal/junit"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -62,22 +63,16 @@ func (d *Document) Headline() string {
 	return d.Summary() + "; " + d.Baseline.Summary()
 }
 
-// File is one file of a check's directory.
-type File struct {
-	Name string
-	Data []byte
-}
-
 // Files returns FileJSON last, so that a directory which has that file has the others too. Paths in SARIF are relative to
 // root, the top of the user's repository.
-func (d *Document) Files(root string) ([]File, error) {
+func (d *Document) Files(root string) ([]output.Content, error) {
 	page, errPage := d.html()
 	cases, errCases := junit.Marshal(d.junit())
 	sarif, errSARIF := json.MarshalIndent(sarifOf(root, d), "", "  ")
 	whole, errWhole := json.MarshalIndent(d, "", "  ")
-	return []File{
-		{FileMarkdown, []byte(d.markdown())}, {reports.FilePage, page}, {reports.FileJUnit, cases},
-		{FileSARIF, append(sarif, '\n')}, {FileJSON, append(whole, '\n')},
+	return []output.Content{
+		{Name: FileMarkdown, Data: []byte(d.markdown())}, {Name: reports.FilePage, Data: page}, {Name: reports.FileJUnit, Data: cases},
+		{Name: FileSARIF, Data: append(sarif, '\n')}, {Name: FileJSON, Data: append(whole, '\n')},
 	}, errors.Join(errPage, errCases, errSARIF, errWhole)
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/properties"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
@@ -47,7 +48,7 @@ func Parse(text []byte, path string) (*File, error) {
 		d.Step(path, func() *yamltree.Error { return checkAcceptance(d, path, &a) })
 	}
 	if problem := d.Errors(); problem != nil {
-		return nil, withoutSecrets(problem)
+		return nil, problem
 	}
 	return f, nil
 }
@@ -62,22 +63,8 @@ func checkAcceptance(d *yamltree.Decoder, path string, a *Acceptance) *yamltree.
 	return nil
 }
 
-var (
-	secretName = regexp.MustCompile(`(?i)passw|pwd|secret|token|credential|jaas|(api|access|private).?key`)
-	// secretValue matches a password in a URL, and a private key.
-	secretValue = regexp.MustCompile(`://[^/\s]*:[^/\s]*@|PRIVATE KEY`)
-	switchValue = regexp.MustCompile(`^(true|false|\d{0,2})$`)
-)
-
-// withoutSecrets keeps an error from copying a secret into the log of a build.
-func withoutSecrets(first *yamltree.Error) *yamltree.Error {
-	for e := first; e != nil; e = e.Next {
-		if secretName.MatchString(e.Source) || secretValue.MatchString(e.Source) {
-			e.Source = ""
-		}
-	}
-	return first
-}
+// smallNumber matches a value that is too short to be a secret.
+var smallNumber = regexp.MustCompile(`^\d{1,2}$`)
 
 func parseDate(text string, _ *yamltree.Field) (Date, *quantity.Problem) {
 	if _, err := time.Parse(time.DateOnly, text); err != nil {
@@ -112,7 +99,7 @@ func decodePairs(d *yamltree.Decoder, n *yamltree.Node, _ string, f *yamltree.Fi
 	}
 	for i, key := range n.Keys {
 		value := n.Values[i]
-		isSecret := secretName.MatchString(key.Text) && !switchValue.MatchString(value.Text) || secretValue.MatchString(value.Text)
+		isSecret := secret.Value(key.Text, value.Text) != value.Text && !smallNumber.MatchString(value.Text)
 		switch {
 		case value.Kind != yamltree.Scalar:
 			return d.FailAt(key, "this needs a single value; put a list or a map of Terraform between single quotes")

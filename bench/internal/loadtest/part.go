@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -227,7 +227,7 @@ const secondsMax = 90 * 24 * 3600
 // ReadPart returns what Write has put into a directory.
 func ReadPart(dir string) (*Part, error) {
 	path := filepath.Join(dir, FilePart)
-	text, err := os.ReadFile(path)
+	text, err := output.Read(path)
 	if err != nil {
 		return nil, err
 	}

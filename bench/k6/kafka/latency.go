@@ -1,13 +1,16 @@
 package kafka
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
+	"io"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/windtunnel/windtunnel/internal/output"
 )
 
 // logFolderVariable names the folder for histogram logs.
@@ -36,31 +39,32 @@ func (r *run) latencies() map[string]Percentiles {
 	return map[string]Percentiles{"produce": percentilesOf(produce), "end_to_end": percentilesOf(endToEnd)}
 }
 
+func (r *run) logOutput() output.Dir {
+	return output.Dir{Path: cmp.Or(r.env[logFolderVariable], os.Getenv(logFolderVariable)), Kind: output.K6Logs, Flag: logFolderVariable}
+}
+
 // writeLogs leaves produce.hlog and end-to-end.hlog, HdrHistogram's V2 format,
 // where KAFKA_HLOG_DIR names a folder.
 func (r *run) writeLogs() {
-	dir := cmp.Or(r.env[logFolderVariable], os.Getenv(logFolderVariable))
-	if dir == "" {
+	if r.logOutput().Path == "" {
 		return
 	}
 	produce, endToEnd := r.recorder.Histograms()
-	err := errors.Join(os.MkdirAll(dir, 0o755),
-		writeLog(filepath.Join(dir, "produce.hlog"), produce, r.created),
-		writeLog(filepath.Join(dir, "end-to-end.hlog"), endToEnd, r.created))
+	var produceLog, endToEndLog bytes.Buffer
+	err := errors.Join(writeLog(&produceLog, produce, r.created), writeLog(&endToEndLog, endToEnd, r.created))
+	if err == nil {
+		err = r.logOutput().Write(
+			output.Content{Name: "produce.hlog", Data: produceLog.Bytes()}, output.Content{Name: "end-to-end.hlog", Data: endToEndLog.Bytes()})
+	}
 	if err != nil {
-		r.logger.Errorf("write the histogram logs of %s: %v", logFolderVariable, err)
+		r.logger.Errorf("write the histogram logs: %v", err)
 	}
 }
 
-func writeLog(path string, h *hdrhistogram.Histogram, begin time.Time) (err error) {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, f.Close()) }()
+func writeLog(to io.Writer, h *hdrhistogram.Histogram, begin time.Time) error {
 	h.SetStartTimeMs(begin.UnixMilli())
 	h.SetEndTimeMs(time.Now().UnixMilli())
-	w := hdrhistogram.NewHistogramLogWriter(f)
+	w := hdrhistogram.NewHistogramLogWriter(to)
 	return errors.Join(w.OutputComment("[nanoseconds from the intended send]"), w.OutputLogFormatVersion(),
 		w.OutputStartTime(begin.UnixMilli()), w.OutputLegend(), w.OutputIntervalHistogram(h))
 }

@@ -17,6 +17,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/internal/charset"
+	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -43,10 +45,12 @@ func (r *run) reportDir() string {
 
 // clearReport keeps an earlier report from being taken for that of a run which is killed.
 func (r *run) clearReport() {
-	if dir := r.reportDir(); dir != "" {
-		// Writing the report will say what is wrong. The directory above a segment's may have an earlier merge.
-		_, _ = reports.Clear(dir), reports.Clear(r.env[reportVariable])
-	}
+	// Writing the report will say what is wrong. The directory above a segment's may have an earlier merge.
+	_, _ = reportOutput(r.reportDir()).Clear(), reportOutput(r.env[reportVariable]).Replace()
+}
+
+func reportOutput(dir string) output.Dir {
+	return output.Dir{Path: dir, Kind: output.Report, Flag: reportVariable}
 }
 
 func (r *run) report(exit error) {
@@ -65,6 +69,9 @@ func (r *run) report(exit error) {
 		part.Dropped = int64(dropped.Sink.Format(time.Second)["count"])
 	}
 	noteExit(part, exit)
+	secrets := secret.OfProcess() // a script's errors can quote its logins
+	part.Failure, part.FirstScriptError = secrets.Hide(part.Failure), secrets.Hide(part.FirstScriptError)
+	secret.HideInFields(secrets, &part.Errors)
 	result, dir := part.Result(), r.reportDir()
 	if dir == "" {
 		r.warn(result, exit)

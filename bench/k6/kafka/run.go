@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -113,12 +112,7 @@ func (r *run) options() (o loadtest.Options, err error) {
 			return o, fmt.Errorf("%s=%q: write a time such as 90s", checkTimeoutVariable, text)
 		}
 	}
-	if dir := r.env[reportVariable]; dir != "" {
-		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return o, fmt.Errorf("%s: %w; name a directory that k6 may write", reportVariable, err)
-		}
-	}
-	return o, nil
+	return o, cmp.Or(reportOutput(r.env[reportVariable]).Check(), r.logOutput().Check())
 }
 
 // exceptions are those that have ended an iteration. k6 only logs them, and the checks after them never run.

@@ -46,7 +46,7 @@ func (j *Journal) resume(spec Spec, header *Header) error {
 	if !tryLock(j.file) {
 		return fmt.Errorf("%w shard %s into %s", ErrBusy, &spec, j.Path())
 	}
-	found, err := scan(j.file, j.Path())
+	found, err := scanOpen(j.file)
 	if err != nil {
 		return err
 	}

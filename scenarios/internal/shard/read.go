@@ -54,7 +54,7 @@ func scanFile(path string) (*contents, error) {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }() // only read
-	return scan(file, path)
+	return scanOpen(file)
 }
 
 // shareHeader keeps one copy of the scenarios for thousands of shards.

@@ -7,13 +7,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/output"
 )
 
 // formatVersion changes when an older simrun would misread a journal.
 const formatVersion = 1
 
-// lineBytesMax bounds the memory for one line.
-const lineBytesMax = 1 << 30
+// fileBytesMax bounds the time to read a journal, as output.FileBytesMax bounds the memory for one of its lines.
+const fileBytesMax = 64 << 30
+
+// headerStart is how each journal begins.
+const headerStart = `{"format":`
 
 // unitsMax bounds what a header may announce.
 const unitsMax = 1 << 24
@@ -54,17 +61,42 @@ type contents struct {
 	lacksNewline bool
 }
 
-var errLineTooLong = errors.New("the line is longer than 1 GiB")
+var errLineTooLong = fmt.Errorf("the line has more than %d MiB, which is the limit", output.FileBytesMax>>20)
+
+// zerosMax is the most that a power loss leaves of a header: zeros in the place of a scenario's text.
+const zerosMax = 1 << 20
+
+// scanOpen indexes a journal, unless the file is too large or is no journal.
+func scanOpen(file *os.File) (*contents, error) {
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if info.Size() > fileBytesMax {
+		return nil, fmt.Errorf("%s has more than %d GiB, which is the limit for the file of a shard; use more shards", file.Name(), fileBytesMax>>30)
+	}
+	return scan(file, file.Name())
+}
+
+// beginsAsJournal accepts a header, and what a kill or a power loss can leave of a header.
+func beginsAsJournal(reader *bufio.Reader) bool {
+	start, _ := reader.Peek(len(headerStart))
+	if strings.HasPrefix(headerStart, string(start)) {
+		return true
+	}
+	all, _ := reader.Peek(zerosMax)
+	return len(all) < zerosMax && strings.HasPrefix(headerStart, string(bytes.TrimRight(all, "\x00")))
+}
 
 // scan indexes a journal. Only its last line may be damaged.
 func scan(file io.Reader, path string) (*contents, error) {
 	c := &contents{path: path}
-	reader := bufio.NewReaderSize(file, 1<<16)
+	reader := bufio.NewReaderSize(file, zerosMax)
 	if bom, _ := reader.Peek(3); string(bom) == "\uFEFF" {
 		skipped, _ := reader.Discard(len(bom))
 		c.validBytes = int64(skipped)
 	}
-	if start, _ := reader.Peek(1); len(start) > 0 && start[0] != '{' && start[0] != 0 { // power loss leaves zeros
+	if !beginsAsJournal(reader) {
 		return nil, fmt.Errorf("%s is not the file of a shard", path)
 	}
 	var line []byte
@@ -97,7 +129,7 @@ func scan(file io.Reader, path string) (*contents, error) {
 
 // readLine returns io.EOF only if nothing is left.
 func readLine(reader *bufio.Reader, line []byte) ([]byte, error) {
-	for len(line) <= lineBytesMax {
+	for len(line) <= output.FileBytesMax {
 		part, err := reader.ReadSlice('\n')
 		line = append(line, part...)
 		if errors.Is(err, io.EOF) && len(line) > 0 {

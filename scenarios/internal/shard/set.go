@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,6 +33,15 @@ func (s *Set) sort() {
 
 // Len returns the number of records.
 func (s *Set) Len() int { return len(s.records) }
+
+// Dirs returns the directories of the journals that have records.
+func (s *Set) Dirs() []string {
+	dirs := map[string]bool{}
+	for _, at := range s.records {
+		dirs[filepath.Dir(at.path)] = true
+	}
+	return slices.Sorted(maps.Keys(dirs))
+}
 
 // Records yields all records by unit, and those of a unit in the order in which they were written.
 func Records[T any](s *Set) iter.Seq2[Record[T], error] {

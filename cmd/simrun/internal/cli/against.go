@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/windtunnel/windtunnel/advisor"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -63,6 +65,7 @@ type checkOnKafka struct {
 	app    *App
 	flags  *checkFlags
 	status *statusLine
+	runs   int // so far
 }
 
 func (*checkOnKafka) Check(s *scenarios.Scenario) error { return real.CheckForKafka(s) }
@@ -73,16 +76,17 @@ func (k *checkOnKafka) Run(s *scenarios.Scenario, title string) (*reports.Result
 	if !k.flags.quiet {
 		k.app.warn("simrun: running the drill %s on Apache Kafka\n", reports.CleanText(title))
 	}
-	dir, err := k.newDirectory(title)
+	out, err := k.newDirectory(title)
 	if err != nil {
 		return nil, err
 	}
+	dir := out.Path
 	if k.flags.out == "" {
 		defer func() { _ = os.RemoveAll(dir) }() // what is left lies in the temporary directory
 	}
 	o := k.flags.worldOptions(func(text string) { k.status.update("%s", text) })
-	o.Seed, o.Dir = uint64(s.Seed), filepath.Join(dir, "cluster")
-	result, err := k.app.World.Run(k.ctx, s, o)
+	o.Seed = uint64(s.Seed)
+	result, err := k.app.runInWorld(k.ctx, s, o, out)
 	if err != nil && k.ctx.Err() != nil {
 		return nil, errors.New("interrupted")
 	}
@@ -94,13 +98,14 @@ func (k *checkOnKafka) Run(s *scenarios.Scenario, title string) (*reports.Result
 	return result, pool.WriteReport(dir, &pool.Job{Source: scenarios.Marshal(s)}, &runner.Outcome{Result: result})
 }
 
-// newDirectory leaves the runs of an earlier check in their place.
-func (k *checkOnKafka) newDirectory(title string) (string, error) {
+// newDirectory returns the directory of the next run.
+func (k *checkOnKafka) newDirectory(title string) (output.Dir, error) {
 	if k.flags.out == "" {
-		return os.MkdirTemp("", "windtunnel-real-")
+		path, err := os.MkdirTemp("", "windtunnel-real-")
+		return k.app.outDir(path, output.RealRun), err
 	}
-	parent := filepath.Join(k.flags.out, "kafka")
-	earlier, _ := os.ReadDir(parent) // the first run finds no such directory
-	dir := filepath.Join(parent, fmt.Sprint(len(earlier)+1, "-", strings.ReplaceAll(title, " ", "-")))
-	return dir, os.MkdirAll(dir, 0o755)
+	k.runs++
+	check := k.app.outDir(k.flags.out, output.Check)
+	dir := check.Child(fmt.Sprint(advisor.DirKafka, "/", k.runs, "-", strings.ReplaceAll(title, " ", "-")), output.RealRun)
+	return dir, check.Add(dir)
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -15,9 +15,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/fileio"
 	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 const checkHelp = `check runs the standard drills on a model of your cluster, such as a broker crash, a zone outage
@@ -97,6 +98,12 @@ func (a *App) runCheck(cmd *cobra.Command, f *checkFlags, paths []string) error 
 	if err := cmp.Or(f.validate(), a.checkAgainst(&f.againstFlags)); err != nil {
 		return err
 	}
+	if f.baseline != "" { // a check that replaced its baseline would accept every risk the next time
+		a.noteInput(filepath.Join(string(f.baseline), "check.json"))
+	}
+	if err := cmp.Or(a.outDir(f.out, output.Check).Check(), a.patchFile(f.patch).Check()); err != nil {
+		return err
+	}
 	memory.ExpectShortRuns()
 	if f.drafts && (slices.ContainsFunc(paths, namesScenario) || len(paths) == 0 && f.input.wantsLive()) {
 		return errors.New("--init asks about the files of a repository; name its directory")
@@ -151,6 +158,11 @@ func (a *App) checkOnce(cmd *cobra.Command, f *checkFlags, paths []string) (*adv
 	if f.format == "text" {
 		a.printLoadSummary(tree)
 	}
+	if !f.drafts {
+		if err := a.outDir(f.out, output.Check).Claim(); err != nil {
+			return nil, err
+		}
+	}
 	printer.setCommand(a.checkCommandLine(cmd, f, paths)+first.flags, len(tree.Deployments))
 	report, err := check.RunEach(ctx, tree, first.name)
 	status.say("")
@@ -178,12 +190,6 @@ func (f *checkFlags) validate() error {
 		return errors.New("--risks-only finds no improvement for --improve; leave out one of them")
 	case f.maxStall < 0:
 		return errors.New("--max-stall must be a positive time, such as 15s")
-	}
-	if err := cmp.Or(probeDirectory(f.out), checkPatchPath(f.patch)); err != nil {
-		return err
-	}
-	if fileio.Same(f.out, string(f.baseline)) {
-		return errors.New("--out would replace the baseline, and a second run would then accept every risk; choose another directory")
 	}
 	return nil
 }
@@ -283,17 +289,6 @@ func (a *App) checkCommandLine(cmd *cobra.Command, f *checkFlags, paths []string
 	return strings.Join(append(words, f.input.repeatedFlags(cmd, "cluster")...), " ")
 }
 
-var (
-	secretName = regexp.MustCompile(`(?i)pass|pw|secret|token|key|cred|auth|jaas|sasl|cert|private|salt|seed|pin|user|login|account`)
-	// plainValue matches a small number, a version, and a few words in lower case, such as eu-west-1.
-	plainValue = regexp.MustCompile(`^(-?\d{1,7}|\d{1,2}(\.\d{1,2}){1,2}|[a-z]{1,12}([-_.]([a-z]{1,12}|\d{1,2})){0,2})$`)
-)
-
-// mayBeSecret holds unless both the name and the value of a variable are plain.
-func mayBeSecret(name, value string) bool {
-	return secretName.MatchString(name) || !plainValue.MatchString(value)
-}
-
 // repeatedFlags returns the flags that decide the result, and one more. Dots stand for a value that may be a secret.
 func (f *importFlags) repeatedFlags(cmd *cobra.Command, more string) (words []string) {
 	repeated := []string{"given", "max-stall", "drill", "seed", "runs", more, "spring-profile", "brokers", "profile", "command-config"}
@@ -305,7 +300,7 @@ func (f *importFlags) repeatedFlags(cmd *cobra.Command, more string) (words []st
 		}
 		for _, value := range values {
 			switch name, text, _ := strings.Cut(value, "="); {
-			case slices.Contains(repeated, flag.Name), flag.Name == "var" && !mayBeSecret(name, text):
+			case slices.Contains(repeated, flag.Name), flag.Name == "var" && secret.IsPlain(name, text):
 				words = append(words, "--"+flag.Name, shellQuote(value))
 			case flag.Name == "prometheus" && isPlainURL(value):
 				words = append(words, "--prometheus", shellQuote(value))

@@ -2,8 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"path/filepath"
 	"strings"
 
@@ -96,9 +94,5 @@ func (p *checkPrinter) publish(ctx context.Context, r *advisor.TreeReport) error
 	if !f.quiet {
 		a.warn("simrun: writing %s, with the timeline of each drill\n", reports.CleanText(filepath.Join(f.out, reports.FilePage)))
 	}
-	err := r.Write(ctx, f.out)
-	if failed, is := errors.AsType[*fs.PathError](err); is {
-		return explain("write", failed.Path, "--out", err)
-	}
-	return err
+	return r.Write(ctx, f.out)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/build"
 	"github.com/windtunnel/windtunnel/internal/charset"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -45,13 +46,17 @@ type App struct {
 	stop           *interrupt
 
 	scenarioFlags scenarioFlags
-	commandNames  []string // a mistyped one looks like a file
-	warned        []string // the warnings about scenarios that stderr has shown
+	inputs        []string   // the files that the command reads
+	secrets       secret.Set // of the arguments, the environment and the scenario of a program
+	commandNames  []string   // a mistyped one looks like a file
+	warned        []string   // the warnings about scenarios that stderr has shown
 }
 
 // Main is the program: it returns the exit status for the arguments.
 func (a *App) Main(args []string) int {
 	a.color = isTerminal(a.Stdout) && os.Getenv("NO_COLOR") == ""
+	a.secrets.AddEnvironment(os.Environ())
+	a.secrets.AddArguments(args)
 	root := a.rootCommand()
 	root.PersistentFlags().BoolVar(&a.detailedStatus, detailedStatusFlag, false, detailedStatusHelp)
 	a.detailedStatus = wantsDetailedStatus(args)
@@ -85,9 +90,9 @@ func (a *App) printData(format string, args ...any) {
 	}
 }
 
-// warn writes to stderr; a failure there cannot be reported.
+// warn writes to stderr, without secrets; a failure there cannot be reported.
 func (a *App) warn(format string, args ...any) {
-	_, _ = io.WriteString(a.Stderr, charset.For(a.Stderr, fmt.Sprintf(format, args...)))
+	_, _ = io.WriteString(a.Stderr, charset.For(a.Stderr, a.secrets.Hide(fmt.Sprintf(format, args...))))
 }
 
 // errComplained says that everything about an error has been printed.
@@ -112,6 +117,7 @@ func (a *App) rootCommand() *cobra.Command {
 	root.Short = "simrun finds out what failures do to a Kafka cluster, in a simulation."
 	root.Example = rootExample
 	root.Version = build.Version()
+	root.PersistentPreRun = a.noteInputs
 	root.SilenceErrors = true
 	root.SilenceUsage = true
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { a.print("%s", helpText(cmd)) })

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -47,7 +48,7 @@ func (a *App) compareCommand() *cobra.Command {
 			if cmd.Flags().Changed("baseline") || cmd.Flags().Changed("max-regression") {
 				return a.gate(args, &g, &f)
 			}
-			return a.compareReports(args, &f)
+			return a.compareReports(args, a.outDir(f.out, output.Comparison), &f)
 		},
 	}
 	f.addReportFlags(cmd.Flags(), "write the page into this `directory`")
@@ -66,7 +67,7 @@ type reportGroup struct {
 	firstDir string
 }
 
-func (a *App) compareReports(args []string, f *outputFlags) error {
+func (a *App) compareReports(args []string, out output.Dir, f *outputFlags) error {
 	var groups []*reportGroup
 	progress := a.newCounter("reading report")
 	for _, arg := range args {
@@ -107,10 +108,10 @@ func (a *App) compareReports(args []string, f *outputFlags) error {
 	if len(groups) == 0 {
 		return errors.New("no reports given; name the directories that simrun wrote with --out")
 	}
-	if err := probeDirectory(f.out); err != nil {
+	if err := out.Claim(); err != nil {
 		return err
 	}
-	return a.showComparison(comparisonOf(groups), "compare", f)
+	return a.showComparison(comparisonOf(groups), "compare", out, f)
 }
 
 func commonDirectory(a, b string) string {
@@ -186,7 +187,7 @@ func pageLink(from, reportDir string) string {
 }
 
 // showComparison prints a comparison, and with --out writes it as NAME.html and NAME.jsonl.
-func (a *App) showComparison(c *reports.Comparison, name string, f *outputFlags) error {
+func (a *App) showComparison(c *reports.Comparison, name string, out output.Dir, f *outputFlags) error {
 	lines, err := c.JSONLines()
 	if err != nil {
 		return err
@@ -208,11 +209,10 @@ func (a *App) showComparison(c *reports.Comparison, name string, f *outputFlags)
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(f.out, name)
-	if err := errors.Join(writeOutputFile(path+".html", page), writeOutputFile(path+".jsonl", lines)); err != nil {
+	if err := out.Write(output.Content{Name: name + ".html", Data: page}, output.Content{Name: name + ".jsonl", Data: lines}); err != nil {
 		return err
 	}
-	printText("\nPage           %s.html\n", path)
+	printText("\nPage           %s.html\n", filepath.Join(out.Path, name))
 	return nil
 }
 

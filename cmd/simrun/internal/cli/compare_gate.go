@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/reports/gate"
 )
@@ -56,10 +57,11 @@ func (a *App) gate(args []string, g *gateFlags, f *outputFlags) error {
 func (a *App) writeGate(dirs []string, line []byte, f *outputFlags) error {
 	silent := *a
 	silent.Stdout = io.Discard
-	if err := silent.compareReports(dirs, f); err != nil {
+	out := a.outDir(f.out, output.Gate)
+	if err := silent.compareReports(dirs, out, f); err != nil {
 		return err
 	}
-	return writeOutputFile(filepath.Join(f.out, "gate.json"), append(line, '\n'))
+	return out.Write(output.Content{Name: "gate.json", Data: append(line, '\n')})
 }
 
 // readRuns refuses a report that it has seen, since it would count as a repeat, or be compared with itself.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -68,7 +70,7 @@ func (a *App) execCommand() *cobra.Command {
 			"  simrun exec --runs 20 billing.yaml -- sh -c 'my-consumer --brokers $KAFKA_BOOTSTRAP_SERVERS'\n" +
 			"  simrun exec zone-failure-quick -- go test ./integration/...",
 		Args: func(cmd *cobra.Command, args []string) error {
-			drills := len(f.drills.given())+len(f.drills.names) > 0
+			drills := len(f.drills.given(&a.secrets))+len(f.drills.names) > 0
 			switch files := cmd.ArgsLenAtDash(); {
 			case files == 1 && drills:
 				return errors.New("a scenario file replaces --from, --to and the other flags of the drills; give only one of the two")
@@ -114,6 +116,7 @@ func (a *App) newExecution(one loaded, command []string, f *execFlags) (*executi
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return nil, err
 	}
+	a.secrets.AddText(string(one.text))
 	x := &execution{app: a, one: one, command: command, flags: f, schedule: f.scheduleFor(s)}
 	x.first, x.runs = uint64(s.Seed), f.runs.count
 	if f.seed.given {
@@ -122,7 +125,7 @@ func (a *App) newExecution(one loaded, command []string, f *execFlags) (*executi
 	if f.runs.all {
 		x.runs = uint64(s.Runs)
 	}
-	return x, probeDirectory(f.out)
+	return x, nil
 }
 
 func (a *App) exec(one loaded, command []string, f *execFlags) error {
@@ -130,18 +133,23 @@ func (a *App) exec(one loaded, command []string, f *execFlags) error {
 	if err != nil {
 		return err
 	}
+	out := a.outDir(f.out, output.Parent)
+	dirs := []output.Dir{out.Child(".", output.RealRun)}
+	if x.runs > 1 {
+		dirs = nil
+		for i := range x.runs {
+			dirs = append(dirs, out.Child(fmt.Sprintf("%s-%d", one.scenario.Name, x.first+i), output.RealRun))
+		}
+	}
+	if err := out.Claim(dirs...); err != nil {
+		return err
+	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	ctx, cancel := a.stop.context()
 	defer cancel()
 	x.sideBySide = x.runs > 1 && x.schedule.most > 1
-	err = x.schedule.each(ctx, x.runs, func(i uint64) error {
-		dir := f.out
-		if x.runs > 1 && dir != "" {
-			dir = filepath.Join(dir, fmt.Sprintf("%s-%d", one.scenario.Name, x.first+i))
-		}
-		return x.runSeed(ctx, x.first+i, dir)
-	})
+	err = x.schedule.each(ctx, x.runs, func(i uint64) error { return x.runSeed(ctx, x.first+i, dirs[i]) })
 	a.print("%s", x.seeds.text())
 	if err != nil {
 		return fmt.Errorf("%s: %w", one.name, err)
@@ -169,7 +177,7 @@ type execution struct {
 }
 
 // runSeed runs the program with one seed, and prints and writes the result.
-func (x *execution) runSeed(ctx context.Context, seed uint64, dir string) error {
+func (x *execution) runSeed(ctx context.Context, seed uint64, dir output.Dir) error {
 	a := x.app
 	run := programRun{loaded: x.one, seed: seed, dir: dir, stdin: a.Stdin, stdout: a.Stdout, stderr: a.Stderr}
 	run.replay = x.replay(x.one.args(), seed)
@@ -196,7 +204,7 @@ func (x *execution) runSeed(ctx context.Context, seed uint64, dir string) error 
 type programRun struct {
 	loaded
 	seed           uint64
-	dir            string // for the report and the cluster; may be empty
+	dir            output.Dir // for the report and the cluster; its path may be empty
 	replay         string
 	stdin          io.Reader
 	stdout, stderr io.Writer
@@ -207,8 +215,8 @@ type programRun struct {
 func (x *execution) runProgram(ctx context.Context, run programRun) (*reports.Result, error) {
 	s := run.scenario
 	program := &userProgram{
-		command: x.command, seed: run.seed, stdin: run.stdin, stdout: run.stdout, stderr: run.stderr,
-		supervised: supervises(s), keepsOutput: supervises(s) || run.dir != "",
+		secrets: &x.app.secrets, command: x.command, seed: run.seed, stdin: run.stdin, stdout: run.stdout, stderr: run.stderr,
+		supervised: supervises(s), keepsOutput: supervises(s) || run.dir.Path != "",
 	}
 	if s.Program != nil {
 		program.settings = *s.Program
@@ -216,19 +224,18 @@ func (x *execution) runProgram(ctx context.Context, run programRun) (*reports.Re
 	o := x.flags.worldOptions(run.progress)
 	o.Seed = run.seed
 	o.Guest = &Guest{Zone: cmp.Or(x.flags.zone, s.Cluster.Zones[0]), Run: program.run, Verify: program.verify, Shell: program.shell}
-	if run.dir != "" {
-		o.Dir = filepath.Join(run.dir, "cluster")
-	}
-	res, err := x.app.World.Run(ctx, s, o)
+	res, err := x.app.runInWorld(ctx, s, o, run.dir)
 	if err != nil {
 		return nil, err
 	}
 	res.File, res.Seed, res.Build, res.Replay = run.name, run.seed, build.ID(), run.replay
 	res.Description = strings.TrimSpace(res.Description + " The seed repeats the fault schedule, but real runs do not repeat bit for bit.")
-	if run.dir == "" {
+	secret.HideInFields(&x.app.secrets, res)
+	if run.dir.Path == "" {
 		return res, nil
 	}
-	return res, pool.WriteReport(run.dir, &pool.Job{Source: run.text}, &runner.Outcome{Result: res})
+	text := scenarios.WithoutSecrets(run.text, x.app.secrets.Values()...)
+	return res, pool.WriteReport(run.dir.Path, &pool.Job{Source: text}, &runner.Outcome{Result: res})
 }
 
 // replay is the command that runs a seed again.
@@ -241,7 +248,7 @@ func (x *execution) replay(arguments string, seed uint64) string {
 		text += " --seed " + reports.SeedText(seed)
 	}
 	text += " --"
-	for _, word := range x.command {
+	for _, word := range x.app.secrets.HideArguments(x.command) {
 		text += " " + shellQuote(word)
 	}
 	return text

@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/advisor"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -62,19 +63,19 @@ func (f *drillFlags) addTo(all *pflag.FlagSet) {
 	all.AddFlagSet(set)
 }
 
-// given returns the flags as they were set, quoted for a shell, without --drill.
-func (f *drillFlags) given() (words []string) {
+// given returns the flags as they were set, quoted for a shell, without --drill and without secrets.
+func (f *drillFlags) given(secrets *secret.Set) (words []string) {
 	f.set.VisitAll(func(flag *pflag.Flag) {
 		switch {
 		case !flag.Changed || flag.Name == "drill":
 		case flag.Name == "dependency":
 			for _, one := range f.Dependencies {
-				words = append(words, "--dependency", shellQuote(one))
+				words = append(words, "--dependency", shellQuote(secrets.Hide(one)))
 			}
 		case flag.Name == "to":
 			words = append(words, "--to", shellQuote(strings.Join(f.To, ",")))
 		case flag.Value.Type() != "bool":
-			words = append(words, "--"+flag.Name, shellQuote(flag.Value.String()))
+			words = append(words, "--"+flag.Name, shellQuote(secrets.Hide(flag.Value.String())))
 		case flag.Value.String() == "true":
 			words = append(words, "--"+flag.Name)
 		}
@@ -86,7 +87,7 @@ func (f *drillFlags) given() (words []string) {
 type drilling struct {
 	*execution // of the trial run
 	drills     *advisor.ProgramDrills
-	dir        string
+	out        output.Dir
 }
 
 func (a *App) execDrills(command []string, f *execFlags) error {
@@ -94,7 +95,7 @@ func (a *App) execDrills(command []string, f *execFlags) error {
 	if err != nil {
 		return err
 	}
-	d := &drilling{drills: drills, dir: f.out}
+	d := &drilling{drills: drills, out: a.outDir(f.out, output.Parent)}
 	trial, err := a.loadDrill("trial", drills.Trial())
 	if err != nil {
 		return err
@@ -102,10 +103,13 @@ func (a *App) execDrills(command []string, f *execFlags) error {
 	if d.execution, err = a.newExecution(trial, command, f); err != nil {
 		return err
 	}
-	if d.dir == "" {
-		if d.dir, err = os.MkdirTemp("", "windtunnel-drills-"); err != nil {
+	if d.out.Path == "" {
+		if d.out.Path, err = os.MkdirTemp("", "windtunnel-drills-"); err != nil {
 			return err
 		}
+	}
+	if err := d.out.Claim(d.out.Child(trial.name, output.RealRun)); err != nil {
+		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
@@ -136,7 +140,7 @@ func (a *App) loadDrill(name string, text []byte) (loaded, error) {
 
 func (d *drilling) runTrial(ctx context.Context) (*reports.Result, error) {
 	d.app.warn("simrun: starting a trial run, to see what the program does\n")
-	run := programRun{loaded: d.one, seed: d.first, dir: filepath.Join(d.dir, "trial"), stdout: io.Discard, stderr: io.Discard}
+	run := programRun{loaded: d.one, seed: d.first, dir: d.out.Child(d.one.name, output.RealRun), stdout: io.Discard, stderr: io.Discard}
 	run.progress = func(text string) { d.app.warn("simrun: trial run: %s\n", text) }
 	return d.runProgram(ctx, run)
 }
@@ -150,6 +154,11 @@ func (d *drilling) runDrills(ctx context.Context, planned []advisor.ProgramScena
 		}
 		files = append(files, one)
 		d.schedule = d.flags.scheduleFor(one.scenario)
+		for i := range d.runs {
+			if err := d.out.Add(d.dirOf(one, d.first+i)); err != nil {
+				return err
+			}
+		}
 	}
 	done, total := 0, uint64(len(files))*d.runs
 	d.app.warn("simrun: running %s\n", plural.Of(len(files), "drill"))
@@ -169,23 +178,27 @@ func (d *drilling) runDrills(ctx context.Context, planned []advisor.ProgramScena
 }
 
 func (d *drilling) runDrill(ctx context.Context, one loaded, seed uint64) (*reports.Result, error) {
-	run := programRun{loaded: one, seed: seed, dir: filepath.Join(d.dir, one.name), stdout: io.Discard, stderr: io.Discard}
-	if d.runs > 1 {
-		run.dir += fmt.Sprint("-", seed)
-	}
+	run := programRun{loaded: one, seed: seed, dir: d.dirOf(one, seed), stdout: io.Discard, stderr: io.Discard}
 	run.replay = d.replayDrill(one.name, seed)
 	return d.runProgram(ctx, run)
 }
 
+func (d *drilling) dirOf(drill loaded, seed uint64) output.Dir {
+	if d.runs > 1 {
+		return d.out.Child(fmt.Sprint(drill.name, "-", seed), output.RealRun)
+	}
+	return d.out.Child(drill.name, output.RealRun)
+}
+
 func (d *drilling) replayDrill(name string, seed uint64) string {
-	return d.replay(strings.Join(d.flags.drills.given(), " ")+d.one.flags+" --drill "+name, seed)
+	return d.replay(strings.Join(d.flags.drills.given(&d.app.secrets), " ")+d.one.flags+" --drill "+name, seed)
 }
 
 func (d *drilling) printReport() (err error) {
-	terminal := advisor.ProgramTerminal{Color: d.app.color, Replay: d.replayDrill, Dir: d.dir}
+	terminal := advisor.ProgramTerminal{Color: d.app.color, Replay: d.replayDrill, Dir: d.out.Path}
 	verdict := d.drills.Verdict()
 	if verdict == reports.Pass && d.flags.out == "" {
-		terminal.Dir, err = "", os.RemoveAll(d.dir)
+		terminal.Dir, err = "", os.RemoveAll(d.out.Path)
 	}
 	d.app.print("%s", d.drills.Text(terminal))
 	d.app.status = statusOf(verdict)

@@ -6,12 +6,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // outputTail keeps the end of a process's standard output and standard error.
 type outputTail struct {
-	mu   sync.Mutex
-	tail []byte
+	secrets *secret.Set
+	mu      sync.Mutex
+	tail    []byte
 }
 
 const (
@@ -38,8 +41,10 @@ var errorWords = regexp.MustCompile(`(?i)error|exception|fatal|panic`)
 func (o *outputTail) suffix(count int) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	// Secrets are hidden before a line is cut, which could leave a part of one.
+	tail := o.secrets.Hide(strings.ToValidUTF8(outputNoise.ReplaceAllString(string(o.tail), ""), ""))
 	var lines []string
-	for line := range strings.Lines(strings.TrimSpace(strings.ToValidUTF8(outputNoise.ReplaceAllString(string(o.tail), ""), ""))) {
+	for line := range strings.Lines(strings.TrimSpace(tail)) {
 		if text := strings.TrimSpace(line); text != "" && (count == 1 || strings.HasPrefix(line, text)) {
 			lines = append(lines, fmt.Sprintf("%.*s", tailRunesMax, text))
 		}

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
@@ -27,6 +28,7 @@ type userProgram struct {
 	settings       scenarios.Program // the zero value without a program section
 	stdin          io.Reader
 	stdout, stderr io.Writer
+	secrets        *secret.Set // hidden in what is kept of the output
 	command        []string
 	seed           uint64
 	// supervised gives each process a process group and no standard input. Otherwise the program keeps the terminal.
@@ -62,14 +64,16 @@ func (u *userProgram) run(ctx context.Context, v Visit) error {
 	if !u.supervised {
 		cmd.Stdin = u.stdin
 	}
-	var last outputTail
+	last := outputTail{secrets: u.secrets}
 	if u.keepsOutput {
 		file, err := os.Create(v.OutputFile())
 		if err != nil {
 			return fmt.Errorf("keep the program's output: %w", err)
 		}
 		defer func() { _ = file.Close() }() // it is not buffered
-		cmd.Stdout, cmd.Stderr = io.MultiWriter(u.stdout, &last, file), io.MultiWriter(u.stderr, &last, file)
+		keptOut, keptErr := u.secrets.NewWriter(file), u.secrets.NewWriter(file)
+		defer func() { _, _ = keptOut.Flush(), keptErr.Flush() }() // a log that lacks its last words is still of use
+		cmd.Stdout, cmd.Stderr = io.MultiWriter(u.stdout, &last, keptOut), io.MultiWriter(u.stderr, &last, keptErr)
 		cmd.Env = append([]string{"PYTHONUNBUFFERED=1"}, cmd.Env...) // Python buffers a pipe, and a kill would lose that buffer
 	}
 	starting, started := context.WithCancel(ctx)

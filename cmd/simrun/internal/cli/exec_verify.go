@@ -21,7 +21,7 @@ const (
 // verify runs program.verify. If the command ran, the error is its verdict.
 func (u *userProgram) verify(ctx context.Context, bootstrap []string, dir string) (ran bool, err error) {
 	cmd := exec.Command("sh", "-c", u.settings.Verify)
-	var last outputTail
+	last := outputTail{secrets: u.secrets}
 	output := io.MultiWriter(&last, u.stderr)
 	cmd.Stdout, cmd.Stderr = output, output
 	if err = u.runShell(ctx, cmd, bootstrap, dir); err == nil || cmd.ProcessState == nil {
@@ -33,7 +33,7 @@ func (u *userProgram) verify(ctx context.Context, bootstrap []string, dir string
 
 // shell runs a command of program.setup, a source or a sink.
 func (u *userProgram) shell(ctx context.Context, cmd *exec.Cmd, bootstrap []string, dir string) error {
-	var last outputTail
+	last := outputTail{secrets: u.secrets}
 	cmd.Stderr = &last
 	if err := u.runShell(ctx, cmd, bootstrap, dir); err != nil {
 		return fmt.Errorf("ended with %w%s", err, last.suffix(crashLines))

@@ -7,12 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
-	"github.com/spf13/cobra"
 )
 
 const fixTime = 2 * time.Minute
@@ -50,7 +51,7 @@ func (a *App) fixCommand() *cobra.Command {
 			case len(f.allow) > 1 || len(f.allow) == 1 && f.allow[0] != "capacity":
 				return fmt.Errorf("--allow takes only capacity, not %q", strings.Join(f.allow, ","))
 			}
-			return checkPatchPath(f.patch)
+			return nil
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
 			one, err := a.load(args[0])
@@ -73,6 +74,9 @@ func (a *App) fixCommand() *cobra.Command {
 }
 
 func (a *App) fix(one loaded, f *fixFlags) error {
+	if err := a.patchFile(f.patch).Check(); err != nil {
+		return err
+	}
 	ctx, done := a.watchSearch()
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, f.limit)

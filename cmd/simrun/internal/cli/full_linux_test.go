@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/output"
 )
 
 // A result that could not be printed is not a success.
@@ -35,7 +36,7 @@ func TestFullStdout(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	simrun(t, "--trace", "/dev/full", scenarioFile(t, "good", "pass")).want(t, exitInput, "PASS",
 		"simrun: cannot write /dev/full: no space left on device (free some space, or give another path with --trace)")
-	err := explain("write into", "report", "--out", &os.PathError{Op: "write", Path: "report/.probe-1", Err: syscall.EACCES})
+	err := output.Explain("write into", "report", "--out", &os.PathError{Op: "write", Path: "report/.probe-1", Err: syscall.EACCES})
 	if want := "cannot write into report: permission denied (make it writable, or give another path with --out)"; err.Error() != want {
 		t.Errorf("got %v", err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/seeded"
 	"github.com/windtunnel/windtunnel/internal/seeded/overlay"
@@ -91,6 +92,15 @@ func (a *App) runTest(cmd *cobra.Command, f *testFlags, args []string) error {
 	if err != nil {
 		return err
 	}
+	a.noteInput(settings.Case)
+	out := a.outDir(settings.Out, output.Parent)
+	prepare := func() error { return out.Claim() }
+	if settings.Shards > 1 { // the other shards may write there too
+		prepare = out.Check
+	}
+	if err := prepare(); err != nil {
+		return err
+	}
 	settings.Command, settings.Flags = testCommandName(), split.forReplay()
 	toolchain, err := overlay.Prepare(context.Background(), filepath.Join(filepath.Dir(a.CacheDir), "go"), func(text string) {
 		a.warn("simrun: %s\n", text)
@@ -124,7 +134,7 @@ func (f *testFlags) settings() (s seeded.Settings, err error) {
 	if f.out != "" {
 		s.Out, err = filepath.Abs(string(f.out))
 	}
-	return s, cmp.Or(err, probeDirectory(s.Out))
+	return s, err
 }
 
 // defaultsOfGoTest come first, so that the user's flags win. The cache of go test is off, because it does not see the files that a

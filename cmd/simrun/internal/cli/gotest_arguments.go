@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/windtunnel/windtunnel/internal/secret"
 )
 
 // testArguments is the command line of simrun test, divided between simrun and go test.
@@ -62,7 +64,7 @@ func splitTestArguments(args []string, known *pflag.FlagSet) (split testArgument
 }
 
 func (t *testArguments) forReplay() (text string) {
-	for _, word := range t.repeated {
+	for _, word := range secret.HideArguments(t.repeated) {
 		text += " " + shellQuote(word)
 	}
 	return text

@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
@@ -158,7 +159,7 @@ func (a *App) hunt(one loaded, f *huntFlags) error {
 		Scale: int64(one.scenario.Scale),
 	}
 	f.out = cmp.Or(f.out, huntDirectory(one.name))
-	if err := probeDirectory(f.out); err != nil {
+	if err := a.outDir(f.out, output.Hunt).Check(); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
@@ -206,7 +207,8 @@ func openHuntShard(one loaded, plan *huntPlan, f *huntFlags) (*pool.Journal, err
 		return nil, err
 	}
 	return openShard(f.out, f.shard, pool.ShardHeader{
-		Kind: kindHunt, Build: build.ID(), Scenarios: []pool.ShardScenario{{File: one.name, Text: string(one.text)}}, Plan: encoded,
+		Kind: kindHunt, Build: build.ID(), Plan: encoded,
+		Scenarios: []pool.ShardScenario{{File: one.name, Text: string(scenarios.WithoutSecrets(one.text))}},
 		Options: []string{
 			"--budget " + shellQuote(plan.Budget), "--faults " + strings.Join(plan.Faults, ","), "--gap " + f.gap.String(),
 			"--seed " + reports.SeedText(plan.Seed), fmt.Sprintf("--runs %d", f.runs),
@@ -241,7 +243,7 @@ func (a *App) mergeHunt(set *pool.Shards, f *outputFlags) error {
 		return err
 	}
 	f.out = cmp.Or(f.out, huntDirectory(plan.File))
-	if err := probeDirectory(f.out); err != nil {
+	if err := a.outDir(f.out, output.Hunt).Check(); err != nil {
 		return err
 	}
 	return a.reportHunt(&plan, report, f)

@@ -3,15 +3,13 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/hunt"
@@ -84,7 +82,7 @@ func (s *huntSummary) status() int {
 // reportHunt writes the findings into the output directory and prints them.
 func (a *App) reportHunt(plan *huntPlan, report *hunt.Report, f *outputFlags) error {
 	s := newHuntSummary(plan, report)
-	if err := s.write(f.out); err != nil {
+	if err := s.write(a.outDir(f.out, output.Hunt)); err != nil {
 		return err
 	}
 	a.status = s.status()
@@ -96,48 +94,23 @@ func (a *App) reportHunt(plan *huntPlan, report *hunt.Report, f *outputFlags) er
 }
 
 // write names the scenarios and writes them with hunt.json. It removes those of an earlier hunt in the same directory.
-func (s *huntSummary) write(dir string) error {
+func (s *huntSummary) write(out output.Dir) error {
 	origin := fmt.Sprintf("Found by simrun hunt in %s, within the budget %q.", s.File, s.Budget)
-	files := map[string]string{}
+	var files []output.Content
 	for i := range s.Findings {
 		f := &s.Findings[i]
-		f.File = findingFile(i+1, f.Signature)
-		files[f.File] = shrink.Comment(origin, f.Text, f.CauseText) + f.Scenario
+		f.File = out.FreeName(findingFile(i+1, f.Signature))
+		files = append(files, output.Content{Name: f.File, Data: []byte(shrink.Comment(origin, f.Text, f.CauseText) + f.Scenario)})
 	}
 	for _, o := range s.outages() {
 		o.File = o.file
-		files[o.File] = shrink.Comment(origin, o.sentence(), o.CauseText) + o.Scenario
+		files = append(files, output.Content{Name: o.File, Data: []byte(shrink.Comment(origin, o.sentence(), o.CauseText) + o.Scenario)})
 	}
 	text, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {
 		return err
 	}
-	stale := slices.DeleteFunc(earlierHuntFiles(dir), func(name string) bool { return files[name] != "" })
-	files[fileHunt] = string(text) + "\n"
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := writeOutputFile(filepath.Join(dir, name), []byte(files[name])); err != nil {
-			return err
-		}
-	}
-	for _, name := range stale {
-		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return explain("remove", filepath.Join(dir, name), "--out", err)
-		}
-	}
-	return nil
-}
-
-// earlierHuntFiles lists the scenarios that an earlier hunt may have written; none if the directory has no hunt.json.
-func earlierHuntFiles(dir string) (names []string) {
-	var earlier huntSummary
-	text, err := os.ReadFile(filepath.Join(dir, fileHunt))
-	if err != nil || json.Unmarshal(text, &earlier) != nil {
-		return nil
-	}
-	for i, f := range earlier.Findings {
-		names = append(names, findingFile(i+1, f.Signature))
-	}
-	return append(names, fileWorstOutage, fileWorstReads)
+	return out.Replace(append(files, output.Content{Name: fileHunt, Data: append(text, '\n')})...)
 }
 
 // findingNameMax bounds the part of a finding's file name that describes it.

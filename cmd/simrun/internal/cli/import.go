@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -17,8 +17,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/traffic"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -256,14 +257,12 @@ func (f *importFlags) recorder(now time.Time) (r *importer.Recorder, err error) 
 	if err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(r.File); err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("--record %s: not a regular file", r.File)
-	}
-	probe, err := os.CreateTemp(filepath.Dir(r.File), ".simrun-")
-	if err != nil {
-		return nil, fmt.Errorf("--record %s: cannot write there: %w", r.File, errors.Unwrap(err))
-	}
-	return r, errors.Join(probe.Close(), os.Remove(probe.Name()))
+	return r, traceFile(r).Check()
+}
+
+// traceFile returns the file of --record.
+func traceFile(r *importer.Recorder) output.File {
+	return output.File{Path: r.File, Flag: "--record", IsOurs: output.BeginsWith(traffic.Magic)}
 }
 
 // parseMoment reads a time, or how long ago it was. A time without a zone is local.
@@ -311,6 +310,5 @@ func (a *App) recordTraffic(ctx context.Context, client *connect.Client, cluster
 			a.warn("simrun: recording, %d of %d offsets read\n", done, total)
 		}
 	}
-	file := &fileio.Replacement{Path: r.File}
-	return file.Finish(cluster.Record(ctx, client.Client, r, file))
+	return traceFile(r).Fill(func(w io.Writer) error { return cluster.Record(ctx, client.Client, r, w) })
 }

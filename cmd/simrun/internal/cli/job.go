@@ -19,9 +19,10 @@ func jobsOf(all []loaded, f *runFlags) ([]pool.Job, error) {
 		if uint64(len(jobs))+count > runsMax {
 			return nil, fmt.Errorf("too many runs for one command; the limit is %d", runsMax)
 		}
+		text := scenarios.WithoutSecrets(one.text)
 		for i := range count {
 			jobs = append(jobs, pool.Job{
-				File: one.name, Source: one.text, Seed: first + i, Name: one.scenario.Name, Scenario: index,
+				File: one.name, Source: text, Seed: first + i, Name: one.scenario.Name, Scenario: index,
 				Args: one.args(), Replay: fmt.Sprintf("simrun %s --seed %s", one.args(), reports.SeedText(first+i)),
 			})
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/advisor"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
@@ -74,6 +75,10 @@ func (a *App) limitCommand() *cobra.Command {
 }
 
 func (a *App) limit(one loaded, o advisor.LimitOptions, f *outputFlags, seed seedFlag, jobs jobsFlag) error {
+	out := a.outDir(cmp.Or(f.out, bareName(one.name)+".limit"), output.Limit)
+	if err := out.CheckFiles(); err != nil {
+		return err
+	}
 	ctx, done := a.watchSearch()
 	defer done()
 	status := a.newStatusLine(f)
@@ -86,27 +91,23 @@ func (a *App) limit(one loaded, o advisor.LimitOptions, f *outputFlags, seed see
 	if !report.AnyPasses() {
 		a.status = exitFail
 	}
-	dir := cmp.Or(f.out, bareName(one.name)+".limit")
 	if f.format == "json" {
 		err = printJSON(a, report)
 	} else {
 		a.print("%s", limitText(report, one))
 	}
-	if err = errors.Join(err, writeLimitPage(report, dir)); err == nil && f.format != "json" {
-		a.print("Page     %s\n", shrink.OneLine(filepath.Join(dir, fileLimit)))
+	if err = errors.Join(err, writeLimitPage(report, out)); err == nil && f.format != "json" {
+		a.print("Page     %s\n", shrink.OneLine(filepath.Join(out.Path, fileLimit)))
 	}
 	return err
 }
 
-func writeLimitPage(r *advisor.LimitReport, dir string) error {
+func writeLimitPage(r *advisor.LimitReport, out output.Dir) error {
 	page, err := r.HTML()
-	if err == nil {
-		err = probeDirectory(dir)
-	}
 	if err != nil {
 		return err
 	}
-	return writeOutputFile(filepath.Join(dir, fileLimit), page)
+	return out.Replace(output.Content{Name: fileLimit, Data: page})
 }
 
 func limitText(r *advisor.LimitReport, one loaded) string {

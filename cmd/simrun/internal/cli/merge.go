@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -52,9 +54,6 @@ func (a *App) merge(paths []string, f *outputFlags) error {
 	if err != nil {
 		return err
 	}
-	if err := probeDirectory(f.out); err != nil {
-		return err
-	}
 	switch set.Header.Kind {
 	case kindRuns:
 		jobs := make([]pool.Job, set.Header.Units)
@@ -88,6 +87,10 @@ func (a *App) mergeSweep(set *pool.Shards, f *outputFlags) error {
 
 // mergeJobs passes the outcome of each job to the sink, as runJobs does.
 func (a *App) mergeJobs(set *pool.Shards, jobs []pool.Job, f *outputFlags, results sink) error {
+	out := results.directory()
+	if err := out.Check(); err != nil {
+		return err
+	}
 	progress := a.mergeProgress("merging run", f)
 	rebuilt, err := pool.Merge(set, jobs, f.out, func(index int, done pool.Finished) {
 		progress(index, len(jobs))
@@ -96,10 +99,35 @@ func (a *App) mergeJobs(set *pool.Shards, jobs []pool.Job, f *outputFlags, resul
 	if err != nil {
 		return err
 	}
+	if err := a.keepOnlyMerged(out, set, jobs); err != nil {
+		return err
+	}
 	if rebuilt > 0 {
 		a.warn(
 			"simrun: %d of %d runs have no directory of results, so their merged reports lack the latency histograms\n", rebuilt, len(jobs))
 	}
 	a.status = results.close(0)
 	return nil
+}
+
+// keepOnlyMerged removes what earlier runs have left beside the merged reports. The shards stay, because they may be in the same directory.
+func (a *App) keepOnlyMerged(out output.Dir, set *pool.Shards, jobs []pool.Job) error {
+	if out.Path == "" {
+		return nil
+	}
+	keep := set.Dirs()
+	for i := range jobs {
+		keep = append(keep, jobs[i].Out)
+	}
+	if err := out.Clear(keep...); err != nil {
+		return err
+	}
+	hasReportAtTop := len(jobs) == 1 && fileio.Same(jobs[0].Out, out.Path)
+	if hasReportAtTop {
+		return nil
+	}
+	if err := out.Replace(); err != nil {
+		return err
+	}
+	return out.Add(a.reportsOf(jobs)...)
 }

@@ -1,14 +1,16 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
-	"syscall"
+	"slices"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -36,64 +38,52 @@ func placeReports(jobs []pool.Job, dir string) error {
 	return nil
 }
 
-// probeBytes is about the size of a report, so that a disk that is all but full
-// is noticed before a long run and not after it.
-const probeBytes = 4 << 20
+// outputFlagNames are the flags whose paths a command writes. It reads every other path on its command line.
+var outputFlagNames = []string{"out", "trace", "cpuprofile", "memprofile", "patch", "record"}
 
-// probeDirectory creates a directory and proves that a report fits into it, if one is wanted.
-func probeDirectory(dir string) error {
-	if dir == "" {
-		return nil
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return explain("create the directory", dir, "--out", err)
-	}
-	file, err := os.CreateTemp(dir, ".probe-*")
-	if err != nil {
-		return explain("write into", dir, "--out", err)
-	}
-	_, err = file.Write(make([]byte, probeBytes))
-	if err == nil {
-		err = file.Sync() // some file systems find space only now
-	}
-	err = errors.Join(err, file.Close(), os.Remove(file.Name()))
-	if err != nil {
-		return explain("write into", dir, "--out", err)
-	}
-	return nil
+// noteInputs records the files that a command line names, so that no output replaces one of them.
+func (a *App) noteInputs(cmd *cobra.Command, args []string) {
+	a.noteInput(args...)
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			a.noteInput(list.GetSlice()...)
+		} else if !slices.Contains(outputFlagNames, flag.Name) {
+			a.noteInput(flag.Value.String())
+		}
+	})
 }
 
-// create opens a file that a flag asks for, before the run that fills it.
-func create(path, flag string) (*os.File, error) {
-	file, err := os.Create(path)
-	if err != nil {
-		return nil, explain("write", path, flag, err)
-	}
-	return file, nil
-}
-
-// explain says what was attempted where, what is in the way, and what helps.
-func explain(what, path, flag string, err error) error {
-	cure := "give another path with " + flag
-	switch {
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		cure = "free some space, or " + cure
-	case errors.Is(err, fs.ErrPermission):
-		cure = "make it writable, or " + cure
-	case errors.Is(err, syscall.ENOTDIR), errors.Is(err, syscall.EEXIST):
-		cure = "a file is where a directory is needed; remove it, or " + cure
-	case errors.Is(err, fs.ErrNotExist):
-		cure = "create the parent directory, or " + cure
-	case errors.Is(err, syscall.EISDIR):
-		cure = "it is a directory; add the name of a file"
-	}
-	// The path is said once, and without that of a temporary file.
-	for _, one := range []error{err, errors.Unwrap(err)} {
-		if at := new(fs.PathError); errors.As(one, &at) {
-			err = at.Err
-			break
+// noteInput ignores a word that is not the path of a file.
+func (a *App) noteInput(words ...string) {
+	for _, word := range words {
+		if info, err := os.Stat(word); err == nil && info.Mode().IsRegular() {
+			a.inputs = append(a.inputs, word)
 		}
 	}
-	reason, _, _ := strings.Cut(err.Error(), "\n")
-	return &pool.Failure{Text: fmt.Sprintf("cannot %s %s: %s (%s)", what, path, reason, cure), IO: pool.IsIOError(err)}
+}
+
+// noteTraces records the traces that a scenario replays.
+func (a *App) noteTraces(s *scenarios.Scenario) {
+	for i := range s.Workload.Producers {
+		a.noteInput(s.TracePath(&s.Workload.Producers[i]))
+	}
+}
+
+// outDir returns the directory of --out. path may be empty.
+func (a *App) outDir(path string, kind output.Kind) output.Dir {
+	return output.Dir{Path: path, Kind: kind, Inputs: a.inputs}
+}
+
+// outFile returns the file of a flag. path may be empty.
+func (a *App) outFile(path, flag string, isOurs func([]byte) bool) output.File {
+	return output.File{Path: path, Flag: flag, IsOurs: isOurs, Inputs: a.inputs}
+}
+
+// reportsOf returns the directory of each job's report.
+func (a *App) reportsOf(jobs []pool.Job) []output.Dir {
+	dirs := make([]output.Dir, len(jobs))
+	for i := range jobs {
+		dirs[i] = a.outDir(jobs[i].Out, output.Run)
+	}
+	return dirs
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -20,6 +21,8 @@ type sink interface {
 	add(index int, f pool.Finished)
 	// close returns the exit status. left is the number of jobs that never started.
 	close(left int) int
+	// directory returns where the files about all runs go.
+	directory() output.Dir
 }
 
 // tally is what every sink keeps: the counts behind the exit status, and the runs for JUnit.
@@ -27,11 +30,14 @@ type tally struct {
 	app     *App
 	flags   *outputFlags
 	jobs    []pool.Job
+	out     output.Dir
 	results int
 	trouble trouble
 	ended   int // so many jobs completed before the first that was interrupted
 	junit   []*reports.Result
 }
+
+func (t *tally) directory() output.Dir { return t.out }
 
 func (t *tally) count(index int, f pool.Finished) {
 	if t.ended == index && (f.Result == nil || !f.Result.Partial) {
@@ -99,7 +105,7 @@ type printer struct {
 }
 
 func (a *App) newPrinter(f *outputFlags, jobs []pool.Job) *printer {
-	return &printer{tally: tally{app: a, flags: f, jobs: jobs}}
+	return &printer{tally: tally{app: a, flags: f, jobs: jobs, out: a.outDir(f.out, output.Runs)}}
 }
 
 // afterVerdict returns experiments that begin by printing the verdict of a failed run.
@@ -205,22 +211,11 @@ func (p *printer) continueHint() string {
 	return fmt.Sprintf("; continue with: %s --runs %d", first.Replay, len(left))
 }
 
-// writeJUnit writes one file for all runs, which is what CI servers want. It removes the report
-// of an earlier single run, which would be taken for theirs.
+// writeJUnit writes one file for all runs, which is what CI servers want.
 func (t *tally) writeJUnit() error {
 	data, err := reports.JUnit(t.junit...)
 	if err != nil {
 		return err
 	}
-	if err := reports.Clear(t.flags.out); err != nil {
-		return err
-	}
-	return writeOutputFile(filepath.Join(t.flags.out, reports.FileJUnit), data)
-}
-
-func writeOutputFile(path string, data []byte) error {
-	if err := os.WriteFile(path, data, 0o644); err != nil {
-		return explain("write", path, "--out", err)
-	}
-	return nil
+	return t.out.Write(output.Content{Name: reports.FileJUnit, Data: data})
 }

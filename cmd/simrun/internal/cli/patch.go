@@ -1,36 +1,25 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
 // patchFlags follow a command that would write a patch.
 const patchFlags = " --patch fixes.patch"
 
-// checkPatchPath checks --patch before any work is done. FILE is easily taken for the file to be patched, so only a patch is replaced.
-func checkPatchPath(flag pathFlag) error {
-	path := string(flag)
-	if path == "" {
-		return nil
-	}
-	if dir, err := os.Stat(filepath.Dir(path)); err != nil || !dir.IsDir() {
-		return fmt.Errorf("--patch: there is no directory %q", filepath.Dir(path))
-	}
-	if info, err := os.Stat(path); err == nil && (info.IsDir() || info.Size() > 0) {
-		if text, _ := readBounded(path); !bytes.HasPrefix(text, []byte(importer.PatchHeading)) {
-			return fmt.Errorf("--patch would replace %q, which simrun did not write; name a new file, such as fixes.patch", path)
-		}
-	}
-	return nil
+// patchFile returns the file of --patch. A patch is private, because its lines of context may hold secrets.
+func (a *App) patchFile(flag pathFlag) output.File {
+	file := a.outFile(string(flag), "--patch", output.BeginsWith(importer.PatchHeading))
+	file.IsPrivate = true
+	return file
 }
 
 // writePatch writes the file of --patch even without an edit, so that no earlier patch is taken for this one.
@@ -39,8 +28,8 @@ func (a *App) writePatch(p *importer.Patch, flag pathFlag) error {
 	if path == "" {
 		return nil
 	}
-	if err := os.WriteFile(path, p.Text(), 0o600); err != nil { // its lines of context may hold secrets
-		return explain("write", path, "--patch", err)
+	if err := a.patchFile(flag).Write(p.Text()); err != nil {
+		return err
 	}
 	var text string
 	switch {

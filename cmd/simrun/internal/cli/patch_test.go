@@ -13,7 +13,7 @@ func TestPatchPath(t *testing.T) {
 	testtier.Long(t)
 	file, dir := scenarioFile(t, "sound", ""), t.TempDir()
 	for _, command := range []string{"check", "fix"} {
-		simrun(t, command, file, "--patch", file).want(t, 2, "simrun did not write")
+		simrun(t, command, file, "--patch", file).want(t, 2, "which is an input")
 		simrun(t, command, file, "--patch", filepath.Join(dir, "missing", "p")).want(t, 2, "no directory")
 	}
 	path := filepath.Join(dir, "fixes.patch")

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -9,17 +10,17 @@ import (
 	"runtime/pprof"
 
 	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/output"
 )
 
 // recording is what is written while a run lasts, beside its result: the trace
 // and the profiles. All files are opened before the run.
 type recording struct {
-	trace            *bufio.Writer
-	traceFile        *os.File
-	cpu, heap        *os.File
-	peak             *memory.PeakProfile
-	tracePath        string
-	cpuPath, memPath string
+	trace                     *bufio.Writer
+	traceFile                 *os.File
+	cpu, heap                 *os.File
+	peak                      *memory.PeakProfile
+	traceOut, cpuOut, heapOut output.File
 }
 
 const traceBufferBytes = 1 << 20
@@ -27,37 +28,49 @@ const traceBufferBytes = 1 << 20
 // heapSampleBytes is the default of Go, which the program has switched off.
 const heapSampleBytes = 512 << 10
 
-func startRecording(f *outputFlags) (r *recording, err error) {
-	r = &recording{tracePath: f.trace, cpuPath: f.cpuProfile, memPath: f.memProfile}
+func (a *App) newRecording(f *outputFlags) *recording {
+	return &recording{
+		traceOut: a.outFile(f.trace, "--trace", output.IsEventTrace),
+		cpuOut:   a.outFile(f.cpuProfile, "--cpuprofile", output.IsProfile),
+		heapOut:  a.outFile(f.memProfile, "--memprofile", output.IsProfile),
+	}
+}
+
+// check refuses before any of the files is opened.
+func (r *recording) check() error {
+	return cmp.Or(r.traceOut.Check(), r.cpuOut.Check(), r.heapOut.Check())
+}
+
+func (r *recording) start() (err error) {
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, r.discard())
 		}
 	}()
-	if f.trace != "" {
-		if r.traceFile, err = create(f.trace, "--trace"); err != nil {
-			return r, err
+	if r.traceOut.Path != "" {
+		if r.traceFile, err = r.traceOut.Create(); err != nil {
+			return err
 		}
 		r.trace = bufio.NewWriterSize(r.traceFile, traceBufferBytes)
 	}
-	if f.memProfile != "" {
+	if r.heapOut.Path != "" {
 		runtime.MemProfileRate = heapSampleBytes
-		if r.heap, err = create(f.memProfile, "--memprofile"); err != nil {
-			return r, err
+		if r.heap, err = r.heapOut.Create(); err != nil {
+			return err
 		}
 	}
-	if f.cpuProfile != "" {
-		if r.cpu, err = create(f.cpuProfile, "--cpuprofile"); err != nil {
-			return r, err
+	if r.cpuOut.Path != "" {
+		if r.cpu, err = r.cpuOut.Create(); err != nil {
+			return err
 		}
 		if err = pprof.StartCPUProfile(r.cpu); err != nil {
-			return r, fmt.Errorf("profile: %w", err)
+			return fmt.Errorf("profile: %w", err)
 		}
 	}
 	if r.heap != nil {
 		r.peak = memory.StartPeakProfile()
 	}
-	return r, nil
+	return nil
 }
 
 func (r *recording) discard() error {
@@ -76,17 +89,17 @@ func (r *recording) finish() error {
 	if r.cpu != nil {
 		pprof.StopCPUProfile()
 		if err := r.cpu.Close(); err != nil {
-			errs = append(errs, explain("write", r.cpuPath, "--cpuprofile", err))
+			errs = append(errs, r.cpuOut.Explain(err))
 		}
 	}
 	if r.heap != nil {
 		if err := errors.Join(r.peak.Finish(r.heap), r.heap.Close()); err != nil {
-			errs = append(errs, explain("write", r.memPath, "--memprofile", err))
+			errs = append(errs, r.heapOut.Explain(err))
 		}
 	}
 	if r.trace != nil {
 		if err := errors.Join(r.trace.Flush(), r.traceFile.Close()); err != nil {
-			errs = append(errs, explain("write", r.tracePath, "--trace", err))
+			errs = append(errs, r.traceOut.Explain(err))
 		}
 	}
 	return errors.Join(errs...)

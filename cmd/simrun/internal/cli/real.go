@@ -2,12 +2,14 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
 
 	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -27,17 +29,23 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 		return errors.New("--real cannot be used with --trace, --cpuprofile or --memprofile; " +
 			"leave out --real to trace or profile the simulation")
 	}
-	if err := cmp.Or(a.checkAgainst(&f.againstFlags), probeDirectory(f.out)); err != nil {
+	if err := a.checkAgainst(&f.againstFlags); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
 	ctx, cancel := a.stop.context()
 	defer cancel()
+	var dirs []output.Dir
 	for _, one := range all {
 		if err := a.World.Check(ctx, one.scenario, a.worldOptions(one, f)); err != nil {
 			return fmt.Errorf("%s: %w", one.name, err)
 		}
+		simulated, real := a.worldDirs(one.scenario.Name, f)
+		dirs = append(dirs, simulated, real)
+	}
+	if err := a.outDir(f.out, output.Parent).Claim(dirs...); err != nil {
+		return err
 	}
 	var both reports.Summary
 	for _, one := range all {
@@ -47,6 +55,26 @@ func (a *App) runReal(all []loaded, f *runFlags) error {
 	}
 	a.status = statusOf(both.Verdict())
 	return nil
+}
+
+// worldDirs returns the directories of a scenario's two reports.
+func (a *App) worldDirs(name string, f *runFlags) (simulated, real output.Dir) {
+	out := a.outDir(f.out, output.Parent)
+	return out.Child(name+"-simulated", output.Run), out.Child(name+"-real", output.RealRun)
+}
+
+// dirCluster is the directory of a real run's report that has the data and logs of its processes.
+const dirCluster = "cluster"
+
+// runInWorld runs a scenario on real processes. If a report is wanted, their data and logs become a part of it.
+func (a *App) runInWorld(ctx context.Context, s *scenarios.Scenario, o WorldOptions, report output.Dir) (*reports.Result, error) {
+	if err := report.CheckFiles(); err != nil { // the cluster's files are about to be recorded as ours
+		return nil, err
+	}
+	cluster := report.Child(dirCluster, output.Parent)
+	o.Dir = cluster.Path
+	result, err := a.World.Run(ctx, s, o)
+	return result, errors.Join(err, cluster.Record(), report.Add(cluster))
 }
 
 func (a *App) worldOptions(one loaded, f *runFlags) WorldOptions {
@@ -75,10 +103,8 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	ctx, cancel := a.stop.context()
 	defer cancel()
-	if f.out != "" {
-		o.Dir = filepath.Join(f.out, short.Name+"-real", "cluster")
-	}
-	real, err := a.World.Run(ctx, short, o)
+	_, report := a.worldDirs(short.Name, f)
+	real, err := a.runInWorld(ctx, short, o, report)
 	if err != nil {
 		return err
 	}
@@ -100,14 +126,14 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 
 // writeWorlds leaves a report of each world, and both side by side.
 func (a *App) writeWorlds(j *pool.Job, simulated *runner.Outcome, real *reports.Result, note string, f *runFlags) error {
-	dir := filepath.Join(f.out, j.Name+"-simulated")
+	ofSimulated, ofReal := a.worldDirs(j.Name, f)
+	dir := ofSimulated.Path
 	simulated.Result.File, simulated.Result.Replay = j.File, "simrun replay "+shellQuote(dir)
 	if err := pool.WriteReport(dir, j, simulated); err != nil {
 		return err
 	}
 	worlds := map[string][]byte{fileWorlds: []byte(reports.Worlds(simulated.Result, real, note, false))}
-	dir = filepath.Join(f.out, j.Name+"-real")
-	if err := pool.WriteReport(dir, j, &runner.Outcome{Result: real, Files: worlds}); err != nil {
+	if err := pool.WriteReport(ofReal.Path, j, &runner.Outcome{Result: real, Files: worlds}); err != nil {
 		return err
 	}
 	if f.format != "json" {

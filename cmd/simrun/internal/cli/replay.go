@@ -47,6 +47,7 @@ func (a *App) replay(dir string, f *runFlags) error {
 			dir, want.Replay)
 	}
 	path := filepath.Join(dir, pool.FileScenario)
+	a.noteInput(path)
 	text, err := readBounded(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("no %s: the copy of the scenario is missing from the report", path)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -42,7 +43,7 @@ func (a *App) run(files []string, f *runFlags) error {
 		return err
 	}
 	if f.shard.Count > 0 {
-		return a.runShard(jobs, shardHeader(kindRuns, all, f, len(jobs)), f)
+		return a.runShard(jobs, shardHeader(kindRuns, all, f, len(jobs)), f, output.Runs)
 	}
 	return a.runJobs(jobs, f, a.newPrinter(&f.outputFlags, jobs), nil)
 }
@@ -71,8 +72,10 @@ func (a *App) runJobs(jobs []pool.Job, f *runFlags, results sink, share *pool.Sh
 	if len(jobs) == 1 && !f.verify && share == nil {
 		return a.runOne(jobs, f, results, nil)
 	}
-	if err := probeDirectory(f.out); err != nil {
-		return err
+	if share == nil { // a shard has other shards beside it, and runShard has checked its directories
+		if err := results.directory().Claim(a.reportsOf(jobs)...); err != nil {
+			return err
+		}
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
@@ -87,13 +90,16 @@ func (a *App) runJobs(jobs []pool.Job, f *runFlags, results sink, share *pool.Sh
 
 // runOne runs a single job in this process, where it can be traced and profiled. check may be nil.
 func (a *App) runOne(jobs []pool.Job, f *runFlags, results sink, check func(*reports.Result) (note string)) error {
-	if err := probeDirectory(f.out); err != nil {
+	record := a.newRecording(&f.outputFlags)
+	if err := record.check(); err != nil {
+		return err
+	}
+	if err := results.directory().Claim(a.reportsOf(jobs)...); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
 	defer a.stop.close()
-	record, err := startRecording(&f.outputFlags)
-	if err != nil {
+	if err := record.start(); err != nil {
 		return err
 	}
 	show := a.newDisplay(&f.outputFlags, jobs)

@@ -189,8 +189,8 @@ func TestOutputFiles(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if left, _ := filepath.Glob(base + "/*/.*"); left != nil {
-		t.Errorf("left behind: %v", left)
+	if left, _ := filepath.Glob(base + "/*/.*"); len(left) != 2 {
+		t.Errorf("the hidden files are %v; want only the two lists of files", left)
 	}
 	trace, err := os.ReadFile(base + "/trace")
 	if err != nil {
@@ -215,8 +215,7 @@ func TestReportsOfSeveralRunsReplaceASingleOne(t *testing.T) {
 	for _, e := range entries {
 		left = append(left, e.Name())
 	}
-	// What an engine has named itself is not known to be of a report.
-	if got := strings.Join(left, " "); got != "good-1 good-2 junit.xml window.html" {
+	if got := strings.Join(left, " "); got != ".windtunnel-files good-1 good-2 junit.xml" {
 		t.Errorf("the directory has %s", got)
 	}
 }

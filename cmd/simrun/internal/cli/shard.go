@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -21,7 +23,7 @@ const (
 func shardHeader(kind string, all []loaded, f *runFlags, jobs int) pool.ShardHeader {
 	h := pool.ShardHeader{Kind: kind, Build: build.ID(), Units: jobs}
 	for _, one := range all {
-		h.Scenarios = append(h.Scenarios, pool.ShardScenario{File: one.name, Text: string(one.text)})
+		h.Scenarios = append(h.Scenarios, pool.ShardScenario{File: one.name, Text: string(scenarios.WithoutSecrets(one.text))})
 		first, count := f.seedsOf(one.scenario)
 		h.Options = append(h.Options, fmt.Sprintf("--seed %s --runs %d", reports.SeedText(first), count))
 	}
@@ -41,20 +43,27 @@ func openShard(out string, spec pool.Shard, header pool.ShardHeader) (*pool.Jour
 	}
 	journal, err := pool.OpenJournal(out, spec, header)
 	if failed := new(fs.PathError); errors.As(err, &failed) {
-		return nil, explain("write", filepath.Join(out, spec.FileName()), "--out", err)
+		return nil, output.Explain("write", filepath.Join(out, spec.FileName()), "--out", err)
 	}
 	return journal, err
 }
 
 // runShard runs this shard's share of the jobs, except those that its journal already has.
 // The exit status covers all of the shard's runs.
-func (a *App) runShard(all []pool.Job, header pool.ShardHeader, f *runFlags) error {
+func (a *App) runShard(all []pool.Job, header pool.ShardHeader, f *runFlags, kind output.Kind) error {
+	out := a.outDir(f.out, kind)
+	if err := out.Check(); err != nil {
+		return err
+	}
 	file, err := openShard(f.out, f.shard, header)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = file.Close() }() // every line was synced
 	share := pool.NewShare(file, f.shard, all)
+	if err := out.Add(a.reportsOf(share.Jobs)...); err != nil {
+		return err
+	}
 	if file.Earlier.Len() > 0 && !f.quiet {
 		a.warn("simrun: resuming shard %s from %s\n", &f.shard, file.Path())
 	}
@@ -70,7 +79,7 @@ func (a *App) runShard(all []pool.Job, header pool.ShardHeader, f *runFlags) err
 		return nil
 	}
 	if err := file.Finish(); err != nil {
-		return explain("write", file.Path(), "--out", err)
+		return output.Explain("write", file.Path(), "--out", err)
 	}
 	if f.format != "json" {
 		a.print("\nShard %s is complete, with %d of the %d runs. Join all shards with: simrun merge %s\n",

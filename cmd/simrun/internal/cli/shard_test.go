@@ -29,7 +29,7 @@ func withoutCost(t *testing.T, e ended, out string) []string {
 			return err
 		}
 		texts = append(texts, path)
-		if filepath.Dir(path) == out {
+		if filepath.Dir(path) == out && entry.Name() != ".windtunnel-files" { // its checksums cover the cost
 			text, err := os.ReadFile(path)
 			texts = append(texts, string(text))
 			return err

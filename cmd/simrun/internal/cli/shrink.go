@@ -1,8 +1,8 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -56,8 +57,8 @@ func (a *App) shrinkCommand() *cobra.Command {
 }
 
 func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
-	s := one.scenario
-	if err := pinTraces(s); err != nil {
+	s, file := one.scenario, a.outFile(path, "--out", output.IsSealed)
+	if err := cmp.Or(file.Check(), pinTraces(s)); err != nil {
 		return err
 	}
 	a.stop = watchInterrupt(a.Stderr)
@@ -77,22 +78,11 @@ func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 		return fmt.Errorf("%s does not pass, but none of its reasons contains %q; the first reason is: %s",
 			one.name, reason, failures[0].Text)
 	}
-	// The file is not truncated until the search is over: it may be the scenario itself.
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644)
-	if err != nil {
-		return explain("write", path, "--out", err)
-	}
 	a.print("%s", describeFailure(failures[at], ""))
 	small, failure := a.smallest(s, failures[at], quiet)
 	text := shrink.Format(small, "Shrunk from "+one.name+".", failure.Text, failure.CauseText)
-	if _, err = file.WriteAt(text, 0); err == nil {
-		err = file.Truncate(int64(len(text)))
-	}
-	if closed := file.Close(); err == nil {
-		err = closed
-	}
-	if err != nil {
-		return explain("write", path, "--out", err)
+	if err := file.Write(output.Seal(text)); err != nil {
+		return err
 	}
 	a.print("Before: %s\nAfter:  %s\n  simrun %s\n", sizes(s), sizes(small), shellQuote(path))
 	if a.stop.stopped() {

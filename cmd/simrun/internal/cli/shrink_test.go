@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -22,11 +23,16 @@ func TestShrink(t *testing.T) {
 	}
 }
 
-// Goal: a scenario can be shrunk in its place. It is there while the search lasts, and nothing of it behind what is written.
-func TestShrinkInPlace(t *testing.T) {
-	odd := scenarioFile(t, "odd", "fail on odd seeds")
-	simrun(t, "shrink", odd, "--seed", "7", "--out", odd).want(t, exitPass, "After:  0 events")
-	simrun(t, "validate", odd).want(t, exitPass, "valid")
+// Goal: shrink replaces neither its input nor a result that a user has edited.
+func TestShrinkKeepsTheUsersFiles(t *testing.T) {
+	odd, small := scenarioFile(t, "odd", "fail on odd seeds"), filepath.Join(t.TempDir(), "small.yaml")
+	simrun(t, "shrink", odd, "--seed", "7", "--out", odd).want(t, exitInput, "odd.yaml, which is an input")
+	simrun(t, "shrink", odd, "--seed", "7", "--out", small).want(t, exitPass, "After:  0 events")
+	text, err := os.ReadFile(small)
+	if err = errors.Join(err, os.WriteFile(small, append([]byte("# A note.\n"), text...), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	simrun(t, "shrink", odd, "--seed", "7", "--out", small).want(t, exitInput, "small.yaml", "was changed")
 }
 
 func TestNothingToShrink(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -124,7 +125,7 @@ func (a *App) runSize(cmd *cobra.Command, f *sizeFlags, paths []string) (err err
 	if o.Prices, err = f.readPrices(); err != nil {
 		return err
 	}
-	if err := cmp.Or(f.validate(cmd, paths), probeDirectory(f.out), checkPatchPath(f.patch)); err != nil {
+	if err := cmp.Or(f.validate(cmd, paths), a.outDir(f.out, output.Size).Check(), a.patchFile(f.patch).Check()); err != nil {
 		return err
 	}
 	memory.ExpectShortRuns()
@@ -262,7 +263,7 @@ func (a *App) publishSize(r *advisor.SizeReport, f *sizeFlags) (err error) {
 	if r.Patch == nil { // no file has the cluster
 		r.Patch = importer.MakePatch(importer.PatchSource{})
 	}
-	if err = errors.Join(err, writeSizeFiles(r, f.out), a.writePatch(r.Patch, f.patch)); err != nil || f.format == "json" {
+	if err = errors.Join(err, writeSizeFiles(r, a.outDir(f.out, output.Size)), a.writePatch(r.Patch, f.patch)); err != nil || f.format == "json" {
 		return err
 	}
 	if f.out != "" {
@@ -276,8 +277,8 @@ func (a *App) publishSize(r *advisor.SizeReport, f *sizeFlags) (err error) {
 	return nil
 }
 
-func writeSizeFiles(r *advisor.SizeReport, dir string) error {
-	if dir == "" {
+func writeSizeFiles(r *advisor.SizeReport, out output.Dir) error {
+	if out.Path == "" {
 		return nil
 	}
 	page, err := r.HTML()
@@ -292,8 +293,8 @@ func writeSizeFiles(r *advisor.SizeReport, dir string) error {
 	if scenario == nil { // so that no earlier size is taken for this one
 		scenario = []byte("# No cluster has passed the drills.\n")
 	}
-	return errors.Join(writeOutputFile(filepath.Join(dir, fileSizePage), page),
-		writeOutputFile(filepath.Join(dir, fileSizeJSON), append(data, '\n')), writeOutputFile(filepath.Join(dir, fileSizeScenario), scenario))
+	return out.Replace(output.Content{Name: fileSizePage, Data: page}, output.Content{Name: fileSizeScenario, Data: scenario},
+		output.Content{Name: fileSizeJSON, Data: append(data, '\n')})
 }
 
 // variableValues returns the values of --var and of .windtunnel.yaml by their names.

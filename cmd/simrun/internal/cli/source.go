@@ -123,6 +123,7 @@ func (a *App) load(name string) (loaded, error) {
 	if err != nil {
 		return loaded{}, withImportHint(src, err)
 	}
+	a.noteTraces(one.scenario)
 	return one, nil
 }
 
@@ -186,7 +187,7 @@ func (f *scenarioFlags) apply(src source) (loaded, error) {
 			case s == everyPartition:
 				one.flags += " --porcupine"
 			default:
-				one.flags += " --set " + shellQuote(s.String())
+				one.flags += " --set " + shellQuote(s.Shown().String())
 			}
 		}
 		if f.forHunt {

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -33,29 +32,13 @@ func (a *App) initCommand() *cobra.Command {
 				a.printData("%s", starter)
 				return nil
 			}
-			if err := createFile(path, starter); err != nil {
+			if err := a.outFile(path, "init", nil).Write(starter); err != nil {
 				return err
 			}
 			a.print("Wrote %s. Run it with: simrun %s\n", path, shellQuote(path))
 			return nil
 		},
 	}
-}
-
-// createFile writes a new file, and leaves none if that fails.
-func createFile(path string, text []byte) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s exists already; choose another name: simrun init NAME.yaml", path)
-	}
-	if err != nil {
-		return fmt.Errorf("write the scenario: %w", err)
-	}
-	_, err = file.Write(text)
-	if err = errors.Join(err, file.Close()); err != nil {
-		return errors.Join(fmt.Errorf("write the scenario: %w", err), os.Remove(path))
-	}
-	return nil
 }
 
 func (a *App) showCommand() *cobra.Command {
@@ -83,7 +66,7 @@ func (a *App) showCommand() *cobra.Command {
 				return fmt.Errorf("%w (simrun list shows all)", err)
 			}
 			one, err := a.scenarioFlags.apply(source{args[0], text})
-			a.printData("%s", one.text)
+			a.printData("%s", scenarios.WithoutSecrets(one.text))
 			return err
 		},
 	}

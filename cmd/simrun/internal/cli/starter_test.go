@@ -19,7 +19,7 @@ func TestInit(t *testing.T) {
 	if err := os.WriteFile("mine.yaml", []byte("mine"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	simrun(t, "init", "mine.yaml").want(t, exitInput, "mine.yaml exists already")
+	simrun(t, "init", "mine.yaml").want(t, exitInput, "mine.yaml, which exists already")
 	if text, err := os.ReadFile("mine.yaml"); string(text) != "mine" {
 		t.Errorf("the file now holds %q, %v", text, err)
 	}

@@ -10,10 +10,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
-	"github.com/spf13/cobra"
 )
 
 // sweepRuns is the fewest seeds that have a median and a range.
@@ -103,7 +105,7 @@ func (a *App) sweep(file string, axes varyFlag, f *runFlags) error {
 	if header.Plan, err = json.Marshal(plan); err != nil {
 		return err
 	}
-	return a.runShard(jobs, header, f)
+	return a.runShard(jobs, header, f, output.Sweep)
 }
 
 func newSweepPlan(axes varyFlag) *sweepPlan {
@@ -114,7 +116,7 @@ func newSweepPlan(axes varyFlag) *sweepPlan {
 	for _, settings := range axes.grid() {
 		var values []string
 		for _, s := range settings {
-			values = append(values, s.Value)
+			values = append(values, s.Shown().Value)
 		}
 		plan.Variants = append(plan.Variants, values)
 	}
@@ -144,6 +146,7 @@ func (a *App) loadVariants(src source, grid [][]scenarios.Setting, plan *sweepPl
 		one, err := flags.apply(src)
 		if err == nil {
 			variants = append(variants, one)
+			a.noteTraces(one.scenario)
 			for _, text := range warningsOf(one.scenario) {
 				if !warned[text] {
 					warned[text] = true
@@ -175,7 +178,8 @@ type sweepTable struct {
 }
 
 func (a *App) newSweepTable(plan *sweepPlan, f *outputFlags, jobs []pool.Job) *sweepTable {
-	t := &sweepTable{tally: tally{app: a, flags: f, jobs: jobs}, plan: plan, comparison: reports.Comparison{Title: plan.Title, Paths: plan.Paths}}
+	t := &sweepTable{plan: plan, comparison: reports.Comparison{Title: plan.Title, Paths: plan.Paths}}
+	t.tally = tally{app: a, flags: f, jobs: jobs, out: a.outDir(f.out, output.Sweep)}
 	for _, values := range plan.Variants {
 		t.comparison.Variants = append(t.comparison.Variants, &reports.Variant{Values: values})
 	}
@@ -200,6 +204,6 @@ func (t *sweepTable) close(left int) int {
 	if missing := len(t.jobs) - t.results; missing > 0 {
 		t.comparison.Notes = append(t.comparison.Notes, fmt.Sprintf("The sweep is incomplete: %d of its %d runs have no result.", missing, len(t.jobs)))
 	}
-	t.report(t.app.showComparison(&t.comparison, "sweep", t.flags))
+	t.report(t.app.showComparison(&t.comparison, "sweep", t.out, t.flags))
 	return t.finish(t.comparison.Verdict(), left)
 }

@@ -95,10 +95,14 @@ func (v varyFlag) grid() [][]scenarios.Setting {
 	return grid
 }
 
-// options returns the flags as a user would write them.
+// options returns the flags as a user would write them, without secrets.
 func (v varyFlag) options() (options []string) {
 	for _, axis := range v {
-		options = append(options, "--vary "+shellQuote(axis.path+"="+strings.Join(axis.values, ",")))
+		var values []string
+		for _, value := range axis.values {
+			values = append(values, scenarios.Setting{Path: axis.path, Value: value}.Shown().Value)
+		}
+		options = append(options, "--vary "+shellQuote(axis.path+"="+strings.Join(values, ",")))
 	}
 	return options
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 )
 
@@ -65,13 +66,19 @@ func (l *loader) load(data []byte, name string) (*Scenario, error) {
 	if err := l.Errors(); err != nil {
 		return nil, err
 	}
+	s.Description = secret.Hide(s.Description) // each report repeats it
 	s.PropertyWarnings = append(l.propertyWarnings(), l.Notes(assumedOfTraces)...)
 	s.PropertyWarnings = append(s.PropertyWarnings, l.Notes(similarTopics)...)
 	return s, nil
 }
 
-// Marshal writes a Scenario as a file that Load reads back to the same Scenario.
-func Marshal(s *Scenario) []byte { return yamltree.Print(s.encode()) }
+// Marshal writes a Scenario as a file that Load reads back to the same Scenario, except for the secrets in a program's commands.
+func Marshal(s *Scenario) []byte {
+	return yamltree.Print(yamltree.HideSecrets(s.encode(), nil))
+}
+
+// WithoutSecrets returns the text of a scenario as it may be copied into a report. The copy simulates as the original does.
+func WithoutSecrets(data []byte, known *secret.Set) []byte { return schema.WithoutSecrets(data, known) }
 
 // Apply returns the text of a scenario file with the settings applied in order; see [yamltree.Schema.Apply].
 func Apply(data []byte, name string, settings []Setting) ([]byte, error) {

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/output"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/service"
@@ -152,7 +154,8 @@ func parseCase(path string, text []byte) (service.Case, error) {
 func saveCase(test string, c service.Case) (path string, err error) {
 	text := formatCase(c)
 	path = filepath.Join(casesDirectory(test), fmt.Sprintf("%08x.yaml", uint32(xxh3.Hash(text))))
-	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), fileio.WriteWhole(path, text, 0o644)); err != nil {
+	file := output.File{Path: path, Flag: "saving the case", IsOurs: func(start []byte) bool { return bytes.Equal(start, text) }}
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), file.Write(text)); err != nil {
 		return "", fmt.Errorf("the case could not be saved: %w\n%s", err, text)
 	}
 	return path, nil

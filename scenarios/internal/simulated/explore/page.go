@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/service"
 )
@@ -16,19 +18,30 @@ const (
 	linesPerMarkMax = 8
 )
 
+// claimPage refuses before the search if the report would replace a user's file.
+func (s *search) claimPage() error {
+	return output.Dir{Path: s.settings.Out, Kind: output.Parent}.Add(s.pageDirectory())
+}
+
+func (s *search) pageDirectory() output.Dir {
+	return output.Dir{Path: s.settings.Out}.Child(filepath.Join(s.shortPath(packageDirectory), pathOfTest(s.t.Name())), output.Case)
+}
+
 // writePage writes the usual report of a case, if --out asks for it, and returns the path of the page.
 func (s *search) writePage(o *outcome, replay string) (string, error) {
 	if s.settings.Out == "" {
 		return "", nil
 	}
-	lines := service.ParseLog(o.log)
+	secrets, lines := secret.OfProcess(), service.ParseLog(o.log)
+	secret.HideInFields(secrets, &lines)
 	var log strings.Builder
 	for _, line := range lines {
 		log.WriteString(line.String() + "\n")
 	}
 	r := o.report(lines)
 	r.Scenario, r.Replay = s.t.Name(), replay
-	dir := filepath.Join(s.settings.Out, s.shortPath(packageDirectory), pathOfTest(s.t.Name()))
+	secret.HideInFields(secrets, r)
+	dir := s.pageDirectory().Path
 	if err := reports.Write(dir, r, map[string][]byte{"service.log": []byte(log.String()), "case.yaml": formatCase(o.Case)}); err != nil {
 		return "", err
 	}

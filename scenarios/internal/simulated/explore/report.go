@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/windtunnel/windtunnel/internal/shell"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/service"
@@ -32,7 +33,7 @@ func (s *search) reportPass() error {
 		s.progress.say(summary)
 	}
 	if s.settings.Case != "" {
-		s.t.Log("\n" + s.logText(last) + last.output)
+		s.t.Log("\n" + secret.OfProcess().Hide(s.logText(last)+last.output))
 	}
 	_, err := s.writePage(last, fmt.Sprint(s.command, " --seed ", s.settings.Seed))
 	return err
@@ -59,7 +60,7 @@ func (s *search) reportFailure(o *outcome, title, file string) error {
 	if page != "" {
 		text += "Report  " + s.shortPath(page) + "\n"
 	}
-	s.t.Error(text + "Replay  " + replay)
+	s.t.Error(secret.OfProcess().Hide(text) + "Replay  " + replay)
 	return err
 }
 

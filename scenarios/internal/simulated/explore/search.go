@@ -39,6 +39,9 @@ func Search(t testing.TB, launcher Launcher, settings seeded.Settings) {
 
 func (s *search) search() error {
 	s.t.Helper()
+	if err := s.claimPage(); err != nil {
+		return err
+	}
 	files, err := s.caseFiles()
 	if err != nil {
 		return err
