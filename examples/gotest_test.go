@@ -92,6 +92,21 @@ func TestSeededExample(t *testing.T) {
 	m.expect("go test -v ./property-test -run TestBilling", 0, "It leaves out kills")
 }
 
+// Goal: neither the output nor the report has a secret that the service logs, and the report replaces no file of a user.
+// Method: the secret is a part of a line that the example logs.
+func TestSeededReportIsSafe(t *testing.T) {
+	m := newUserModule(t)
+	const search = `API_TOKEN="write an invoice" simrun test ./property-test -run Buggy --out out`
+	output := m.expect(search, 1, "no result in invoices")
+	m.expect(`grep -rh "cannot HIDDEN" out && ! grep -r "write an invoice" out`, 0)
+	if strings.Contains(output, "write an invoice") {
+		t.Errorf("the output has the secret:\n%s", output)
+	}
+	log := filepath.Join(filepath.Dir(m.find(`Report +(.*)`, output)), "service.log")
+	m.expect("echo mine >"+log+" && "+search, 1, "service.log, which Windtunnel did not write")
+	m.expect("cat "+log, 0, "mine")
+}
+
 // Goal: the results and the lines of -json are those of go test, apart from times and the command that replays a failure.
 func TestSeededOutput(t *testing.T) {
 	m := newUserModule(t)

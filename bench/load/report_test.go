@@ -2,6 +2,9 @@ package load
 
 import (
 	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -69,5 +72,30 @@ func TestBaseline(t *testing.T) {
 	lossy.Missing = 2
 	if r := lossy.report(nil); r.Verdict != reports.Fail || r.Records.Lost != 2 {
 		t.Errorf("%s with %d lost", r.Verdict, r.Records.Lost)
+	}
+}
+
+// Goal: a campaign leaves nothing of an earlier one, and replaces neither a user's file nor its baseline.
+func TestOutIsClaimed(t *testing.T) {
+	first := measured("w", 100)
+	c := &Campaign{Out: t.TempDir(), Workloads: []*Workload{first.Workload}, Repeats: 1}
+	report := c.reportDir(seriesName("w", first.Target), first.Repeat)
+	if err := errors.Join(c.outDir().Claim(report), c.write(first), c.writeTable([]*Result{first})); err != nil {
+		t.Fatal(err)
+	}
+	c.inputs = []string{filepath.Join(report.Path, reports.FileResult)}
+	if err := c.claimOut(); err == nil || !strings.Contains(err.Error(), "result.json, which is an input") {
+		t.Errorf("over the baseline: %v", err)
+	}
+	c.inputs = nil
+	err := c.claimOut()
+	if left, _ := os.ReadDir(c.Out); err != nil || len(left) > 0 {
+		t.Errorf("got %v, and %v are left", err, left)
+	}
+	if err := os.WriteFile(filepath.Join(c.Out, "table.md"), []byte("mine"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.claimOut(); err == nil || !strings.Contains(err.Error(), "table.md") {
+		t.Errorf("over a user's table: %v", err)
 	}
 }

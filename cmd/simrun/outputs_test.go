@@ -21,10 +21,11 @@ import (
 // writingCommands has a short call of each command that writes files. Each writes into the working directory, and reads from ../in.
 // A call may have several commands, with a semicolon between them.
 var writingCommands = map[string]string{
-	"run":              "../in/orders.yaml SET --out . --porcupine --trace events --cpuprofile cpu --memprofile heap",
-	"several runs":     "../in/orders.yaml SET --runs 2 --out .",
-	"real":             "../in/orders.yaml SET --real --out .",
-	"merge":            "../in/orders.yaml SET --runs 2 --shard 1/2 --out . ; ../in/orders.yaml SET --runs 2 --shard 2/2 --out . ; merge . --out .",
+	"run":          "../in/orders.yaml SET --out . --porcupine --trace events --cpuprofile cpu --memprofile heap",
+	"several runs": "../in/orders.yaml SET --runs 2 --out .",
+	"real":         "../in/orders.yaml SET --real --out .",
+	"merge": "../in/orders.yaml SET --runs 2 --shard 1/2 --out . ; " +
+		"../in/orders.yaml SET --runs 2 --shard 2/2 --out . ; merge . --out .",
 	"sweep":            "sweep ../in/orders.yaml SET --runs 1 --vary " + passwordPath + "=MADE-UP-A,MADE-UP-B --out .",
 	"shard of a sweep": "sweep ../in/orders.yaml --runs 1 --vary " + passwordPath + "=MADE-UP-A --shard 1/1 --out . ; merge . --out .",
 	"replay":           "replay ../in/report --out .",
@@ -37,7 +38,8 @@ var writingCommands = map[string]string{
 	"check":            "check ../in/orders.yaml SET --risks-only --runs 1 --drill broker-crash --out . --patch fixes.patch",
 	"size":             "size --write 100kB/s --retention 1h --out .",
 	"init":             "init",
-	"exec":             "exec ../in/program.yaml SET --out . -- sh ../in/program.sh postgres://app:MADE-UP-URL@localhost/db --token MADE-UP-FLAG MADE-UP-VARIABLE",
+	"exec": "exec ../in/program.yaml SET --out . -- sh ../in/program.sh " +
+		"postgres://app:MADE-UP-URL@localhost/db --token MADE-UP-FLAG MADE-UP-VARIABLE",
 	"drills": "exec --from orders --to invoices --setup PGPASSWORD=MADE-UP-FIRST --dependency DB=redis://:MADE-UP-DB@127.0.0.1:9 " +
 		"--out . -- sh ../in/program.sh --token MADE-UP-FLAG",
 }
@@ -218,5 +220,16 @@ func TestOutIsReused(t *testing.T) {
 	names := func(report string) []string { return slices.Sorted(maps.Keys(filesIn(t, filepath.Join(dir, report)))) }
 	if diff := cmp.Diff(names("fresh"), names("r")); diff != "" || len(names("r")) == 0 {
 		t.Errorf("the report has %q: %s", names("r"), diff)
+	}
+}
+
+// Goal: import refuses to record over a user's file before it connects to the cluster.
+func TestRecordKeepsAUsersFile(t *testing.T) {
+	w := newWorkspace(t, "")
+	dir := w.newDir()
+	planted := plant(t, dir, "peak.trace")
+	status, _, stderr := w.run(dir, "import --brokers 127.0.0.1:9 --record peak.trace")
+	if status != 2 || !strings.Contains(stderr, "--record would replace peak.trace") || !cmp.Equal(planted, filesIn(t, dir)) {
+		t.Errorf("exit status %d: %s", status, stderr)
 	}
 }

@@ -47,7 +47,8 @@ func unpacked(text string) string {
 // Goal: a report without its secrets replays with the same trace.
 func TestReportWithoutSecretsReplays(t *testing.T) {
 	w := newWorkspace(t, writingCommands["replay"])
-	if status, stdout, stderr := w.run(w.newDir(), "replay ../in/report"); status != 0 || !strings.Contains(stdout, "identical to the report") {
+	status, stdout, stderr := w.run(w.newDir(), "replay ../in/report")
+	if status != 0 || !strings.Contains(stdout, "identical to the report") {
 		t.Errorf("exit status %d:\n%s%s", status, stdout, stderr)
 	}
 }

@@ -178,7 +178,9 @@ func TestRecord(t *testing.T) {
 // Goal: a single file replaces only its own kind, and a sealed file only until a user changes it.
 func TestFile(t *testing.T) {
 	sealed := string(Seal([]byte("name: a\n")))
-	for before, isReplaced := range map[string]bool{"": true, sealed: true, "name: a\n": false, "# mine\n" + sealed: false, sealed + "a: 1": false} {
+	for before, isReplaced := range map[string]bool{
+		"": true, sealed: true, "name: a\n": false, "# mine\n" + sealed: false, sealed + "a: 1": false,
+	} {
 		file := File{Path: filepath.Join(t.TempDir(), "small.yaml"), Flag: "--out", IsOurs: IsSealed}
 		put(t, file.Path, before)
 		err := file.Write([]byte("new"))

@@ -29,7 +29,7 @@ type layout struct {
 var (
 	unlistedReports = []layout{
 		{marker: "result.json", signature: regexp.MustCompile(`(?s)^\{\s*"scenario": .*"trace_hash": `), files: reportNames},
-		{marker: "result.json", signature: regexp.MustCompile(`(?s)\n  "file": ".*\n  "replay": "simrun `),
+		{marker: "result.json", signature: regexp.MustCompile(`(?s)\n  "file": "(trial",|.*\n  "replay": "simrun )`),
 			files: scenarioNames, owns: isCopyOfScenario},
 		{marker: "result.json", signature: regexp.MustCompile(`(?s)\n  "real": true,.*\n  "(replay": "simrun |program": )`), files: realNames},
 		{marker: "result.json", signature: regexp.MustCompile(`\n  "replay": "[^"\n]*simrun'? test `), files: caseNames},

@@ -15,11 +15,13 @@ import (
 const Hidden = "HIDDEN"
 
 var (
-	secretWord = regexp.MustCompile(`(?i)pas+w|passphrase|passcode|(^|[^a-z])(pass|pwd?|sig|auth)\d*$|requirepass|secret|token|credential|jaas|` +
+	secretWord = regexp.MustCompile(`(?i)pas+w|passphrase|passcode|(^|[^a-z])(pass|pwd?|sig|auth)\d*$|requirepass|` +
+		`secret|token|credential|jaas|` +
 		`(api|access|private|account|license|signing|encryption|master|subscription)[._-]?key|authorization|cookie|signature|` +
 		`user[._-]?info|connection[._-]?string|(keystore|ssl)[._-]key([._-]pem)?$|bootstrap[._]scram|oauthbearer[._]config`)
 	// aboutSecret matches the names of settings that only describe a secret, or say where it is.
-	aboutSecret = regexp.MustCompile(`(?i)tokeniz|^(old)?pwd$|client[._]auth$|[._-](file|path|dir|location|url|endpoint|class|type|source|provider|` +
+	aboutSecret = regexp.MustCompile(`(?i)tokeniz|^(old)?pwd$|client[._]auth$|` +
+		`[._-](file|path|dir|location|url|endpoint|class|type|source|provider|` +
 		`mechanism|algorithm|enabled?|ms|seconds|stdin|failed)$`)
 	// harmlessValue matches a switch, a template's placeholder, and a reference to a variable, a command or a config provider.
 	harmlessValue = regexp.MustCompile(`^(|true|false|null|` + Hidden + `|\$[A-Z_][A-Z0-9_]*|\$\{[^}]*\}|\{[a-z_]+\}|\$\(.*)$`)

@@ -251,7 +251,8 @@ func (t *Trace) decodeHeader(r *blockReader) error {
 		return err
 	}
 	if got := head[len(Magic)]; got != version {
-		return &Error{Offset: int64(len(Magic)), Problem: fmt.Sprintf("the trace has format version %d, and this program reads version %d", got, version)}
+		problem := fmt.Sprintf("the trace has format version %d, and this program reads version %d", got, version)
+		return &Error{Offset: int64(len(Magic)), Problem: problem}
 	}
 	kind, err := r.nextBlock()
 	if err != nil {

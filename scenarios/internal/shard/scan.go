@@ -73,7 +73,8 @@ func scanOpen(file *os.File) (*contents, error) {
 		return nil, err
 	}
 	if info.Size() > fileBytesMax {
-		return nil, fmt.Errorf("%s has more than %d GiB, which is the limit for the file of a shard; use more shards", file.Name(), fileBytesMax>>30)
+		return nil, fmt.Errorf("%s has more than %d GiB, which is the limit for the file of a shard; use more shards",
+			file.Name(), fileBytesMax>>30)
 	}
 	return scan(file, file.Name())
 }

@@ -263,7 +263,8 @@ func (a *App) publishSize(r *advisor.SizeReport, f *sizeFlags) (err error) {
 	if r.Patch == nil { // no file has the cluster
 		r.Patch = importer.MakePatch(importer.PatchSource{})
 	}
-	if err = errors.Join(err, writeSizeFiles(r, a.outDir(f.out, output.Size)), a.writePatch(r.Patch, f.patch)); err != nil || f.format == "json" {
+	err = errors.Join(err, writeSizeFiles(r, a.outDir(f.out, output.Size)), a.writePatch(r.Patch, f.patch))
+	if err != nil || f.format == "json" {
 		return err
 	}
 	if f.out != "" {
