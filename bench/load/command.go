@@ -100,7 +100,7 @@ func Execute(cmd *cobra.Command) int {
 	if err == nil {
 		return 0
 	}
-	for line := range strings.Lines(secret.OfProcess().Hide(err.Error())) {
+	for line := range strings.Lines(secret.OfProcess().HideValues(err.Error())) {
 		fmt.Fprintln(os.Stderr, "bench:", reports.CleanText(strings.TrimSuffix(line, "\n")))
 	}
 	if errors.Is(err, errUndecided) {

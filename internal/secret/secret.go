@@ -84,17 +84,24 @@ var (
 	nextAssignment = regexp.MustCompile(`[;&,][\w.]+=`)
 )
 
+// findForms returns the places of the secrets that need no name.
+func findForms(text string) (found []span) {
+	for _, form := range forms {
+		for _, match := range form.FindAllStringSubmatchIndex(text, -1) {
+			if !harmlessValue.MatchString(text[match[2]:match[3]]) {
+				found = append(found, span{match[2], match[3]})
+			}
+		}
+	}
+	return found
+}
+
 // find returns the places of the secrets of a text. They may overlap.
 func find(text string) []span {
 	if !strings.ContainsAny(text, ":= \n") && !strings.Contains(text, "eyJ") { // most texts are one plain word
 		return nil
 	}
-	var found []span
-	for _, form := range forms {
-		for _, match := range form.FindAllStringSubmatchIndex(text, -1) {
-			found = append(found, span{match[2], match[3]})
-		}
-	}
+	found := findForms(text)
 	for _, match := range naming.FindAllStringSubmatchIndex(text, -1) {
 		name, start := matchedGroup(match), match[1]
 		isFlagWithoutValue := match[4] >= 0 && strings.HasPrefix(text[start:], "--")

@@ -72,8 +72,11 @@ func (s *Set) Hide(text string) string {
 	return replace(text, append(find(text), s.occurrences(text)...))
 }
 
-// HideValues hides only the set's values. It suits a program's own messages, in which a name such as --password has no value.
-func (s *Set) HideValues(text string) string { return replace(text, s.occurrences(text)) }
+// HideValues is like Hide, but takes no word for a secret because of the name before it. It suits a program's own messages, in which
+// a name such as --password has no value.
+func (s *Set) HideValues(text string) string {
+	return replace(text, append(findForms(text), s.occurrences(text)...))
+}
 
 // HideArguments returns a command line without its secrets and without the set's values.
 func (s *Set) HideArguments(words []string) []string {

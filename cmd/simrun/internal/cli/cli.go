@@ -92,7 +92,7 @@ func (a *App) printData(format string, args ...any) {
 
 // warn writes to stderr, without secrets; a failure there cannot be reported.
 func (a *App) warn(format string, args ...any) {
-	_, _ = io.WriteString(a.Stderr, charset.For(a.Stderr, a.secrets.Hide(fmt.Sprintf(format, args...))))
+	_, _ = io.WriteString(a.Stderr, charset.For(a.Stderr, a.secrets.HideValues(fmt.Sprintf(format, args...))))
 }
 
 // errComplained says that everything about an error has been printed.
