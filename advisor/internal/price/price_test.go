@@ -1,6 +1,7 @@
 package price
 
 import (
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -149,5 +150,20 @@ func TestBillsOfTieredStorage(t *testing.T) {
 	}
 	if want := []float64{23 + 657, 23 + 657, 0.4, 1.8, 3 * 730 * 0.408, 100 + 730}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// Goal: Express brokers have AWS's figures for sustained throughput, in MiB/s, and not the higher quotas.
+func TestExpressLimitsAreSustained(t *testing.T) {
+	sustained := map[string]struct{ ingress, egress float64 }{
+		"express.m7g.large": {15.6, 31.2}, "express.m7g.xlarge": {31.2, 62.5}, "express.m7g.2xlarge": {62.5, 125},
+		"express.m7g.4xlarge": {124.9, 249.8}, "express.m7g.8xlarge": {250, 500}, "express.m7g.12xlarge": {375, 750},
+		"express.m7g.16xlarge": {500, 1000},
+	}
+	isNear := func(limit Bytes, want float64) bool { return math.Abs(float64(limit)/MiB/want-1) < 0.005 }
+	for _, m := range BuiltIn().Services[0].Express.Machines {
+		if want := sustained[m.Name]; !isNear(m.Ingress, want.ingress) || !isNear(m.Egress, want.egress) {
+			t.Errorf("%s has %d bytes a second in and %d out, want %v MiB", m.Name, m.Ingress, m.Egress, want)
+		}
 	}
 }

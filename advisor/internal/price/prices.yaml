@@ -30,6 +30,7 @@ sources:
     where: >-
       github.com/aws/agent-toolkit-for-aws at d6ad2e4. msk_sizing.py has the prices and limits of Express brokers, and
       export-rds-to-s3.md has S3's storage and GET requests. Infracost's s3_bucket_test.golden at 068dadf agrees, and has the PUT requests.
+      The egress of Express brokers is the sustained figure of size-and-choose-cluster.md, twice the ingress. The script allows more.
   tiered:
     date: 2026-08-12
     where: >-
@@ -58,13 +59,13 @@ services:
       gib_month: { price: 0.10, source: toolkit }
       gib_written: { price: 0.01, source: toolkit }
       machines:
-        - { name: express.m7g.large, hourly: { price: 0.408, source: toolkit }, ingress: 16000KiB, egress: 40000KiB, replicas_max: 1000 }
-        - { name: express.m7g.xlarge, hourly: { price: 0.816, source: toolkit }, ingress: 32000KiB, egress: 80000KiB, replicas_max: 1000 }
-        - { name: express.m7g.2xlarge, hourly: { price: 1.632, source: toolkit }, ingress: 64000KiB, egress: 160000KiB, replicas_max: 2500 }
-        - { name: express.m7g.4xlarge, hourly: { price: 3.264, source: toolkit }, ingress: 128000KiB, egress: 320000KiB, replicas_max: 6000 }
-        - { name: express.m7g.8xlarge, hourly: { price: 6.528, source: toolkit }, ingress: 256000KiB, egress: 640000KiB, replicas_max: 12000 }
-        - { name: express.m7g.12xlarge, hourly: { price: 9.792, source: toolkit }, ingress: 384000KiB, egress: 960000KiB, replicas_max: 16000 }
-        - { name: express.m7g.16xlarge, hourly: { price: 13.056, source: toolkit }, ingress: 512000KiB, egress: 1280000KiB, replicas_max: 20000 }
+        - { name: express.m7g.large, hourly: { price: 0.408, source: toolkit }, ingress: 16000KiB, egress: 32000KiB, replicas_max: 1000 }
+        - { name: express.m7g.xlarge, hourly: { price: 0.816, source: toolkit }, ingress: 32000KiB, egress: 64000KiB, replicas_max: 1000 }
+        - { name: express.m7g.2xlarge, hourly: { price: 1.632, source: toolkit }, ingress: 64000KiB, egress: 128000KiB, replicas_max: 2500 }
+        - { name: express.m7g.4xlarge, hourly: { price: 3.264, source: toolkit }, ingress: 128000KiB, egress: 256000KiB, replicas_max: 6000 }
+        - { name: express.m7g.8xlarge, hourly: { price: 6.528, source: toolkit }, ingress: 256000KiB, egress: 512000KiB, replicas_max: 12000 }
+        - { name: express.m7g.12xlarge, hourly: { price: 9.792, source: toolkit }, ingress: 384000KiB, egress: 768000KiB, replicas_max: 16000 }
+        - { name: express.m7g.16xlarge, hourly: { price: 13.056, source: toolkit }, ingress: 512000KiB, egress: 1024000KiB, replicas_max: 20000 }
     machines:
       - { name: kafka.t3.small, hourly: { price: 0.0456, source: infracost } }
       - { name: kafka.m5.large, hourly: { price: 0.21, source: msk }, replicas_max: 1000 }
