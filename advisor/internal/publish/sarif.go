@@ -2,7 +2,6 @@ package publish
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -92,12 +91,12 @@ func sarifOf(root string, documents ...*Document) sarifLog {
 	return sarifLog{"https://json.schemastore.org/sarif-2.1.0.json", "2.1.0", []sarifRun{*run}}
 }
 
-// add leaves out what another cluster has at the same place. GitHub follows an alert by primaryLocationLineHash alone.
+// add leaves out what another cluster has at the same place.
+// A result has no primaryLocationLineHash: GitHub's upload-sarif computes that key, and warns of each value that differs from its own.
 func (run *sarifRun) add(result sarifResult, id string, place setting.Place, root string) {
 	result.Locations = []sarifLocation{locationOf(place, root)}
 	result.Message.Text = sarifEscaper.Replace(result.Message.Text)
-	hash := sha256.Sum256([]byte(id + "\x00" + result.Locations[0].Physical.Artifact.URI))
-	result.Fingerprints = map[string]string{"finding/v1": id, "primaryLocationLineHash": fmt.Sprintf("%x:1", hash[:8])}
+	result.Fingerprints = map[string]string{"finding/v1": id}
 	if !slices.ContainsFunc(run.Results, func(old sarifResult) bool {
 		return old.Locations[0] == result.Locations[0] && old.Fingerprints["finding/v1"] == id
 	}) {

@@ -26,7 +26,7 @@ var sarifObjects = map[string]struct{ required, optional string }{
 	"shortDescription":               {"text", ""},
 	"results":                        {"message", "ruleId level locations partialFingerprints baselineState"},
 	"message":                        {"text", ""},
-	"partialFingerprints":            {"primaryLocationLineHash", "finding/v1"},
+	"partialFingerprints":            {"finding/v1", ""}, // upload-sarif warns of a primaryLocationLineHash that is not its own
 	"locations":                      {"", "physicalLocation"},
 	"physicalLocation":               {"artifactLocation", "region"},
 	"artifactLocation":               {"", "uri"},
