@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 // chartPointsMax bounds the points of a chart; longer runs are thinned.
@@ -145,7 +147,7 @@ func newCurves(kind, title string, all []NamedHistogram) curves {
 				line.Millis = append(line.Millis, 0)
 				continue
 			}
-			line.Millis = append(line.Millis, maybe(float64(h.Hist.ValueAtQuantile(100*(1-1/x)))/nanosPerMilli))
+			line.Millis = append(line.Millis, maybe(float64(percentile.Of(h.Hist, 100*(1-1/x)))/nanosPerMilli))
 		}
 		c.Phases = append(c.Phases, line)
 	}

@@ -2,8 +2,9 @@ package reports
 
 import (
 	"cmp"
-	"math"
 	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 // gaps are the longest times of one kind in which partitions were unavailable, the
@@ -57,8 +58,8 @@ func (r *Result) gaps(name string, records int64, nothing string, of func(*Unava
 
 // quantile is over the partitions of the list, which is not empty.
 func (g *gaps) quantile(percent float64) float64 {
-	n := len(g.list)
-	return g.list[n-max(1, int(math.Ceil(percent/100*float64(n))))].length
+	n := int64(len(g.list))
+	return g.list[n-percentile.Rank(percent, n)].length
 }
 
 // worst returns the longest time in which a partition took no records, or false

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 const (
@@ -81,5 +83,5 @@ func (l *latencies) merge(other *latencies) {
 
 // millis returns a quantile (0 to 100) of microseconds in milliseconds.
 func millis(h *hdrhistogram.Histogram, quantile float64) float64 {
-	return float64(h.ValueAtQuantile(quantile)) / 1000
+	return float64(percentile.Of(h, quantile)) / 1000
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -111,7 +112,7 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 		table := map[string]float64{}
 		for j, q := range quantiles {
 			series(m.name+q.name, func(s *sample) float64 { return s.latencies[i].at[j] / m.unit })
-			table[fmt.Sprint(q.value)] = float64(total.ValueAtQuantile(q.value)) / m.unit
+			table[fmt.Sprint(q.value)] = float64(percentile.Of(total, q.value)) / m.unit
 			out[m.aggregated+q.name] = table[fmt.Sprint(q.value)]
 		}
 		for _, point := range total.CumulativeDistribution() { // enough points for a chart

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 // samplePeriod is the distance between two values of a series that the OpenMessaging Benchmark's charts assume.
@@ -25,7 +27,7 @@ type summary struct {
 func summarize(h *hdrhistogram.Histogram) summary {
 	s := summary{mean: h.Mean()}
 	for _, q := range quantiles {
-		s.at = append(s.at, float64(h.ValueAtQuantile(q.value)))
+		s.at = append(s.at, float64(percentile.Of(h, q.value)))
 	}
 	return s
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
@@ -92,12 +93,14 @@ func (h *Histogram) Least() int64 { return h.least }
 func (h *Histogram) Most() int64 { return h.most }
 
 // Quantile is the value that a percentage of all does not exceed.
-func (h *Histogram) Quantile(percent float64) int64 { return min(h.ValueAtQuantile(percent), h.most) }
+func (h *Histogram) Quantile(percent float64) int64 {
+	return min(percentile.Of(h.Histogram, percent), h.most)
+}
 
 // QuantileAt is the same for a comparison: a limit that cannot be told from it with three
 // digits is what it is.
 func (h *Histogram) QuantileAt(percent float64, limit int64) int64 {
-	high := h.ValueAtQuantile(percent)
+	high := percentile.Of(h.Histogram, percent)
 	unit := bits.Len64(uint64(h.LowestTrackableValue())) - 1
 	low := high + 1 - 1<<max(unit, bits.Len64(uint64(high))-stepBits)
 	if max(low, h.least) <= limit && limit <= min(high, h.most) {

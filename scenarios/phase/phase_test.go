@@ -27,7 +27,7 @@ func TestStatisticsAgainstALimit(t *testing.T) {
 		if mean := sum / float64(len(values)); math.Abs(float64(h.MeanAt(limit))-mean) > 1 {
 			t.Errorf("mean %d, not %f", h.MeanAt(limit), mean)
 		}
-		exact := values[max(1, int(math.Round(float64(2*len(values))*0.95))+1)/2-1]
+		exact := values[(95*len(values)+99)/100-1] // the rank is rounded up
 		switch got := h.QuantileAt(95, limit); {
 		case limit == exact && got != limit, math.Abs(float64(got-exact)) > max(512, float64(exact)/1000):
 			t.Errorf("95 %% of %v: %d at the limit %d, not %d", values, got, limit, exact)

@@ -3,9 +3,10 @@ package loadtest
 import (
 	"encoding/binary"
 	"errors"
-	"math"
 	"math/bits"
 	"time"
+
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 // Buckets counts latencies in microseconds, within 0.4 %. It is for where there are many: one for each second, or set of tags.
@@ -63,7 +64,7 @@ func (b *Buckets) reset() { b.counts, b.total = b.counts[:0], 0 }
 
 // bucketAt returns the bucket of a quantile from 0 to 1.
 func (b *Buckets) bucketAt(quantile float64) int {
-	rank := min(max(1, int64(math.Ceil(quantile*float64(b.total)))), b.total)
+	rank := percentile.Rank(100*quantile, b.total)
 	for bucket, count := range b.counts {
 		if rank -= count; rank <= 0 {
 			return bucket

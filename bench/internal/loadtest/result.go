@@ -14,6 +14,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -72,7 +73,7 @@ func (p *Part) Measurements() *reports.Result {
 }
 
 func phasesOf(h *hdrhistogram.Histogram) reports.Phases {
-	at := func(percent float64) float64 { return Millis(time.Duration(h.ValueAtQuantile(percent))) }
+	at := func(percent float64) float64 { return Millis(time.Duration(percentile.Of(h, percent))) }
 	q := reports.Quantiles{Count: h.TotalCount(), P50: at(50), P95: at(95), P99: at(99), P999: at(99.9), Max: at(100)}
 	return reports.Phases{Whole: q, Outside: q}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/percentile"
 )
 
 // logFolderVariable names the folder for histogram logs.
@@ -28,7 +29,7 @@ type Percentiles struct {
 
 func percentilesOf(h *hdrhistogram.Histogram) Percentiles {
 	at := func(q float64) float64 {
-		return milliseconds(time.Duration(h.ValueAtQuantile(q)).Round(time.Microsecond))
+		return milliseconds(time.Duration(percentile.Of(h, q)).Round(time.Microsecond))
 	}
 	return Percentiles{h.TotalCount(), at(50), at(95), at(99), at(99.9), at(100)}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/phase"
 )
@@ -96,9 +97,8 @@ func (s *everySecond) end(second int64) (p50, p99, most float64) {
 	return p50, p99, most
 }
 
-// quantile is HdrHistogram's: the rank is rounded to the nearest.
-func (s *everySecond) quantile(percent int64) int64 {
-	rank := max(1, (s.total*percent+50)/100)
+func (s *everySecond) quantile(percent float64) int64 {
+	rank := percentile.Rank(percent, s.total)
 	for _, b := range s.used {
 		if rank -= s.counts[b]; rank <= 0 {
 			return min(bucketHigh(b), s.most)

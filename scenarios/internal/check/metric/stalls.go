@@ -2,10 +2,10 @@ package metric
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
@@ -146,5 +146,5 @@ func (q *query) statisticOf(all []Value) Value {
 		}
 		return known(sum / int64(len(all)))
 	}
-	return all[int(math.Ceil(percentiles[q.Stat]/100*float64(len(all))))-1]
+	return all[percentile.Rank(percentiles[q.Stat], int64(len(all)))-1]
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 )
 
@@ -129,7 +130,7 @@ func (c *Checker) Measure(metric Metric, statistic string, duringFault bool) Mea
 		out.Amount = int64(math.Round(h.Mean()))
 	default:
 		share, _ := strconv.ParseFloat("0."+statistic[1:], 64) // p999 is 0.999
-		out.Amount = h.ValueAtQuantile(100 * share)
+		out.Amount = percentile.Of(h, 100*share)
 	}
 	return out
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
@@ -225,7 +226,7 @@ func (l latency) add(d time.Duration, count int64) {
 }
 
 func (l latency) quantiles() reports.Quantiles {
-	at := func(q float64) float64 { return float64(l.h.ValueAtQuantile(q)) / 1000 }
+	at := func(q float64) float64 { return float64(percentile.Of(l.h, q)) / 1000 }
 	return reports.Quantiles{Count: l.h.TotalCount(), P50: at(50), P95: at(95), P99: at(99), P999: at(99.9), Max: at(100)}
 }
 

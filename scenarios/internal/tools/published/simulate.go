@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+	"github.com/windtunnel/windtunnel/internal/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -99,7 +100,7 @@ func simulate(s *scenarios.Scenario, w window, whole bool) (figures, *reports.Re
 		return figures{}, nil, fmt.Errorf("%d records were acknowledged in the window, with %d errors and %d anomalies: %v",
 			micros.TotalCount(), res.ProduceErrors, res.AnomaliesTotal, res.Reasons)
 	}
-	millis := func(percent float64) float64 { return float64(micros.ValueAtPercentile(percent)) / 1000 }
+	millis := func(percent float64) float64 { return float64(percentile.Of(micros, percent)) / 1000 }
 	rate := float64(micros.TotalCount()) / (w.to - w.from).Seconds()
 	return figures{P50: millis(50), P99: millis(99), P999: millis(99.9), Rate: rate}, out.Result, nil
 }
