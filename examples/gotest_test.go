@@ -89,7 +89,7 @@ func TestSeededExample(t *testing.T) {
 	m.expect("simrun test ./property-test -run TestBilling --cases 10 --shard 2/3", 0, "3 cases passed")
 	m.expect("simrun test ./property-test -run TestBilling --for 1ns", 0, "1 case passed")
 	m.expect("go tool simrun test ./property-test -run Buggy", 1, "Replay go tool simrun test")
-	m.expect("go test -v ./property-test -run TestBilling", 0, "It leaves out kills")
+	m.expect("go test -v ./property-test -run TestBilling", 0, "It leaves out kills", "--- SKIP")
 }
 
 // Goal: neither the output nor the report has a secret that the service logs, and the report replaces no file of a user.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -27,7 +28,8 @@ import (
 // before Explore can set up fakes, and the code after Explore can check them, or read the returned cluster's topics. A failing
 // case is shrunk, saved below testdata/cases, and run first from then on.
 //
-// Plain go test runs one fixed case in real time, without kills, and says what it has left out.
+// Plain go test runs one fixed case in real time, without kills. If neither that case nor the code after Explore fails, the test is
+// reported as skipped, because one such case is no pass.
 func Explore(t *testing.T, s Service, options ...Option) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, isExplored: true}
@@ -121,6 +123,7 @@ func (c *Cluster) runInRealTime(test string, s *Service, options []Option) {
 	c.t.Helper()
 	fmt.Fprintf(os.Stderr, "kafkatest: plain go test runs one fixed case of %s, with one instance and in real time. It leaves out "+
 		"kills, pauses, random faults and the saved cases. simrun test runs all of those.\n", test)
+	c.t.Cleanup(c.reportAsSkipped)
 	s.Instances = 1
 	run := c.startFor(s, slices.Concat([]Option{FastFailover()}, options))
 	result, err := service.Run(c.live, run, caseInRealTime, io.Discard)
@@ -129,4 +132,17 @@ func (c *Cluster) runInRealTime(test string, s *Service, options []Option) {
 	if verdict := result.Program.Verdict(); verdict != reports.Pass {
 		c.t.Fatalf("kafkatest: %s\n%s", verdict, explore.Describe(result))
 	}
+}
+
+// reportAsSkipped runs after the test's own checks, so that those can still fail the test.
+func (c *Cluster) reportAsSkipped() {
+	t := c.t.(*testing.T)
+	if t.Failed() {
+		return
+	}
+	t.Log("kafkatest: only one fixed case has run, without kills; run this test with simrun test")
+	// SkipNow ends its goroutine. On the test's own goroutine, that would also end a panic of the test, and hide the panic.
+	var skipping sync.WaitGroup
+	skipping.Go(t.SkipNow)
+	skipping.Wait()
 }
