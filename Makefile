@@ -3,6 +3,7 @@
 GO            ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 CORE          := ./broker/... ./netsim/... ./sim/... ./internal/fixedpoint ./internal/jaas ./internal/lists ./internal/remotelog ./internal/spelling
+NEWER_GO      ?= go1.27.3
 SEEDS         ?= 20
 FUZZTIME      ?= 30s
 SOAK          ?= 1h
@@ -129,6 +130,9 @@ compat: ## every release's Go API, flags, routes, JSON output, integrations and 
 
 test-seeded: ## simrun test on real clients and planted bugs; ARGS='-runs 10 -fixed-cases 2000' is the whole proof
 	cd examples && $(GO) test -count=1 -timeout 0 -run '^TestSeeded' . -seeded $(ARGS)
+
+test-seeded-newer-go: ## test-seeded with NEWER_GO, the other release of Go that simrun test supports; the go command downloads it
+	GOTOOLCHAIN=$(NEWER_GO) $(MAKE) test-seeded
 
 search-clients: ## simrun test on the newest franz-go, sarama and kafka-go, for SEARCH each; saves failures below bin/seeded-module
 	cd examples && $(GO) test -count=1 -timeout 0 -v -run '^TestSeededNewestReleases$$' . -seeded -search $(or $(SEARCH),1h)
@@ -328,7 +332,7 @@ library-defaults: ## record the defaults of each version of the client libraries
 
 ##@ Releases
 
-release-check: fresh-seeds swarm upgrade dist-test kubernetes-test cross callgrind advice-check manual-check k6-smoke ## what a release must pass besides .ci/run; needs valgrind
+release-check: fresh-seeds swarm upgrade dist-test kubernetes-test cross test-seeded-newer-go callgrind advice-check manual-check k6-smoke ## what a release must pass besides .ci/run; needs valgrind
 
 dist: ## this machine's archive, and the wheel and the jar with simrun inside, into dist/
 	GO=$(GO) deploy/dist.sh $(DIST)
@@ -339,8 +343,9 @@ dist-test: ## unpack that archive elsewhere and use it; also the Compose file, t
 kubernetes-test: ## the manifests of deploy/kubernetes against Kubernetes' API types
 	cd deploy/kubernetes && $(GO) test -count=1 .
 
-cross: ## compile and vet for macOS and Windows; the tests of brokerd's process are for Unix only
+cross: ## compile and vet for macOS and Windows, and simrun test's runtime for macOS; the tests of brokerd's process are for Unix only
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
+	$(GO) test -count=1 -run '^TestOverlayCompilesForOtherSystem$$' ./internal/seeded/overlay -compile-for darwin/arm64
 	GOOS=windows GOARCH=amd64 $(GO) vet $$($(GO) list ./... | grep -v /cmd/brokerd$$)
 
 upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the last release to this tree and back under load, and lose nothing; needs git history

@@ -42,29 +42,42 @@ func Prepare(ctx context.Context, cache string, announce func(string)) (*Toolcha
 	if err := env.check(); err != nil {
 		return nil, err
 	}
-	added := filesOf("_added")
-	identity := sha256.Sum256(fmt.Append(nil, env, edits, added, filesOf("_selftest")))
+	t := env.toolchainIn(cache)
+	passed := filepath.Join(t.dir, "passed")
+	if _, err := os.Stat(passed); err == nil {
+		return t, nil
+	}
+	announce("building a seeded runtime for " + t.version + ". This first build compiles every package again, which takes some minutes.")
+	if err := t.writeOverlay(env.GOROOT); err != nil {
+		return nil, err
+	}
+	if err := t.selfTest(ctx); err != nil {
+		return nil, misfit(t.version, err)
+	}
+	return t, writeFile(passed, "")
+}
+
+// toolchainIn chooses the place in the cache for this Go and this overlay.
+func (env goEnvironment) toolchainIn(cache string) *Toolchain {
+	identity := sha256.Sum256(fmt.Append(nil, env, edits, filesOf("_added"), filesOf("_selftest")))
 	release, _, _ := strings.Cut(env.GOVERSION, " ")
 	t := &Toolchain{version: release, root: env.GOROOT, dir: filepath.Join(cache, fmt.Sprintf("%s-%x", release, identity[:8]))}
 	if strings.HasPrefix(env.GOROOT, env.GOMODCACHE+string(filepath.Separator)) {
 		t.root = filepath.Join(t.dir, "goroot") // an overlay cannot name a path in the module cache, where downloaded toolchains lie
 	}
-	passed := filepath.Join(t.dir, "passed")
-	if _, err := os.Stat(passed); err == nil {
-		return t, nil
-	}
-	announce("building a seeded runtime for " + release + ". This first build compiles every package again, which takes some minutes.")
-	files, err := editLibrary(filepath.Join(env.GOROOT, "src"), edits)
+	return t
+}
+
+// writeOverlay edits the library of the Go in a directory, and writes the edited and the added files to the cache.
+func (t *Toolchain) writeOverlay(installed string) error {
+	files, err := editLibrary(filepath.Join(installed, "src"), edits)
 	if err != nil {
-		return nil, misfit(release, err)
+		return misfit(t.version, err)
 	}
-	if err := t.write(env.GOROOT, files, added); err != nil {
-		return nil, fmt.Errorf("write the seeded runtime to the cache directory: %w", err)
+	if err := t.write(installed, files, filesOf("_added")); err != nil {
+		return fmt.Errorf("write the seeded runtime to the cache directory: %w", err)
 	}
-	if err := t.selfTest(ctx); err != nil {
-		return nil, misfit(release, err)
-	}
-	return t, writeFile(passed, "")
+	return nil
 }
 
 func readGoEnvironment(ctx context.Context) (env goEnvironment, err error) {
@@ -85,7 +98,7 @@ func (env goEnvironment) check() error {
 	case env.GOOS != runtime.GOOS || env.GOARCH != runtime.GOARCH:
 		return fmt.Errorf("simrun test runs the tests on this machine, but Go builds for %s/%s; unset GOOS and GOARCH", env.GOOS, env.GOARCH)
 	case env.GOOS == "windows" || strconv.IntSize != 64:
-		return errors.New("simrun test needs a 64-bit Linux or macOS; on Windows, use WSL")
+		return errors.New("simrun test needs a 64-bit Linux, and is untested on macOS; on Windows, use WSL")
 	}
 	return nil
 }

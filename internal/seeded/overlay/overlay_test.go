@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"flag"
 	"go/parser"
 	"go/token"
 	"os"
@@ -34,6 +35,29 @@ func TestEditsFitThisGo(t *testing.T) {
 		if err != nil || strings.Count(string(original), "\n") != strings.Count(text, "\n") {
 			t.Errorf("%s has another number of lines: %v", path, err)
 		}
+	}
+}
+
+var otherSystem = flag.String("compile-for", "", "compile the overlay for `GOOS/GOARCH`; make cross does")
+
+// Goal: the edited library and the self-test compile and link for a system on which no test runs.
+func TestOverlayCompilesForOtherSystem(t *testing.T) {
+	system, processor, isGiven := strings.Cut(*otherSystem, "/")
+	if !isGiven {
+		t.Skip("needs -compile-for")
+	}
+	t.Setenv("GOOS", system)
+	t.Setenv("GOARCH", processor)
+	env, err := readGoEnvironment(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	toolchain := env.toolchainIn(t.TempDir())
+	if err := toolchain.writeOverlay(env.GOROOT); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := toolchain.buildSelfTest(t.Context(), t.TempDir()); err != nil {
+		t.Error(err)
 	}
 }
 

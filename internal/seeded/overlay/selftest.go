@@ -17,18 +17,9 @@ func (t *Toolchain) selfTest(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover in the cache does no harm
-	files := filesOf("_selftest")
-	files["go.mod"] = "module selftest\n\ngo 1.26\n"
-	for name, text := range files {
-		if err := writeFile(filepath.Join(dir, name), text); err != nil {
-			return err
-		}
-	}
-	program := filepath.Join(dir, "self.test")
-	build := t.Test(ctx, "-vet=off", "-c", "-o", program)
-	build.Dir, build.Env = dir, append(build.Env, "GOWORK=off", "GOFLAGS=-mod=mod")
-	if output, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("the self-test does not compile: %w\n%.2000s", err, output)
+	program, err := t.buildSelfTest(ctx, dir)
+	if err != nil {
+		return err
 	}
 	var outputs [3]string
 	for i, run := range [3]struct{ seed, gc string }{{"1", "off"}, {"1", "1"}, {"2", "100"}} {
@@ -41,6 +32,24 @@ func (t *Toolchain) selfTest(ctx context.Context) error {
 		outputs[i] = string(output)
 	}
 	return selfTestRuns{first: outputs[0], sameSeed: outputs[1], otherSeed: outputs[2]}.compare()
+}
+
+// buildSelfTest compiles the self-test in an empty directory, and returns the path of the program.
+func (t *Toolchain) buildSelfTest(ctx context.Context, dir string) (string, error) {
+	files := filesOf("_selftest")
+	files["go.mod"] = "module selftest\n\ngo 1.26\n"
+	for name, text := range files {
+		if err := writeFile(filepath.Join(dir, name), text); err != nil {
+			return "", err
+		}
+	}
+	program := filepath.Join(dir, "self.test")
+	build := t.Test(ctx, "-vet=off", "-c", "-o", program)
+	build.Dir, build.Env = dir, append(build.Env, "GOWORK=off", "GOFLAGS=-mod=mod")
+	if output, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("the self-test does not compile: %w\n%.2000s", err, output)
+	}
+	return program, nil
 }
 
 // selfTestRuns has the output of three runs, with a line "NAME: HASH" for each source of chance.
