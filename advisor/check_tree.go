@@ -114,12 +114,13 @@ func targetsOf(tree *importer.Tree, file string, repository *Repository) (target
 			return nil, err
 		}
 		entries := entriesOf(repository, d, tree)
-		if known := byContent[contentOf(s)]; known != nil && !known.entries.AcceptsRisks() && !entries.AcceptsRisks() {
+		content := contentOf(check.WithUntested(&setting.Files{Source: s}, entries)) // so that a gap is accepted for no other deployment
+		if known := byContent[content]; known != nil && !known.entries.AcceptsRisks() && !entries.AcceptsRisks() {
 			known.equal = append(known.equal, d)
 			continue
 		}
 		t := &target{Deployment: d, file: file, isFirst: targets == nil, hasRivals: len(tree.Deployments) > 1, disk: tree.Disk}
-		t.environments, t.entries, byContent[contentOf(s)] = tree.Environments, entries, t
+		t.environments, t.entries, byContent[content] = tree.Environments, entries, t
 		targets = append(targets, t)
 	}
 	return targets, nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -50,6 +51,30 @@ func TestWhichClustersAreEqual(t *testing.T) {
 			if one.isFirst != (i == 0) { // the first target gets the baseline of a single cluster
 				t.Errorf("%s: target %d has isFirst %t", name, i, one.isFirst)
 			}
+		}
+	}
+}
+
+// Goal: accepting the gap about one cluster's Docker host does not accept that gap for an equal cluster.
+func TestAcceptedHostIsOfOneCluster(t *testing.T) {
+	tree := &importer.Tree{}
+	for _, name := range []string{"a", "b"} {
+		d := deploymentWith(name, "")
+		d.Scenario = []byte(strings.Replace(string(d.Scenario), "brokers: 3", "brokers: 3, managed_by: compose", 1))
+		tree.Deployments = append(tree.Deployments, d)
+	}
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("s", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	gap := new(repofile.File).GapName("s", 0, "")
+	for clusters, want := range map[string]int{"a": 2, "b": 2, "a, b": 1} {
+		file, err := repofile.Parse([]byte("accept: [{ cluster: ["+clusters+"], gap: "+gap+", reason: r }]"), repofile.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if targets, err := targetsOf(tree, "s", file); err != nil || len(targets) != want {
+			t.Errorf("accepted for %s: %d targets, want %d: %v", clusters, len(targets), want, err)
 		}
 	}
 }

@@ -136,6 +136,7 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	if o.Text != nil {
 		c.Written, _ = new(yamltree.Source).Parse(o.Text) // the loader has reported any error
 	}
+	c.Source = WithUntested(c.Files, o.Entries)
 	if c.base, err = c.bench.Lab.Vary(); err != nil {
 		return nil, fmt.Errorf("the drills replace the timeline of %s, but the scenario is not valid without its own timeline: %s",
 			s.File, reasonOf(err))

@@ -19,10 +19,8 @@ func (c *Check) describeDeployment() {
 			"To test that, add --set cluster.release=3.9.", setting.Unclean, cmp.Or(place.Location(), "topic "+s.Topics[i].Name))
 	}
 	switch cluster := &s.Cluster; {
-	case cluster.ManagedBy == scenarios.ByCompose:
+	case cluster.ManagedBy == scenarios.ByCompose: // also if the gap about that host is accepted
 		c.Report.uncovered = append(c.Report.uncovered, "the failure of the Docker host")
-		c.note("Compose runs all nodes on one host, so a failure of that host stops the whole cluster. " +
-			"The verdict does not cover such a failure.")
 	case cluster.HasManagedQuorum():
 		c.Report.uncovered = append(c.Report.uncovered, "the provider's controllers")
 		c.note("The provider runs the controllers, so the check assumes that their quorum survives the loss of a zone.")

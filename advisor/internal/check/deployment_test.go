@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 )
 
-// The loss of a cluster's only zone is a risk. For Compose it is none, and a note says what the verdict leaves out.
+// The loss of a cluster's only zone is a risk. For Compose it is a gap, because no drill loses the host.
 func TestOneZone(t *testing.T) {
 	o := optionsFor(1, "zone-cut-off", "noise-disk")
 	c := findRisks(small("cluster.zones=1"), o)
@@ -18,8 +18,8 @@ func TestOneZone(t *testing.T) {
 		t.Error(cure)
 	}
 	c = findRisks(small("cluster.zones=1", "cluster.managed_by=compose"), o)
-	wantReport(t, c, reports.Pass)
-	if !strings.Contains(strings.Join(c.Report.Notes, " "), "one host") || c.Report.Cluster != "3 brokers on one host" {
+	wantReport(t, c, reports.Inconclusive)
+	if !strings.Contains(strings.Join(c.Report.NotRead, " "), "one host") || c.Report.Cluster != "3 brokers on one host" {
 		t.Error(textOf(&c.Report))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/lists"
@@ -33,6 +34,19 @@ func oneBootstrapClients(s *scenarios.Scenario) (names []string) {
 
 // shortRetention ends within the drill applications-down.
 const shortRetention = 10 * time.Minute
+
+// LongestOutage returns how long the longest event of the standard drills keeps a node or a client from its work.
+var LongestOutage = sync.OnceValue(func() (longest time.Duration) {
+	for _, d := range Standard() {
+		for _, event := range d.Timeline {
+			if length := cmp.Or(event.Get("for"), event.Get("down_for")); length != nil {
+				lasts, _ := time.ParseDuration(length.Text) // drills.yaml has only Go's spellings
+				longest = max(longest, lasts)
+			}
+		}
+	}
+	return longest
+})
 
 // ShortLivedTopics returns the topics whose records can expire in a drill before a group has read them.
 func ShortLivedTopics(s *scenarios.Scenario) (names []string) {

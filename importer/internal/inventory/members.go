@@ -27,6 +27,8 @@ type Member struct {
 	IsUnattended, IsMarkedLocal bool
 	// LosesLogsAtEdit is set for a service of Compose whose logs are on no volume.
 	LosesLogsAtEdit bool
+	// HasUnknownLogDirectory is set for a service of Compose whose files do not show whether its logs are on a volume.
+	HasUnknownLogDirectory bool
 }
 
 // Quorum returns the property that lists the controllers or the ZooKeeper nodes.

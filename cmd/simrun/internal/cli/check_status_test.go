@@ -16,8 +16,9 @@ func TestCheckExitStatus(t *testing.T) {
 		status int
 		text   string
 	}{
-		{"", exitInconclusive, "with 1 question"},
-		{"--given acks=all --given replication.factor=3", exitPass, "PASS"},
+		{"", exitInconclusive, "with 2 questions"},
+		{"--given acks=all --given replication.factor=3", exitInconclusive, "Docker host"},
+		{"--given acks=all --given replication.factor=3 --given unread-files=harmless", exitPass, "PASS"},
 		{"--risks-only", exitInconclusive, "--risks-only --init"},
 		{"--given acks=1", exitFail, "Set acks=all."},
 		{"--show noise-disk", exitPass, "fault: disk"},

@@ -176,7 +176,7 @@ func (p composeProject) read() {
 		case c.isNode():
 			m.IsUnattended = isUnattended(service)
 			m = p.into.memberOf(c, m)
-			m.LosesLogsAtEdit = c.writesBesideVolumes(m.Properties, composeMounts(service))
+			c.placeComposeLogs(&m, composeMounts(service))
 			members = append(members, m)
 			p.into.readTopicsVariable(c, h)
 			p.into.readCreatedTopics(c, h)
@@ -237,6 +237,8 @@ func (r Reader) clusterOfContainers(members []inventory.Member, managedBy string
 		if m.LosesLogsAtEdit {
 			r.Gap(m.Like.At, 0, "this node's log directory is on no volume, so the node loses its data when Compose replaces its container. "+
 				"Mount a volume there.")
+		} else if m.HasUnknownLogDirectory {
+			r.Gap(m.Like.At, 0, unknownLogDirectory)
 		}
 		if m.LosesLogsAtEdit && m.IsUnattended {
 			c.Limits = unmountedLimits

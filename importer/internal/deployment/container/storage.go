@@ -60,7 +60,8 @@ var (
 	variablePart     = regexp.MustCompile(`[$«{].*`)
 )
 
-// logDirectories returns the properties that place a node's data. The default of an image has no name.
+// logDirectories returns the properties that place a node's data. The default of an image has no name, and that of an unknown image
+// has no value either.
 func (c Container) logDirectories(list []fact.Property) (directories []fact.Property) {
 	family := c.family()
 	data := fact.Last(list, "log.dirs")
@@ -73,6 +74,8 @@ func (c Container) logDirectories(list []fact.Property) (directories []fact.Prop
 		directories = []fact.Property{data}
 	case family != nil:
 		directories = []fact.Property{{Value: family.logDirectory, At: c.At}}
+	default:
+		directories = []fact.Property{{At: c.At}}
 	}
 	roles := fact.Last(list, "process.roles")
 	metadata := fact.Last(list, "metadata.log.dir")
@@ -84,6 +87,8 @@ func (c Container) logDirectories(list []fact.Property) (directories []fact.Prop
 	}
 	return append(directories, metadata)
 }
+
+const unknownLogDirectory = "the log directory is not known, and is taken to be on a persistent volume. State it as an absolute path."
 
 // PlaceLogs makes a node ephemeral if one of its log directories is on no persistent mount.
 func (r Reader) PlaceLogs(m *inventory.Member, c Container, mounts []Mount) {
@@ -109,7 +114,7 @@ func (r Reader) PlaceLogs(m *inventory.Member, c Container, mounts []Mount) {
 				r.Gap(p.At, 0, "this log directory is on no persistent volume, but may not apply: %s", p.At.Why)
 				continue
 			case p.At.InDoubt(), mayBeOn(directory, kept), isDefault && (hasUnknown || c.runs(logDirectoryName)):
-				r.Gap(p.At, 0, "the log directory is not known, and is taken to be on a persistent volume. State it as an absolute path.")
+				r.Gap(p.At, 0, unknownLogDirectory)
 				continue
 			case isDefault:
 				directory, p.At = "", kept[0].At
@@ -142,19 +147,23 @@ func composeMounts(service *tree.Node) (mounts []Mount) {
 	return mounts
 }
 
-// writesBesideVolumes reports whether a node in Compose is known to have a log directory on none of its volumes.
-func (c Container) writesBesideVolumes(list []fact.Property, mounts []Mount) bool {
+// placeComposeLogs notes whether a node in Compose has a log directory on none of its volumes, or one whose place is not known.
+func (c Container) placeComposeLogs(m *inventory.Member, mounts []Mount) {
 	if family := c.family(); family != nil && family.volume != "" {
 		mounts = append(mounts, Mount{Directory: family.volume, IsPersistent: true})
 	}
-	for _, p := range c.logDirectories(list) {
+	for _, p := range c.logDirectories(m.Properties) {
 		for directory := range strings.SplitSeq(p.Value, ",") {
-			if directory = strings.TrimSpace(directory); !mountOf(directory, mounts).IsPersistent && !mayBeOn(directory, mounts) {
-				return true
+			directory = strings.TrimSpace(directory)
+			switch {
+			case mountOf(directory, mounts).IsPersistent:
+			case mayBeOn(directory, mounts):
+				m.HasUnknownLogDirectory = true
+			default:
+				m.LosesLogsAtEdit = true
 			}
 		}
 	}
-	return false
 }
 
 // mayBeOn reports whether a variable or the working directory could put a directory on one of some mounts.

@@ -41,6 +41,9 @@ spec:
 		{pod(apache, "LOG_DIRS", "/var/$(REST)"), 0, 1},
 		{pod(apache, "NODE_ID", "1"), 10, 0},
 		{pod(confluent, "NODE_ID", "1"), 0, 0},
+		{pod("shop/kafka", "NODE_ID", "1"), 0, 1},
+		{pod("shop/kafka", "METADATA_LOG_DIR", "/var/lib/kafka/data"), 0, 1},
+		{pod("shop/kafka", "LOG_DIRS", "/var/lib/kafka/data"), 0, 0},
 		{pod(confluent, "METADATA_LOG_DIR", "/metadata"), 9, 0},
 		{chart + "extraConfig: log.dirs=/data\nimage: { tag: 3.9.0 }", 2, 0},
 		{chart + "extraConfig: log.dirs=/data", 0, 1},
@@ -132,6 +135,26 @@ func TestLogsBesideTheVolumesOfCompose(t *testing.T) {
 		}
 		if verdictOf(inventory.Change{IsProperty: true, OfTopic: true})+verdictOf(inventory.Change{}) != inventory.Accepted {
 			t.Errorf("%s: only a property of the brokers waits", service)
+		}
+	}
+}
+
+// Goal: a volume in Compose proves nothing about an unknown image, unless a property puts the logs on that volume.
+func TestUnknownLogDirectoryInCompose(t *testing.T) {
+	const volume = `, volumes: ["d:/data"]`
+	for service, isGap := range map[string]bool{
+		`image: shop/kafka`:          true,
+		`image: shop/kafka` + volume: true,
+		`image: shop/kafka, environment: { KAFKA_LOG_DIRS: /data/logs }` + volume: false,
+		`image: apache/kafka, environment: { KAFKA_LOG_DIRS: logs }` + volume:     true,
+		`image: confluentinc/cp-kafka` + volume:                                   false,
+	} {
+		d, err := filetest.Read(t, "-- compose.yaml --\nservices: { kafka: { "+service+" } }\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if gaps := fmt.Sprint(d.Notes.Gaps()); strings.Contains(gaps, "the log directory is not known") != isGap {
+			t.Errorf("%s: the gaps are %s", service, gaps)
 		}
 	}
 }
