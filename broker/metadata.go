@@ -48,6 +48,7 @@ type metadataFetcher struct {
 	timeout     time.Duration
 	asked       clock.Instant // of the fetch under way
 	late        caller.NodeID // the controller whose last answer did not come in time, or -1
+	isCurrent   bool          // the follower has all that was committed at the last answer
 
 	behavior  config.Behavior
 	published *meta.Image // what the broker may act upon
@@ -163,6 +164,7 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 		m.later(c)
 		return false
 	}
+	m.isCurrent = m.follower.Image().Offset >= m.response.Committed
 	m.fetch(c)
 	if m.behavior.IsKafka() {
 		m.stage(c)

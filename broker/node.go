@@ -64,6 +64,8 @@ type Config struct {
 	LongRunning bool
 	// RenewsStoreMarker is set if the host renews the broker's marker in the object store after each registration of any broker.
 	RenewsStoreMarker bool
+	// Admission is nil in a simulation.
+	Admission Admission
 	// Conditions is nil outside a simulation.
 	Conditions step.Conditions
 }
@@ -176,6 +178,9 @@ func (n *Node) newBroker() {
 		id.Incarnation[i] = byte(n.random.Uint32())
 	}
 	n.lifecycle = lifecycle.New(id, cfg, n.caller, n.caller)
+	if n.needsAdmission() {
+		n.lifecycle.Hold()
+	}
 	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller, cfg.Behavior)
 	n.metadata.discovery = newVoterDiscovery(n.cfg.ClusterID, n.cfg.BootstrapControllers, n.caller)
 	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, LogDir: n.cfg.LogDir, Listeners: n.cfg.Listeners.All}
@@ -434,6 +439,7 @@ func (n *Node) reply(c *step.Context, r *caller.Reply) {
 		if n.metadata.reply(c, r) {
 			n.metadataChanged(c)
 		}
+		n.releaseRegistration(c)
 	case step.OwnerPartition, step.OwnerFetcher:
 		n.partitions.Reply(c, r)
 	case step.OwnerForward:
@@ -461,6 +467,9 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 		return
 	}
 	if !n.started || n.epoch < 0 || mark.If(image.Offset < n.epoch, "stale-metadata-before-registration") || image.Offset <= n.image.Offset {
+		return
+	}
+	if !n.mayActUpon(c, image) {
 		return
 	}
 	old := n.image

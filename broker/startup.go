@@ -71,6 +71,7 @@ func (n *Node) start(c *step.Context) {
 	n.partitions.Start(c)
 	if !n.followsKafka() {
 		n.register(c)
+		n.releaseRegistration(c)
 	}
 	n.applyImage(c, n.metadata.image())
 	n.lifecycle.LogsRecovered(c)

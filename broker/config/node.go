@@ -15,7 +15,8 @@ type Node struct {
 	LogDirs      string
 	QuorumVoters string // id@host:port,...
 
-	LogDirsBytesMax int64 // 0: no bound
+	LogDirsBytesMax int64  // 0: no bound
+	ConfirmedLosses string // a list
 
 	Listeners                   string // NAME://host:port,...
 	AdvertisedListeners         string
@@ -36,6 +37,9 @@ type Node struct {
 
 	ObjectStore ObjectStore
 }
+
+// ConfirmLossProperty lists the losses of data that the operator accepts at a broker's start.
+const ConfirmLossProperty = "windtunnel.confirm.data.loss"
 
 // ObjectStoreProperty names the store of tiered storage. The names of the store's other properties begin with it.
 const ObjectStoreProperty = "windtunnel.object.store"
@@ -109,6 +113,9 @@ var nodeTable = NewTable("node property", []Row[Node]{
 	{Property{Name: "windtunnel.log.dirs.max.bytes", Type: TypeLong, Default: "0",
 		Doc: "The size limit of the data directory; at the limit, writes fail as on a full disk. 0 is no limit. SIGHUP reloads it. Not a Kafka property."},
 		func(n *Node) any { return &n.LogDirsBytesMax }},
+	{Property{Name: ConfirmLossProperty, Type: TypeList, Null: true,
+		Doc: "The losses of data that this start may cause. A broker that refuses to start names the value. Not a Kafka property."},
+		func(n *Node) any { return &n.ConfirmedLosses }},
 	{Property{Name: "controller.quorum.voters", Type: TypeList, Null: true,
 		Doc: "The controllers, as id@host:port,id@host:port; the same on every node."}, func(n *Node) any { return &n.QuorumVoters }},
 	{Property{Name: "controller.quorum.bootstrap.servers", Type: TypeList, Null: true,

@@ -184,7 +184,8 @@ func (k *Controller) contradicts(m *pb.Message) (index uint64, found bool) {
 func (k *Controller) protest(c *step.Context, m *pb.Message) {
 	if !k.quorum.protested {
 		k.quorum.protested = true
-		c.Logf(edge.Warn, "metadata log: the leader expects this node to have offset %d, but it has %d: the disk was replaced",
+		c.Logf(edge.Warn, "metadata log: the leader expects this node to have offset %d, but it has %d: "+
+			"the node last ran on another data directory, or on a newer copy of this one; it copies the metadata again",
 			m.GetCommit(), k.lastIndex())
 	}
 	k.send(c, []*pb.Message{{

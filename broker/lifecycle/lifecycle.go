@@ -88,13 +88,15 @@ type Manager struct {
 	epoch         int64 // broker epoch; -1 before the registration
 	previousEpoch int64 // of the clean shutdown before this boot, or -1
 	fenced        bool
-	known         bool          // the controller has had a registration of this process
-	seq           uint64        // of the request that is awaited
-	metadata      int64         // highest metadata offset that the broker has applied
-	refusal       int16         // error code of the last registration, so that it is logged once
-	heard         clock.Instant // when the active controller answered last, or the first request
-	alone         bool          // the log has told that none answers
-	storeID       string        // proposed with each heartbeat, unless it is empty
+	known         bool               // the controller has had a registration of this process
+	seq           uint64             // of the request that is awaited
+	metadata      int64              // highest metadata offset that the broker has applied
+	refusal       int16              // error code of the last registration, so that it is logged once
+	heard         clock.Instant      // when the active controller answered last, or the first request
+	alone         bool               // the log has told that none answers
+	storeID       string             // proposed with each heartbeat, unless it is empty
+	isHeld        bool               // see Hold
+	notes         []meta.ConfigValue // go with the registration
 	kafka         kafkaState
 }
 
@@ -111,6 +113,19 @@ func (m *Manager) Start(c *step.Context, previousEpoch int64) {
 	if m.followsKafka() {
 		c.Timers.Set(timerID(timerRegistration), c.Now.Add(clock.Span(m.cfg.InitialRegistrationTimeoutMillis, time.Millisecond)))
 	}
+	m.register(c)
+}
+
+// Hold keeps the broker from registering until Release. Meanwhile it sends registrations without listeners, which every controller
+// refuses. So the log still tells of a wrong cluster id, a missing permission, or controllers that do not respond.
+func (m *Manager) Hold() { m.isHeld = true }
+
+// IsHeld reports whether the broker waits for Release.
+func (m *Manager) IsHeld() bool { return m.isHeld }
+
+// Release registers a broker that has been held since before Start.
+func (m *Manager) Release(c *step.Context, notes []meta.ConfigValue) {
+	m.isHeld, m.notes = false, notes
 	m.register(c)
 }
 
@@ -168,7 +183,13 @@ func (m *Manager) register(c *step.Context) {
 		listener.Name, listener.Host, listener.Port, listener.SecurityProtocol = e.Name, e.Host, uint16(e.Port), e.Protocol
 		req.Listeners = append(req.Listeners, listener)
 	}
+	if m.isHeld {
+		req.Listeners = nil
+	}
 	req.Features = Features(&m.cfg.Release)
+	for _, note := range m.notes {
+		req.Features = append(req.Features, kmsg.BrokerRegistrationRequestFeature{Name: meta.NoteFeature(note)})
+	}
 	if m.cfg.Tiering.Enabled {
 		tiering := kmsg.BrokerRegistrationRequestFeature{Name: config.TieringFeature, MaxSupportedVersion: 1}
 		if m.id.RenewsStoreMarker {
@@ -338,7 +359,7 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 			m.state = ShuttingDown // another process has its place: it leads nothing
 			return
 		}
-		if resp.ErrorCode != m.refusal {
+		if isExpected := m.isHeld && resp.ErrorCode == errcode.InvalidRegistration; !isExpected && resp.ErrorCode != m.refusal {
 			m.refusal = resp.ErrorCode
 			c.Logf(edge.Warn, "broker registration refused: %v%s; trying again", kerr.ErrorForCode(resp.ErrorCode), m.cure(resp.ErrorCode))
 		}

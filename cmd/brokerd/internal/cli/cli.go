@@ -90,7 +90,8 @@ SIGTERM, Ctrl-C or closing the terminal starts a controlled shutdown, and a seco
 signal stops the node at once. SIGHUP reloads certificates, OAuth keys and tokens, and
 windtunnel.log.dirs.max.bytes.
 
-Exit status: 0 after a controlled shutdown, 1 if the node failed, 2 for invalid settings.`
+Exit status: 0 after a controlled shutdown, 1 if the node failed, 2 for invalid settings
+or a start that would lose data.`
 
 func (a *App) root() *cobra.Command {
 	var f runFlags

@@ -50,9 +50,13 @@ func (a *App) sources(f *runFlags) ([][]settings.Given, error) {
 // image has a fixed default too, and Compose files rely on it.
 const imageClusterID = "d2luZHR1bm5lbC1rYWZrYQ"
 
+// disposableVariable is for harnesses that destroy disks on purpose. It is no property, so that releases without it ignore it.
+const disposableVariable = "BROKERD_DISPOSABLE_DATA"
+
 func (a *App) serverOptions(f *runFlags, s *settings.Parsed, log *slog.Logger) (server.Options, error) {
 	o := server.Options{Settings: s.Settings, ClusterID: f.clusterID, Standalone: f.standalone, InitialControllers: f.initialControllers, Logger: log}
 	o.Dev, o.OpenS3 = f.dev, a.OpenS3
+	o.HasDisposableData = settings.Getenv(a.Environ, disposableVariable) == "true"
 	if !f.kafkaEnv {
 		return o, nil
 	}

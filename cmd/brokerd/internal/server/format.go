@@ -15,6 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/lossguard"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
 	"github.com/windtunnel/windtunnel/internal/properties"
 )
@@ -67,7 +68,8 @@ func refuseTakenNames(dir string) error {
 	}
 	for _, e := range entries {
 		name := strings.TrimSuffix(e.Name(), ".tmp")
-		isTaken := log.IsDataDirName(name, e.IsDir()) || name == controller.Dir || name == objectstore.JoinedFile
+		isTaken := log.IsDataDirName(name, e.IsDir()) || name == controller.Dir || name == objectstore.JoinedFile ||
+			name == lossguard.MemoryFile
 		if name == propertiesFile { // a node that was killed in its first start leaves the temporary file
 			isTaken = !isOwnIdentity(filepath.Join(dir, e.Name()))
 		}

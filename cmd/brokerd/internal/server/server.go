@@ -25,6 +25,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/admin"
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/lossguard"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/tlsfiles"
 	"github.com/windtunnel/windtunnel/internal/lists"
@@ -47,6 +48,8 @@ type Options struct {
 	// Dev keeps the object store in the data directory, unless a property names a store.
 	Dev    bool
 	OpenS3 S3Opener // nil in a program without the S3 client
+	// HasDisposableData confirms every loss of data that the start may cause.
+	HasDisposableData bool
 }
 
 // Server is one node that is about to run.
@@ -61,6 +64,7 @@ type Server struct {
 	tokensMu  sync.Mutex         // of tokens, once the node runs
 	admin     *admin.Server      // nil if there is none
 	store     *objectstore.Guard // nil without tiered storage
+	guard     *lossguard.Guard   // nil on a controller, and with Kafka's behavior
 	clusterID string
 	dataDir   string
 }
@@ -157,6 +161,14 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	if err := cfg.CheckSecurity(); err != nil {
 		return nil, err
 	}
+	if isBroker && !cfg.Broker.Behavior.IsKafka() {
+		o := &s.options
+		s.guard, err = lossguard.Open(lossguard.Start{Dir: dir, Settings: o.Settings, IsDisposable: o.HasDisposableData, Logger: o.Logger})
+		if err != nil {
+			return nil, err
+		}
+		cfg.Admission = s.guard
+	}
 	// Last, since a new directory is claimed with it: a start that fails for its
 	// settings must leave none taken.
 	cfg.ClusterID, err = s.claim(stored, &q)
@@ -222,6 +234,9 @@ func (s *Server) Run(ctx context.Context, ready func()) (err error) {
 	ended()
 	if knowsMetadata := <-announced; knowsMetadata && err == nil {
 		return s.settleVersion()
+	}
+	if s.guard != nil && s.guard.Refusal() != nil {
+		return s.guard.Refusal()
 	}
 	return err
 }

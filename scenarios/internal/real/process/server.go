@@ -82,7 +82,9 @@ func (Brokerd) readyTime(int) time.Duration           { return readyTime }
 func (b Brokerd) command(one *Node) *exec.Cmd {
 	id := []byte(clusterID)
 	id[0] += byte(b.Cluster)
-	return exec.Command(b.Path, append(slices.Clip(b.Args), "--config", one.config, "--cluster-id", string(id))...)
+	cmd := exec.Command(b.Path, append(slices.Clip(b.Args), "--config", one.config, "--cluster-id", string(id))...)
+	cmd.Env = append(cmd.Environ(), "BROKERD_DISPOSABLE_DATA=true") // faults replace disks and restore backups on purpose
+	return cmd
 }
 
 func (Brokerd) lastWords(log string) string {

@@ -1,0 +1,84 @@
+package lossguard
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
+	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/properties"
+)
+
+// MemoryFile is in the data directory. Older releases ignore it.
+const MemoryFile = "last-start.properties"
+
+const (
+	startsKey = "starts"
+	// startsMax bounds the remembered starts. More than one is needed, because a start can end before its registration is committed.
+	startsMax = 8
+)
+
+// memory is what a data directory remembers of the latest starts on it.
+type memory struct {
+	starts []string // newest first
+	limits limitValues
+}
+
+// readMemory returns nil if the directory has no memory.
+func readMemory(dir string) (*memory, error) {
+	path := filepath.Join(dir, MemoryFile)
+	entries, err := properties.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w; remove %s to start without a comparison with the last start", err, path)
+	}
+	find := func(key string) (string, bool) {
+		e := lists.First(entries, func(e properties.Entry) bool { return e.Key == key })
+		return e.Value, e.Key != ""
+	}
+	starts, _ := find(startsKey)
+	return &memory{starts: lists.Split(starts), limits: decodeLimits(find)}, nil
+}
+
+// remember stores this start and its limits, and keeps the registered start. A failure is only logged: a full disk must not stop the
+// start that would free it.
+func (g *Guard) remember(registered string) bool {
+	starts := lists.Split(g.id + "," + registered)
+	if g.memory != nil {
+		starts = append(starts, lists.Filter(g.memory.starts, func(id string) bool { return id != registered })...)
+	}
+	var text strings.Builder
+	fmt.Fprintln(&text, "# brokerd compares its next start with this file, and refuses a start that would lose data.")
+	fmt.Fprintln(&text, properties.Line(startsKey, strings.Join(starts[:min(len(starts), startsMax)], ",")))
+	for _, kv := range limitsOf(&g.Settings.Broker).encode() {
+		fmt.Fprintln(&text, properties.Line(kv.Name, kv.Value))
+	}
+	err := logdirs.WriteFile(filepath.Join(g.Dir, MemoryFile), []byte(text.String()))
+	if err != nil {
+		g.Logger.Error("cannot remember this start, so the next one is compared with an earlier one", "cause", err)
+	}
+	return err == nil
+}
+
+// topicsIn names the topics that have a log in a data directory.
+func topicsIn(dir string) (topics []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, fmt.Errorf("read the data directory: %w", err)
+	}
+	for _, e := range entries {
+		if p, ok := log.ParseDir(e.Name()); ok && e.IsDir() {
+			topics = append(topics, p.Topic)
+		}
+	}
+	slices.Sort(topics)
+	return usersFirst(slices.Compact(topics)), nil
+}
