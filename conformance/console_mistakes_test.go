@@ -21,6 +21,7 @@ func TestConsoleMistakes(t *testing.T) {
 	}{
 		{"cleanup policy", tryCleanupPolicy}, {"reset", tryReset}, {"search", trySearch}, {"follow", tryFollow}, {"long record", tryLongRecord},
 		{"object store", func(o *operator) { tryObjectStore(o, c.dir) }}, {"internal topics", tryInternalTopics},
+		{"stale dialog", tryStaleDialog},
 	} {
 		t.Run(step.name, func(t *testing.T) {
 			o := *shared
@@ -88,6 +89,30 @@ func tryCleanupPolicy(o *operator) {
 	o.click("#properties [name=unset]")
 	o.expect("Records older than 7 days will be deleted (until now: no limit).")
 	o.run("compact", "config", "get", "topic/state", "cleanup.policy")
+}
+
+func tryStaleDialog(o *operator) {
+	o.run("created", "topic", "create", "stale", "--partitions", "3")
+	o.visit("/topics", "stale", "/topics/stale/settings", "Delete this topic")
+	o.click("#delete button")
+	o.expect("At the moment there are no records.")
+	o.write("stale", 0, 500, "record")
+	o.run("stale", "group", "reset-offsets", "late", "--topic", "stale", "--to-earliest")
+	o.acceptLoss("At the moment there are no records.", "stale")
+	o.expect("up to 500 records. Groups that read the topic: late.")
+	o.click("#confirmation [data-closes]")
+
+	o.fill("#partitions [name=partitions]", "30")
+	o.click("#partitions button")
+	o.acceptLoss("The topic will have 30 partitions (until now: 3).", "stale")
+	o.expect("The topic now has 30 partitions")
+
+	o.click("#delete button")
+	o.expect("up to 500 records")
+	o.write("stale", 0, 500, "record")
+	o.acceptLoss("up to 500 records", "stale")
+	o.acceptLoss("It has grown from 500 to 1,000 records.", "stale")
+	o.expect("Deleted topic stale")
 }
 
 func tryReset(o *operator) {

@@ -104,11 +104,7 @@ func (g Group) partitionLag(start, end kadm.ListedOffset) kadm.GroupMemberLag {
 	if row.Err = cmp.Or(row.Err, end.Err, start.Err); row.Err != nil {
 		return row
 	}
-	from := max(row.Commit.At, start.Offset)
-	if g.Coordinated == nil && row.Commit.At >= 0 {
-		from = row.Commit.At // as kafka-consumer-groups counts, even if retention has deleted the record
-	}
-	row.Lag = max(end.Offset-from, 0)
+	row.Lag = max(end.Offset-max(row.Commit.At, start.Offset), 0) // deleted records cannot be read, so they are no lag
 	if g.Type() == TypeShare {
 		reported, _ := g.shareOffsets.Lookup(row.Topic, row.Partition)
 		switch {

@@ -19,17 +19,26 @@ func addConfirmFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArray("confirm", nil, "accept a loss of data by repeating the `name` of what is changed, once for each")
 }
 
-// confirmation returns how a command asks its operator. It always prints the losses. The operator accepts each loss by
+// confirmation returns how a command asks its operator. It prints the losses. The operator accepts each loss by
 // repeating a name, after --confirm or at a terminal. A dry run needs no confirmation.
 func (a *App) confirmation(cmd *cobra.Command, brokers []string) ops.Confirm {
 	confirmed, _ := cmd.Flags().GetStringArray("confirm") // a command without the flag has confirmed nothing
 	dry, _ := cmd.Flags().GetBool("dry-run")
+	consents := map[string]ops.Consent{} // by the action; a refusal ends the command, so the operator has accepted each one
 	return func(losses []ops.Loss) error {
 		var missing []string
 		for _, loss := range losses {
+			if consents[loss.Action].Covers(loss) {
+				continue
+			}
+			consent, changes := consents[loss.Action].Renew(loss)
+			consents[loss.Action] = consent
 			a.note("%s can lose data:", loss.Action)
 			for _, effect := range loss.Effects {
 				a.note("  %s", effect)
+			}
+			for _, change := range changes {
+				a.note("  %s", change)
 			}
 			if !slices.Contains(confirmed, loss.Name) {
 				missing = lists.AppendNew(missing, loss.Name)
@@ -50,7 +59,7 @@ func (a *App) confirmation(cmd *cobra.Command, brokers []string) ops.Confirm {
 				return err
 			}
 		}
-		return nil
+		return ops.ErrCheckAgain
 	}
 }
 

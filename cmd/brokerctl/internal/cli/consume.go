@@ -221,18 +221,15 @@ func (s *session) endAtStable(bounds []ops.Bounds, topics []string) error {
 
 // asMember has the reader join a group.
 func (s *session) asMember(topics []string, bounds []ops.Bounds, starts map[ops.TopicPartition]int64, f *consumeFlags) ([]kgo.Opt, error) {
-	lag, err := s.GroupLag(f.group)
-	if err != nil && problem.StatusOf(err) != problem.StatusMissing {
-		return nil, err
-	}
-	if err := s.ConfirmJoin(lag, topics); err != nil {
+	lag, exists, err := s.ConfirmJoin(f.group, topics)
+	if err != nil {
 		return nil, err
 	}
 	shared := f.protocol.value == survey.TypeShare
 	switch is := lag.ProtocolType == survey.TypeShare; {
 	case is && !shared:
 		return nil, problem.Input("group %q is a share group; add --group-protocol share", f.group)
-	case err == nil && shared && !is:
+	case exists && shared && !is:
 		return nil, problem.Input("group %q is not a share group; leave out --group-protocol share", f.group)
 	case shared:
 		options := []kgo.Opt{kgo.ConsumeTopics(topics...), kgo.ShareGroup(f.group)}

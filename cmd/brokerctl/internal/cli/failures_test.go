@@ -89,6 +89,42 @@ func TestInterruptedRead(t *testing.T) {
 	}
 }
 
+// Goal: a command fails if the cluster accepts its request, but does not delete one of the ACLs.
+func TestFailedDeletionOfOneACL(t *testing.T) {
+	app, cluster, output := newApp(t)
+	runAll(t, app, "acl create --allow alice --operation read --topic orders")
+	cluster.ControlKey(kmsg.DeleteACLs.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		response := request.ResponseKind().(*kmsg.DeleteACLsResponse)
+		acl := kmsg.DeleteACLsResponseResultMatchingACL{ErrorCode: kerr.UnknownServerError.Code, Principal: "User:alice", ResourceName: "orders"}
+		response.Results = make([]kmsg.DeleteACLsResponseResult, len(request.(*kmsg.DeleteACLsRequest).Filters))
+		response.Results[0].MatchingACLs = append(response.Results[0].MatchingACLs, acl)
+		return response, nil, true
+	})
+	status := app.Main(t.Context(), strings.Fields("acl delete --allow alice"))
+	if status != 1 || !strings.Contains(output.String(), "delete ACL for User:alice on orders") {
+		t.Errorf("status %d: %s", status, output)
+	}
+}
+
+// Goal: a reassignment fails if the cluster refuses one of its moves.
+func TestPartlyRefusedReassignment(t *testing.T) {
+	app, cluster, output := newApp(t)
+	if _, _, err := cluster.AddNode(-1, 0); err != nil {
+		t.Fatal(err)
+	}
+	runAll(t, app, "topic create events -p 2 -r 1")
+	cluster.ControlKey(kmsg.AlterPartitionAssignments.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		response := request.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
+		partitions := []kmsg.AlterPartitionAssignmentsResponseTopicPartition{{}, {Partition: 1, ErrorCode: kerr.PolicyViolation.Code}}
+		response.Topics = []kmsg.AlterPartitionAssignmentsResponseTopic{{Topic: "events", Partitions: partitions}}
+		return response, nil, true
+	})
+	status := app.Main(t.Context(), strings.Fields("topic replication-factor events 2"))
+	if status != 1 || !strings.Contains(output.String(), "accepted the change of 1 partition, and refused 1") {
+		t.Errorf("status %d: %s", status, output)
+	}
+}
+
 // Goal: a secret that is given in any place reaches neither stdout nor stderr, also after a mistake or in a broker's refusal.
 func TestNoSecretInAnyOutput(t *testing.T) {
 	const planted = "hunter2hunter2"

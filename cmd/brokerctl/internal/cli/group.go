@@ -123,6 +123,9 @@ func (a *App) groupDescribeCommand() *cobra.Command {
 					return err
 				}
 				s.checkLag(lag)
+				for _, warning := range ops.OffsetWarnings(lag) {
+					s.note("group %q: %s", name, warning)
+				}
 				view.Groups = append(view.Groups, describeGroup(lag))
 			}
 			return s.show(view)
@@ -172,7 +175,7 @@ func describeGroup(lag survey.Group) groupDescription {
 		if p.Start.Err == nil && p.End.Err == nil {
 			row.Read = &show.Share{Of: p.End.Offset - p.Start.Offset}
 			if p.Err == nil {
-				row.Read.Count = row.Read.Of - p.Lag
+				row.Read.Count = max(row.Read.Of-p.Lag, 0)
 			}
 		}
 		if p.Member != nil {

@@ -124,8 +124,9 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 	var dry bool
 	cmd := &cobra.Command{
 		Use: "add-partitions TOPIC...", Short: "Add partitions to topics", Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
-		Long:    "Add partitions to topics. This cannot be undone, and afterwards a key may map to a\ndifferent partition than its earlier records.",
-		Example: "  brokerctl topic add-partitions orders --num 2\n  brokerctl topic add-partitions orders --total 12",
+		Long: "Add partitions to topics. This cannot be undone, and afterwards a key may map to a\n" +
+			"different partition than its earlier records. A topic with records or groups needs a\nconfirmation.",
+		Example: "  brokerctl topic add-partitions orders --num 2\n  brokerctl topic add-partitions orders --total 12 --confirm orders",
 		RunE: a.prepared(func([]string) error {
 			if (add > 0) == (total > 0) {
 				return problem.Input("give either --num, the partitions to add, or --total, the partitions to reach")
@@ -137,6 +138,7 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 				return err
 			}
 			var results []topicResult
+			var growths []ops.Growth
 			for _, topic := range topics {
 				have := len(topic.Partitions)
 				want := max(total, 0)
@@ -144,14 +146,13 @@ func (a *App) topicAddPartitionsCommand() *cobra.Command {
 					want = have + add
 				}
 				if want <= have {
-					return s.showResults(dry, results, problem.Input("topic %q already has %d partitions, and partitions cannot be removed", topic.Topic, have))
+					return problem.Input("topic %q already has %d partitions, and partitions cannot be removed", topic.Topic, have)
 				}
-				if err := s.SetPartitions(topic.Topic, want, dry); err != nil {
-					return s.showResults(dry, results, err)
-				}
+				growths = append(growths, ops.Growth{Topic: topic.Topic, Total: want})
 				results = append(results, topicResult{topic.Topic, fmt.Sprintf("%d partitions, %d before", want, have)})
 			}
-			return s.showResults(dry, results, nil)
+			changed, err := s.AddPartitions(growths, dry)
+			return s.showResults(dry, results[:changed], err)
 		}),
 	}
 	cmd.Flags().IntVarP(&add, "num", "n", 0, "`number` of partitions to add")

@@ -176,15 +176,7 @@ func (a *App) transactionAbortCommand() *cobra.Command {
 		Args: atLeastOne("ID"), ValidArgsFunction: a.completeTransactions,
 		Example: "  brokerctl transaction abort payments-3 --confirm payments-3",
 		RunE: a.connected(func(s *session, args []string) error {
-			var transactions []kadm.DescribedTransaction
-			for _, id := range args {
-				d, err := s.transaction(id)
-				if err != nil {
-					return err
-				}
-				transactions = append(transactions, d)
-			}
-			if err := s.ConfirmAbort(transactions); err != nil {
+			if err := s.ConfirmAbort(args, s.transaction); err != nil {
 				return err
 			}
 			var view transactionResults

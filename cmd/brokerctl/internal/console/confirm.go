@@ -1,8 +1,7 @@
 package console
 
 import (
-	"crypto/sha256"
-	"fmt"
+	"encoding/json"
 	"maps"
 	"net/http"
 	"net/url"
@@ -14,7 +13,7 @@ import (
 
 // The fields that a confirmation adds to the form of a change.
 const (
-	shownField = "shown"   // the digest of the loss that the operator has seen
+	shownField = "shown"   // the ops.Consent for the loss that the operator has seen, as JSON
 	typedField = "confirm" // the name that the operator has typed
 )
 
@@ -23,7 +22,7 @@ type unconfirmedError struct{ loss ops.Loss }
 
 func (e *unconfirmedError) Error() string { return e.loss.Action + " needs a confirmation" }
 
-// confirm accepts a loss only from a form that has shown this very loss, and in which the operator has typed its name.
+// confirm accepts a loss only from a form that has shown no smaller loss, and in which the operator has typed its name.
 // Each form changes one topic or group, so it has one loss.
 func (ch *change) confirm(losses []ops.Loss) error {
 	for _, loss := range losses {
@@ -35,7 +34,7 @@ func (ch *change) confirm(losses []ops.Loss) error {
 				effects = append(effects, effect.String())
 			}
 			return problem.Refused("The console refuses %s. %s Nothing was changed.", loss.Action, strings.Join(effects, " "))
-		case ch.form.Get(shownField) != digestOf(loss):
+		case !consentIn(ch.form).Covers(loss):
 			return &unconfirmedError{loss}
 		case ch.text(typedField) != strings.TrimSpace(loss.Name):
 			return problem.Input("Type %q to confirm. Nothing was changed.", loss.Name)
@@ -44,21 +43,22 @@ func (ch *change) confirm(losses []ops.Loss) error {
 	return nil
 }
 
-// digestOf leaves out the amounts, which grow while producers write.
-func digestOf(loss ops.Loss) string {
-	text := loss.Action
-	for _, effect := range loss.Effects {
-		text += "\n" + effect.What
+// consentIn returns what the dialog that posted a form has shown. A missing or damaged field covers no loss.
+func consentIn(form url.Values) (consent ops.Consent) {
+	if json.Unmarshal([]byte(form.Get(shownField)), &consent) != nil {
+		return ops.Consent{}
 	}
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
+	return consent
 }
 
 // confirmationView is a dialog that posts the same form again.
 type confirmationView struct {
 	frame
 	Loss ops.Loss
-	URL  string
-	Form url.Values
+	// Changes say how the loss differs from the one that the operator has just confirmed.
+	Changes []string
+	URL     string
+	Form    url.Values
 }
 
 // askToConfirm responds with a dialog that names a loss.
@@ -66,11 +66,18 @@ func (c *Console) askToConfirm(w http.ResponseWriter, r *http.Request, loss ops.
 	form := maps.Clone(r.PostForm)
 	form.Del("token")
 	form.Del(typedField)
-	form.Set(shownField, digestOf(loss))
+	consent, changes := consentIn(form).Renew(loss)
+	shown, err := json.Marshal(consent)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	form.Set(shownField, string(shown))
 	code := http.StatusConflict
 	if fromHTMX(r) { // htmx shows only a successful response
 		code = http.StatusOK
 		w.Header().Set("HX-Retarget", "#confirmation")
 	}
-	c.render(w, code, "confirmation", &confirmationView{frame{Template: "confirmation", Token: c.token}, loss, r.URL.EscapedPath(), form})
+	dialog := &confirmationView{frame{Template: "confirmation", Token: c.token}, loss, changes, r.URL.EscapedPath(), form}
+	c.render(w, code, "confirmation", dialog)
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"html"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -16,7 +17,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var shownDigest = regexp.MustCompile(`name="shown" value="(\w+)"`)
+var shownValue = regexp.MustCompile(`name="shown" value="([^"]+)"`)
+
+// shownIn returns the field with which a dialog posts what it has shown.
+func shownIn(dialog string) string {
+	return "&shown=" + url.QueryEscape(html.UnescapeString(shownValue.FindStringSubmatch(dialog)[1]))
+}
 
 // post sends a form of the console's own pages, and checks the response.
 func (f *fixture) post(path, fields string, code int, text string) string {
@@ -39,14 +45,49 @@ func TestConfirmationIsOfOneLoss(t *testing.T) {
 	f.write(0, 6)
 	f.poll()
 	dialog := f.post(path, "retention=2d&confirm=orders", http.StatusConflict, "up to 6 of 6 records")
-	shown := "&shown=" + shownDigest.FindStringSubmatch(dialog)[1]
+	shown := shownIn(dialog)
 	f.post(path, "retention=2m&confirm=orders"+shown, http.StatusConflict, "older than 2 min")
 	f.post(path, "retention=2d&confirm=order"+shown, http.StatusBadRequest, "Nothing was changed")
 	if page := f.get("/topics/orders/settings"); !strings.Contains(page, "deleted after 7d") {
 		t.Fatalf("the retention has changed:\n%s", page)
 	}
-	f.write(6, 9) // more records do not void the confirmation
+	f.write(6, 9) // a few more records do not void the confirmation
 	f.post(path, "retention=2d&confirm=orders"+shown, http.StatusSeeOther, "")
+}
+
+// Goal: a dialog that stays open confirms no larger loss than it shows, and a topic under steady load can still be deleted.
+func TestStaleConfirmation(t *testing.T) {
+	const path, typed = "/topics/orders/delete", "confirm=orders"
+	f := newFixture(t, Options{})
+	dialog := f.post(path, "", http.StatusConflict, "there are no records")
+	f.write(0, 500)
+	dialog = f.post(path, typed+shownIn(dialog), http.StatusConflict, "grown from 0 to 500 records")
+	f.commit("billing", kadm.Offsets{"orders": {0: {Topic: "orders", LeaderEpoch: -1}}})
+	dialog = f.post(path, typed+shownIn(dialog), http.StatusConflict, "Groups that read the topic: billing.")
+	f.write(500, 1000)
+	dialog = f.post(path, typed+shownIn(dialog), http.StatusConflict, "covers up to 2,500")
+	f.write(1000, 1500)
+	f.post(path, typed+shownIn(dialog), http.StatusSeeOther, "")
+}
+
+// Goal: adding partitions needs a confirmation once the topic has records.
+func TestAddingPartitions(t *testing.T) {
+	const path = "/topics/orders/partitions"
+	f := newFixture(t, Options{})
+	f.write(0, 3)
+	dialog := f.post(path, "partitions=30", http.StatusConflict, "will have 30 partitions (until now: 3)")
+	f.post(path, "partitions=31&confirm=orders"+shownIn(dialog), http.StatusConflict, "will have 31 partitions (until now: 3)")
+	f.post(path, "partitions=30&confirm=orders"+shownIn(dialog), http.StatusSeeOther, "")
+}
+
+// Goal: the page of a group explains an offset that the log does not have.
+func TestOffsetBeyondTheEnd(t *testing.T) {
+	f := newFixture(t, Options{})
+	f.commit("billing", kadm.Offsets{"orders": {0: {Topic: "orders", At: 7, LeaderEpoch: -1}}})
+	f.poll()
+	if page := f.get("/group?name=billing"); !strings.Contains(page, "beyond the end of the log in orders/0") {
+		t.Error(page)
+	}
 }
 
 // Goal: the console itself refuses to destroy an internal topic. The fake cluster, like Apache Kafka, would not.

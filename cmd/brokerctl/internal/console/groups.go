@@ -51,6 +51,8 @@ type groupView struct {
 	Pager   pager
 	// LagMax is the largest lag of a partition, the full length of a bar.
 	LagMax int64
+	// Warnings explain committed offsets that lie outside the logs.
+	Warnings []string
 }
 
 type memberRow struct{ Client, Instance, Host, Partitions string }
@@ -75,6 +77,7 @@ func (c *Console) groupPage(r *http.Request, s *state) (view, error) {
 		return nil, problem.Missing("group %q does not exist", name)
 	}
 	g := s.snapshot.Groups[name]
+	v.Warnings = ops.OffsetWarnings(g)
 	v.Charts = []chart{{ID: "lag", Title: "Lag", Now: total(v.Group.Lag), Data: c.monitor.history.json(series{groupLag, name})}}
 	for i, m := range g.Members {
 		row := memberRow{Client: m.ClientID, Host: strings.TrimPrefix(m.ClientHost, "/")}

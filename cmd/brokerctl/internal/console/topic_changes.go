@@ -65,7 +65,7 @@ func (c *Console) addPartitions(ch *change) (outcome, error) {
 		return outcome{}, problem.Input("topic %q has %s, and none can be removed; write a larger total",
 			ch.topic, plural.Of(have, "partition"))
 	}
-	if err := ch.SetPartitions(ch.topic, int(want), false); err != nil {
+	if _, err := ch.AddPartitions([]ops.Growth{{Topic: ch.topic, Total: int(want)}}, false); err != nil {
 		return outcome{}, err
 	}
 	c.monitor.await(c.ctx, func(s *state) bool { return s.serves(ch.topic, int(want)) })

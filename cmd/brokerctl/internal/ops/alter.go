@@ -28,19 +28,23 @@ func (s *Session) AlterTopic(topic string, changes []kadm.AlterConfig, dry bool)
 // Alter makes the same changes to each resource, and returns the resources that it has changed before any error.
 // The cluster validates all changes first, so that the operator never confirms a change that the cluster refuses.
 func (s *Session) Alter(resources []Resource, changes []kadm.AlterConfig, dry bool) (changed []Resource, err error) {
-	var losses []Loss
 	for _, r := range resources {
 		if err := s.sendChanges(r, changes, true); err != nil {
 			return nil, err
 		}
-		switch r.Kind {
-		case kmsg.ConfigResourceTypeTopic:
-			losses = append(losses, s.topicConfigLoss(r.Name, changes))
-		case kmsg.ConfigResourceTypeBroker:
-			losses = append(losses, s.brokerConfigLoss(r, changes))
-		}
 	}
-	if err := s.confirm(losses...); err != nil {
+	err = s.confirm(func() (losses []Loss, _ error) {
+		for _, r := range resources {
+			switch r.Kind {
+			case kmsg.ConfigResourceTypeTopic:
+				losses = append(losses, s.topicConfigLoss(r.Name, changes))
+			case kmsg.ConfigResourceTypeBroker:
+				losses = append(losses, s.brokerConfigLoss(r, changes))
+			}
+		}
+		return losses, nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	if dry {
@@ -100,7 +104,7 @@ func (s *Session) topicConfigLoss(topic string, changes []kadm.AlterConfig) Loss
 func (s *Session) unknownEffect(cause error) Effect {
 	return Effect{
 		What:   "The change may delete records: the current or the default values could not be read.",
-		Amount: fmt.Sprintf("The reason: %v.", s.client.Explain(cause)),
+		Amount: Amount{Text: fmt.Sprintf("The reason: %v.", s.client.Explain(cause))},
 	}
 }
 
@@ -156,15 +160,18 @@ func (s *Session) brokerConfigLoss(r Resource, changes []kadm.AlterConfig) Loss 
 	if err != nil {
 		loss.Effects = []Effect{s.unknownEffect(err)}
 	}
+	var warned []string
 	for _, h := range found {
 		effect, where := s.effectOf(h), "No topic that this user can see has this default yet."
 		if len(h.topics) > 0 {
 			where = fmt.Sprintf("Topics with this default: %s.", nameList(h.topics))
 		}
-		effect.Amount = strings.TrimSpace(where + " " + effect.Amount)
+		effect.Amount = Amount{Text: where, Items: itemsOf("topic", h.topics...)}.plus(effect.Amount)
 		loss.Effects = append(loss.Effects, effect)
 		for _, topic := range lists.Filter(h.topics, isInternal) {
-			loss.Effects = lists.AppendNew(loss.Effects, internalEffect(topic))
+			if !slices.Contains(warned, topic) {
+				warned, loss.Effects = append(warned, topic), append(loss.Effects, internalEffect(topic))
+			}
 		}
 	}
 	return loss
@@ -254,5 +261,5 @@ func (s *Session) effectOf(h harmed) Effect {
 	if h.amount == nil || len(h.topics) == 0 {
 		return Effect{What: h.what}
 	}
-	return Effect{h.what, s.count(func(s *Session) (string, error) { return h.amount(s, h.topics) })}
+	return Effect{h.what, s.count(h.amount, h.topics...)}
 }

@@ -2,6 +2,8 @@ package ops
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -22,42 +24,84 @@ func recordsIn(bounds []Bounds) (records int64) {
 	return records
 }
 
-func shareText(records int64, of []Bounds) string {
-	switch {
-	case recordsIn(of) == 0:
-		return noRecords
-	case records == 0:
-		return fmt.Sprintf("At the moment that is none of %s.", plural.Of(recordsIn(of), "record"))
-	}
-	return fmt.Sprintf("At the moment that is up to %s of %s.", plural.Number(records), plural.Of(recordsIn(of), "record"))
-}
-
-func (s *Session) countAll(topics []string) (string, error) {
-	bounds, err := s.Bounds(topics, nil)
+// amountIn returns an amount of records in some partitions.
+func amountIn(bounds []Bounds, records int64, text string) Amount {
+	amount := Amount{Text: text, Records: records}
 	if recordsIn(bounds) == 0 {
-		return noRecords, err
+		amount.Text = noRecords
 	}
-	return fmt.Sprintf("At the moment that is up to %s.", plural.Of(recordsIn(bounds), "record")), err
+	for _, b := range bounds {
+		amount.Items = append(amount.Items, "partition "+b.String())
+	}
+	return amount
 }
 
-func (s *Session) countOlder(topics []string, millis int64) (string, error) {
+func shareOf(records int64, of []Bounds) Amount {
+	share := "none"
+	if records > 0 {
+		share = "up to " + plural.Number(records)
+	}
+	return amountIn(of, records, fmt.Sprintf("At the moment that is %s of %s.", share, plural.Of(recordsIn(of), "record")))
+}
+
+func (s *Session) countAll(topics []string) (Amount, error) {
+	bounds, err := s.Bounds(topics, nil)
+	records := recordsIn(bounds)
+	return amountIn(bounds, records, fmt.Sprintf("At the moment that is up to %s.", plural.Of(records, "record"))), err
+}
+
+// countGroups returns, for each topic, the groups that read it or have offsets for it.
+func (s *Session) countGroups(topics []string) map[string]Amount {
+	limited, cancel := s.counting()
+	defer cancel()
+	listed, listErr := limited.admin.ListGroups(limited.ctx)
+	groups, err := limited.Lags(listed.Groups())
+	amounts := map[string]Amount{}
+	for _, topic := range topics {
+		var names []string
+		isComplete := listErr == nil && err == nil
+		for _, name := range slices.Sorted(maps.Keys(groups)) {
+			group := groups[name]
+			isComplete = isComplete && group.Error() == nil
+			if len(group.Lag[topic]) > 0 {
+				names = append(names, name)
+			}
+		}
+		var amount Amount
+		if len(names) > 0 {
+			amount = Amount{Text: fmt.Sprintf("Groups that read the topic: %s.", nameList(names)), Items: itemsOf("group", names...)}
+		}
+		if !isComplete {
+			amount = amount.plus(Amount{Text: "The cluster did not report all groups.", Items: []string{unknownGroups}})
+		}
+		amounts[topic] = amount
+	}
+	return amounts
+}
+
+// identityOf tells a topic from one that is created later with the same name.
+func identityOf(topic kadm.TopicDetail) Amount {
+	return Amount{Items: []string{fmt.Sprintf("another topic of this name (id %s)", topic.ID)}}
+}
+
+func (s *Session) countOlder(topics []string, millis int64) (Amount, error) {
 	bounds, err := s.Bounds(topics, nil)
 	if err != nil {
-		return "", err
+		return Amount{}, err
 	}
 	kept, err := s.resolveMoment(bounds, time.UnixMilli(max(time.Now().UnixMilli()-millis, 0)))
 	older := int64(0)
 	for _, b := range bounds {
 		older += max(kept[b.TopicPartition]-b.Start, 0)
 	}
-	return shareText(older, bounds), err
+	return shareOf(older, bounds), err
 }
 
 // countAbove counts the records of the partitions that exceed a size.
-func (s *Session) countAbove(topics []string, size int64) (string, error) {
+func (s *Session) countAbove(topics []string, size int64) (Amount, error) {
 	bounds, err := s.Bounds(topics, nil)
 	if err != nil {
-		return "", err
+		return Amount{}, err
 	}
 	var partitions kadm.TopicsSet
 	for _, b := range bounds {
@@ -74,29 +118,47 @@ func (s *Session) countAbove(topics []string, size int64) (string, error) {
 			sizes[at] = max(sizes[at], p.Size)
 		})
 	}
+	remoteSizes := map[TopicPartition]int64{}
+	for replica, usage := range ReadRemoteUsage(s.ctx, s.client.Client, partitions) {
+		at := TopicPartition{replica.Topic, replica.Partition}
+		remoteSizes[at] = max(remoteSizes[at], usage.RemoteBytes)
+	}
 	remoteOnly, _ := s.remoteOnly(topics, bounds) // a broker without tiered storage refuses the request
-	var records, largest int64
+	var records, largestLocal, largestRemote int64
+	lacksRemoteSize := false
 	for _, b := range bounds {
-		bytes, isKnown := sizes[b.TopicPartition]
-		if bytes > size || !isKnown || remoteOnly[b.TopicPartition] > 0 {
+		local, isKnown := sizes[b.TopicPartition]
+		remote := remoteSizes[b.TopicPartition]
+		isRemoteUnknown := remote == 0 && remoteOnly[b.TopicPartition] > 0
+		if local+remote > size || !isKnown || isRemoteUnknown {
 			records += b.End - b.Start
 		}
-		largest = max(largest, bytes)
+		if local+remote > largestLocal+largestRemote {
+			largestLocal, largestRemote = local, remote
+		}
+		lacksRemoteSize = lacksRemoteSize || isRemoteUnknown
 	}
-	return fmt.Sprintf("%s The largest partition has %s on disk.", shareText(records, bounds), show.Bytes(largest)), nil
+	text := fmt.Sprintf("The largest partition has %s on disk", show.Bytes(largestLocal))
+	if largestRemote > 0 {
+		text += fmt.Sprintf(" and %s in the object store", show.Bytes(largestRemote))
+	}
+	if lacksRemoteSize {
+		text += ". The limit also counts the records in the object store, whose size the brokers do not report"
+	}
+	return shareOf(records, bounds).plus(Amount{Text: text + "."}), nil
 }
 
-func (s *Session) countRemoteOnly(topics []string) (string, error) {
+func (s *Session) countRemoteOnly(topics []string) (Amount, error) {
 	bounds, err := s.Bounds(topics, nil)
 	if err != nil {
-		return "", err
+		return Amount{}, err
 	}
 	remoteOnly, err := s.remoteOnly(topics, bounds)
 	records := int64(0)
 	for _, n := range remoteOnly {
 		records += n
 	}
-	return shareText(records, bounds), err
+	return shareOf(records, bounds), err
 }
 
 // remoteOnly counts, for each partition, the records that its leader has only in the object store.
@@ -116,7 +178,7 @@ func (s *Session) remoteOnly(topics []string, bounds []Bounds) (map[TopicPartiti
 	return records, nil
 }
 
-func (s *Session) countLeaderless(topics []string) (string, error) {
+func (s *Session) countLeaderless(topics []string) (Amount, error) {
 	details, err := s.LookupTopics(topics)
 	var leaderless []string
 	for _, topic := range details {
@@ -127,7 +189,8 @@ func (s *Session) countLeaderless(topics []string) (string, error) {
 		}
 	}
 	if len(leaderless) == 0 {
-		return "At the moment every partition has a leader.", err
+		return Amount{Text: "At the moment every partition has a leader."}, err
 	}
-	return fmt.Sprintf("That may happen at once to the partitions without a leader: %s.", nameList(leaderless)), err
+	text := fmt.Sprintf("That may happen at once to the partitions without a leader: %s.", nameList(leaderless))
+	return Amount{Text: text, Items: itemsOf("leaderless partition", leaderless...)}, err
 }

@@ -7,23 +7,27 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/survey"
 )
 
 // DeleteTopics deletes topics, all of which must exist.
 func (s *Session) DeleteTopics(names ...string) (kadm.DeleteTopicResponses, error) {
-	topics, err := s.LookupTopics(names)
+	err := s.confirm(func() (losses []Loss, _ error) {
+		topics, err := s.LookupTopics(names)
+		if err != nil {
+			return nil, err
+		}
+		groups := s.countGroups(names)
+		for _, topic := range topics {
+			amount := s.count((*Session).countAll, topic.Topic).plus(groups[topic.Topic]).plus(identityOf(topic))
+			const what = "The topic will be deleted with all its records, and with the groups' offsets for it."
+			losses = append(losses, topicLoss("deleting", topic.Topic, Effect{what, amount}))
+		}
+		return losses, nil
+	})
 	if err != nil {
-		return nil, err
-	}
-	var losses []Loss
-	for _, topic := range topics {
-		amount := s.count(func(s *Session) (string, error) { return s.countAll([]string{topic.Topic}) })
-		const what = "The topic will be deleted with all its records, and with the groups' offsets for it."
-		losses = append(losses, topicLoss("deleting", topic.Topic, Effect{what, amount}))
-	}
-	if err := s.confirm(losses...); err != nil {
 		return nil, err
 	}
 	return s.admin.DeleteTopics(s.ctx, names...)
@@ -44,7 +48,15 @@ func (s *Session) DeleteRecords(bounds []Bounds, targets map[TopicPartition]int6
 	}
 	topic := bounds[0].Topic
 	what := fmt.Sprintf("The oldest records of %s will be deleted.", plural.Of(len(planned), "partition"))
-	if err := s.confirm(topicLoss("deleting records of", topic, Effect{what, shareText(records, bounds)})); err != nil {
+	// The targets are fixed, so records that arrive later are safe, unless the topic is replaced.
+	err := s.confirm(func() ([]Loss, error) {
+		current, err := s.LookupTopics([]string{topic})
+		if err != nil {
+			return nil, err
+		}
+		return []Loss{topicLoss("deleting records of", topic, Effect{what, shareOf(records, bounds).plus(identityOf(current[0]))})}, nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	if dry {
@@ -55,16 +67,18 @@ func (s *Session) DeleteRecords(bounds []Bounds, targets map[TopicPartition]int6
 
 // DeleteGroups deletes groups, all of which must exist.
 func (s *Session) DeleteGroups(names ...string) (kadm.DeleteGroupResponses, error) {
-	var losses []Loss
-	for _, name := range names {
-		group, err := s.GroupLag(name)
-		if err != nil {
-			return nil, err
+	err := s.confirm(func() (losses []Loss, _ error) {
+		for _, name := range names {
+			group, err := s.GroupLag(name)
+			if err != nil {
+				return nil, err
+			}
+			effect := forgetEffect("The group will be deleted with all its committed offsets.", group.Lag.Sorted())
+			losses = append(losses, Loss{Name: name, Action: fmt.Sprintf("deleting group %q", name), Effects: []Effect{effect}})
 		}
-		effect := forgetEffect("The group will be deleted with all its committed offsets.", group.Lag.Sorted())
-		losses = append(losses, Loss{Name: name, Action: fmt.Sprintf("deleting group %q", name), Effects: []Effect{effect}})
-	}
-	if err := s.confirm(losses...); err != nil {
+		return losses, nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	return s.admin.DeleteGroups(s.ctx, names...)
@@ -75,14 +89,25 @@ func (s *Session) DeleteOffsets(group survey.Group, partitions []kadm.GroupMembe
 	if len(partitions) == 0 {
 		return nil
 	}
-	effect := forgetEffect(fmt.Sprintf("The committed offsets of %s will be deleted.", plural.Of(len(partitions), "partition")), partitions)
-	err := s.confirm(Loss{Name: group.Group, Action: fmt.Sprintf("deleting offsets of group %q", group.Group), Effects: []Effect{effect}})
-	if err != nil || dry {
-		return err
-	}
 	var offsets kadm.TopicsSet
 	for _, p := range partitions {
 		offsets.Add(p.Topic, p.Partition)
+	}
+	isDeleted := func(p kadm.GroupMemberLag) bool {
+		return offsets.Lookup(p.Topic, p.Partition) || group.Type() == survey.TypeShare && offsets[p.Topic] != nil
+	}
+	current, isStale := group, false
+	err := s.confirm(func() (_ []Loss, err error) {
+		if isStale {
+			current, err = s.GroupLag(group.Group)
+		}
+		isStale = true
+		deleted := lists.Filter(current.Lag.Sorted(), isDeleted)
+		effect := forgetEffect(fmt.Sprintf("The committed offsets of %s will be deleted.", plural.Of(len(deleted), "partition")), deleted)
+		return []Loss{{Name: group.Group, Action: fmt.Sprintf("deleting offsets of group %q", group.Group), Effects: []Effect{effect}}}, err
+	})
+	if err != nil || dry {
+		return err
 	}
 	if group.Type() == survey.TypeShare {
 		responses, err := s.admin.DeleteShareGroupOffsets(s.ctx, group.Group, offsets.Topics()...)
@@ -98,22 +123,33 @@ func forgetEffect(what string, partitions []kadm.GroupMemberLag) Effect {
 	unread := int64(0)
 	for _, p := range partitions {
 		unread += p.Lag
+		if p.Commit.At >= 0 {
+			effect.Amount.Items = append(effect.Amount.Items, "the offset for "+TopicPartition{p.Topic, p.Partition}.String())
+		}
 	}
-	if !slices.ContainsFunc(partitions, func(p kadm.GroupMemberLag) bool { return p.Err != nil }) {
-		effect.Amount = fmt.Sprintf("At the moment the lag is %s.", plural.Of(unread, "record"))
+	lag := Amount{Text: fmt.Sprintf("At the moment the lag is %s.", plural.Of(unread, "record")), Records: unread}
+	if slices.ContainsFunc(partitions, func(p kadm.GroupMemberLag) bool { return p.Err != nil }) {
+		lag = Amount{Items: []string{unknownRecords}}
 	}
+	effect.Amount = effect.Amount.plus(lag)
 	return effect
 }
 
-// ConfirmAbort must precede the fencing of transactional producers.
-func (s *Session) ConfirmAbort(transactions []kadm.DescribedTransaction) error {
-	var losses []Loss
-	for _, t := range transactions {
-		effect := Effect{"The producer will be fenced, and the records of its open transaction will be discarded.", "No transaction is open."}
-		if len(t.Topics) > 0 {
-			effect.Amount = fmt.Sprintf("The transaction has written to %s.", nameList(slices.Sorted(slices.Values(t.Topics.Topics()))))
+// ConfirmAbort must precede the fencing of transactional producers. describe reads the current transaction of an id.
+func (s *Session) ConfirmAbort(ids []string, describe func(id string) (kadm.DescribedTransaction, error)) error {
+	return s.confirm(func() (losses []Loss, _ error) {
+		for _, id := range ids {
+			t, err := describe(id)
+			if err != nil {
+				return nil, err
+			}
+			amount := Amount{Text: "No transaction is open."}
+			if topics := slices.Sorted(slices.Values(t.Topics.Topics())); len(topics) > 0 {
+				amount = Amount{Text: fmt.Sprintf("The transaction has written to %s.", nameList(topics)), Items: itemsOf("topic", topics...)}
+			}
+			effect := Effect{"The producer will be fenced, and the records of its open transaction will be discarded.", amount}
+			losses = append(losses, Loss{Name: id, Action: fmt.Sprintf("aborting transaction %q", id), Effects: []Effect{effect}})
 		}
-		losses = append(losses, Loss{Name: t.TxnID, Action: fmt.Sprintf("aborting transaction %q", t.TxnID), Effects: []Effect{effect}})
-	}
-	return s.confirm(losses...)
+		return losses, nil
+	})
 }

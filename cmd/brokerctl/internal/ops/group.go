@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/windtunnel/windtunnel/internal/wait"
@@ -35,6 +36,33 @@ func (s *Session) GroupLag(name string) (survey.Group, error) {
 		return lag, s.GroupProblem("describe group", name, kerr.GroupIDNotFound)
 	}
 	return lag, nil
+}
+
+// OffsetWarnings explains the committed offsets that lie outside their partitions' logs, which the lag does not show.
+func OffsetWarnings(group survey.Group) (warnings []string) {
+	var behind, ahead []string
+	deleted := int64(0)
+	for _, p := range group.Lag.Sorted() {
+		at := TopicPartition{p.Topic, p.Partition}.String()
+		switch {
+		case p.Err != nil || p.Commit.At < 0:
+		case p.Commit.At < p.Start.Offset:
+			behind = append(behind, at)
+			deleted += p.Start.Offset - p.Commit.At
+		case p.Commit.At > p.End.Offset:
+			ahead = append(ahead, at)
+		}
+	}
+	if len(behind) > 0 {
+		const text = "The log starts after the committed offset in %s. The lag leaves out up to %s, deleted before the group read that far."
+		warnings = append(warnings, fmt.Sprintf(text, nameList(behind), plural.Of(deleted, "record")))
+	}
+	if len(ahead) > 0 {
+		const text = "The committed offset is beyond the end of the log in %s. The log may have lost its end. " +
+			"Reset the offset, or the group can skip new records."
+		warnings = append(warnings, fmt.Sprintf(text, nameList(ahead)))
+	}
+	return warnings
 }
 
 // coordinatorPollInterval is how often a command looks whether a coordinator has

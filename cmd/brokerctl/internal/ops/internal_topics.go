@@ -45,7 +45,7 @@ func (s *Session) confirmIfInternal(verb, harm string, topics ...string) error {
 			losses = append(losses, topicLoss(verb, topic, Effect{What: harm}))
 		}
 	}
-	return s.confirm(losses...)
+	return s.confirm(func() ([]Loss, error) { return losses, nil })
 }
 
 // ConfirmCreation must precede the creation of topics.

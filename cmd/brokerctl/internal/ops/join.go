@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/windtunnel/windtunnel/internal/survey"
 )
 
@@ -19,7 +20,20 @@ func isReadersCommit(commit kadm.Offset) bool { return strings.HasPrefix(commit.
 
 // ConfirmJoin must precede reading as a member of a group. It asks only if an application uses the group, because the
 // group's offsets then move past records that the application has not received.
-func (s *Session) ConfirmJoin(group survey.Group, topics []string) error {
+// It returns the group, and whether it exists.
+func (s *Session) ConfirmJoin(name string, topics []string) (group survey.Group, exists bool, err error) {
+	err = s.confirm(func() ([]Loss, error) {
+		group, err = s.GroupLag(name)
+		exists = err == nil
+		if !exists && problem.StatusOf(err) != problem.StatusMissing {
+			return nil, err
+		}
+		return s.joinLosses(group, topics), nil
+	})
+	return group, exists, err
+}
+
+func (s *Session) joinLosses(group survey.Group, topics []string) []Loss {
 	ownID, _ := s.client.OptValue("ClientID").(string)
 	var others []string
 	for _, m := range group.Members {
@@ -33,11 +47,11 @@ func (s *Session) ConfirmJoin(group survey.Group, topics []string) error {
 	effect := Effect{What: "The group's own consumers will never receive the records that are printed here."}
 	switch {
 	case len(others) > 0:
-		effect.Amount = "They are: " + nameList(others) + "."
+		effect.Amount = Amount{Text: "They are: " + nameList(others) + ".", Items: itemsOf("client", others...)}
 	case group.Type() != survey.TypeShare && slices.ContainsFunc(group.Lag.Sorted(), isForeign): // a share group's offsets have no metadata
-		effect.Amount = "None is running, but the group has offsets that brokerctl consume has not committed."
+		effect.Amount.Text = "None is running, but the group has offsets that brokerctl consume has not committed."
 	default:
 		return nil
 	}
-	return s.confirm(Loss{Name: group.Group, Action: fmt.Sprintf("reading as a member of group %q", group.Group), Effects: []Effect{effect}})
+	return []Loss{{Name: group.Group, Action: fmt.Sprintf("reading as a member of group %q", group.Group), Effects: []Effect{effect}}}
 }

@@ -61,7 +61,7 @@ func (v settings) localRetention(name string) int64 {
 // harm is an effect of new settings. amount counts what it concerns in some topics, and may be nil.
 type harm struct {
 	what   string
-	amount func(s *Session, topics []string) (string, error)
+	amount func(s *Session, topics []string) (Amount, error)
 }
 
 // harmsBetween lists what a topic keeps with the settings before, and does not keep with the settings after.
@@ -76,11 +76,11 @@ func harmsBetween(before, after settings) []harm {
 func retentionHarms(before, after settings) (harms []harm) {
 	if was, age := before.retention(RetentionMillis), after.retention(RetentionMillis); age < was {
 		what := fmt.Sprintf("Records older than %s will be deleted (until now: %s).", ageText(age), ageText(was))
-		harms = append(harms, harm{what, func(s *Session, topics []string) (string, error) { return s.countOlder(topics, age) }})
+		harms = append(harms, harm{what, func(s *Session, topics []string) (Amount, error) { return s.countOlder(topics, age) }})
 	}
 	if was, size := before.retention(RetentionBytes), after.retention(RetentionBytes); size < was {
 		what := fmt.Sprintf("The oldest records will be deleted above %s a partition (until now: %s).", sizeText(size), sizeText(was))
-		harms = append(harms, harm{what, func(s *Session, topics []string) (string, error) { return s.countAbove(topics, size) }})
+		harms = append(harms, harm{what, func(s *Session, topics []string) (Amount, error) { return s.countAbove(topics, size) }})
 	}
 	return harms
 }

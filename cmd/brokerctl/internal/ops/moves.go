@@ -36,15 +36,13 @@ func (s *Session) confirmAssignments(verb string, targets Assignments, effectsOn
 	if len(names) == 0 {
 		return nil
 	}
-	topics, err := s.LookupTopics(slices.Sorted(maps.Keys(names)))
-	if err != nil {
-		return err
-	}
-	var losses []Loss
-	for _, topic := range topics {
-		losses = append(losses, topicLoss(verb, topic.Topic, effectsOn(topic)...))
-	}
-	return s.confirm(losses...)
+	return s.confirm(func() (losses []Loss, _ error) {
+		topics, err := s.LookupTopics(slices.Sorted(maps.Keys(names)))
+		for _, topic := range topics {
+			losses = append(losses, topicLoss(verb, topic.Topic, effectsOn(topic)...))
+		}
+		return losses, err
+	})
 }
 
 // strandedEffect finds the partitions that keep only replicas which lack records. A move from a live leader to new

@@ -80,19 +80,22 @@ func (s *Session) ResetOffsets(group string, f Reset) ([]ResetRow, error) {
 	if f.Preview != nil {
 		f.Topics = topicsOf(f.Preview)
 	}
-	lag, err := s.GroupLag(group)
-	if err != nil && (problem.StatusOf(err) != problem.StatusMissing || len(f.Topics) == 0) {
-		return nil, err
-	}
-	if len(lag.Members) > 0 {
-		return nil, problem.Refused("group %q has %s that would overwrite the reset; brokerctl group describe %s lists what to stop first",
-			group, plural.Of(len(lag.Members), "member"), shell.Word(group))
-	}
-	rows, err := s.planReset(lag, f)
+	var lag survey.Group
+	var rows []ResetRow
+	err := s.confirm(func() (_ []Loss, err error) {
+		lag, err = s.GroupLag(group)
+		if err != nil && (problem.StatusOf(err) != problem.StatusMissing || len(f.Topics) == 0) {
+			return nil, err
+		}
+		if len(lag.Members) > 0 {
+			return nil, problem.Refused("group %q has %s that would overwrite the reset; brokerctl group describe %s lists what to stop first",
+				group, plural.Of(len(lag.Members), "member"), shell.Word(group))
+		}
+		rows, err = s.planReset(lag, f)
+		f.Preview, f.Topics = rows, topicsOf(rows) // after a wait for the operator, commit exactly the offsets that were confirmed
+		return []Loss{resetLoss(group, rows)}, err
+	})
 	if err != nil {
-		return nil, err
-	}
-	if err := s.confirm(resetLoss(group, rows)); err != nil {
 		return nil, err
 	}
 	if f.Dry {

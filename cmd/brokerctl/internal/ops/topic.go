@@ -3,7 +3,9 @@ package ops
 import (
 	"errors"
 	"fmt"
+	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/plural"
 	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -35,17 +37,82 @@ func (s *Session) TopicProblem(attempted, name string, err error, brokerWords st
 	return Refusal(fmt.Sprintf("%s %q", attempted, name), err, brokerWords)
 }
 
-// SetPartitions grows a topic to want partitions. With dry the cluster only checks the request.
-func (s *Session) SetPartitions(topic string, want int, dry bool) error {
-	const harm = "Brokers look for each entry in a partition that depends on the number of partitions, so they lose the existing entries."
-	if err := s.confirmIfInternal("adding partitions to", harm, topic); err != nil {
-		return err
+// Growth gives a topic a larger total of partitions.
+type Growth struct {
+	Topic string
+	Total int
+}
+
+// AddPartitions grows topics, and returns how many of them it has changed before any error.
+// The cluster validates all changes first, and with dry does nothing else.
+func (s *Session) AddPartitions(growths []Growth, dry bool) (changed int, err error) {
+	for _, g := range growths {
+		if err := s.sendGrowth(g, true); err != nil {
+			return 0, err
+		}
 	}
-	update := s.admin.UpdatePartitions
+	if err := s.confirm(func() ([]Loss, error) { return s.growthLosses(growths) }); err != nil {
+		return 0, err
+	}
 	if dry {
+		return len(growths), nil
+	}
+	for i, g := range growths {
+		if err := s.sendGrowth(g, false); err != nil {
+			return i, err
+		}
+	}
+	return len(growths), nil
+}
+
+func (s *Session) growthLosses(growths []Growth) (losses []Loss, err error) {
+	var names []string
+	totals := map[string]int{}
+	for _, g := range growths {
+		names, totals[g.Topic] = append(names, g.Topic), g.Total
+	}
+	topics, err := s.LookupTopics(names)
+	if err != nil {
+		return nil, err
+	}
+	groups := s.countGroups(names)
+	for _, topic := range topics {
+		effects := s.growthEffects(topic, totals[topic.Topic], groups[topic.Topic])
+		losses = append(losses, topicLoss("adding partitions to", topic.Topic, effects...))
+	}
+	return losses, nil
+}
+
+// growthEffects returns nothing for an ordinary topic that has neither records nor groups.
+func (s *Session) growthEffects(topic kadm.TopicDetail, total int, groups Amount) (effects []Effect) {
+	if isInternal(topic.Topic) {
+		const what = "Brokers look for each entry in a partition that depends on the number of partitions, so they lose the existing entries."
+		return []Effect{{What: what}}
+	}
+	records := s.count((*Session).countAll, topic.Topic)
+	if records.Records > 0 || slices.Contains(records.Items, unknownRecords) {
+		const what = "Keys will move to other partitions. Consumers can then read a key's new records before its old ones, " +
+			"and compaction and tombstones do not remove its old values."
+		effects = append(effects, Effect{what, records})
+	}
+	if len(groups.Items) > 0 {
+		const what = "A group with auto.offset.reset=latest skips the records that are written to a new partition before the group finds it."
+		effects = append(effects, Effect{what, groups})
+	}
+	if len(effects) == 0 {
+		return nil
+	}
+	const what = "The topic will have %s (until now: %s). Partitions cannot be removed."
+	size := fmt.Sprintf(what, plural.Of(total, "partition"), plural.Number(int64(len(topic.Partitions))))
+	return append([]Effect{{size, identityOf(topic)}}, effects...)
+}
+
+func (s *Session) sendGrowth(g Growth, validateOnly bool) error {
+	update := s.admin.UpdatePartitions
+	if validateOnly {
 		update = s.admin.ValidateUpdatePartitions
 	}
-	responses, err := update(s.ctx, want, topic)
+	responses, err := update(s.ctx, g.Total, g.Topic)
 	if err != nil {
 		return err
 	}
