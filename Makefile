@@ -154,7 +154,7 @@ shape-drill: ## one drill each on the examples kafka-to-http and queued-calls; n
 real-clients: ## a real run on librdkafka, sarama, franz-go and kafkajs, and each library with the cures; needs Python 3, Node.js and Maven
 	$(GO) test -tags libraries -count=1 -run '^TestRealLibraries$$' ./scenarios/real ./advisor/internal/advice
 
-site-test: site ## the site in Chromium: search, redirects, a phone's width, and no request to another host
+site-test: site ## the site in Chromium: search, a phone's width, and no request to another host
 	cd conformance && $(GO) test -count=1 -run '^TestSite$$' . -site $(CURDIR)/dist/site $(ARGS)
 
 # The part of site that waits on the clock. .ci/run runs this part first, so that the rest can have the lowest priority.

@@ -1,10 +1,7 @@
 # The benchmarks of make bench B=NAME. The Makefile at the root includes this file.
 
 BENCHMARKS := runs scale recording release growth memory check capacity size import console kafkatest serve k6 packages peers kafka cluster
-.PHONY: $(addprefix bench/,list $(BENCHMARKS)) $(addprefix bench-,$(BENCHMARKS))
-
-# make bench-NAME is an alias.
-$(addprefix bench-,$(BENCHMARKS)): bench-%: bench/%
+.PHONY: $(addprefix bench/,list $(BENCHMARKS))
 
 bench/list:
 	@sed -nE 's|^bench/([a-z]+):.*## |\1\t|p' bench/benchmarks.mk | expand -t 12

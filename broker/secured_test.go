@@ -10,6 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
+
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/controller"
@@ -22,9 +26,6 @@ import (
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 // Goal: a cluster whose every listener is SASL forms, serves those who may and
@@ -108,17 +109,23 @@ func (s *secured) settings(node *broker.Config, host, password string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	own, err := config.ParseSasl([]config.KV{
+	settings, err := config.ParseSettings([]config.KV{
+		{Name: "node.id", Value: "1"}, {Name: "process.roles", Value: "broker"}, {Name: "log.dirs", Value: "data"},
 		{Name: "sasl.enabled.mechanisms", Value: "SCRAM-SHA-256,PLAIN"},
 		{Name: "sasl.mechanism.inter.broker.protocol", Value: "SCRAM-SHA-256"},
 		{Name: "sasl.mechanism.controller.protocol", Value: "SCRAM-SHA-256"},
 		{Name: "connections.max.reauth.ms", Value: fmt.Sprint(reauthMillis)},
-		{Name: "scram-sha-256.sasl.jaas.config", Value: jaasScram(password)},
-		{Name: "plain.sasl.jaas.config", Value: `org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="admin-secret" user_eve="eve-secret";`},
+		{Name: "listener.name.all.scram-sha-256.sasl.jaas.config", Value: jaasScram(password)},
+		{Name: "listener.name.all.plain.sasl.jaas.config",
+			Value: `org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="admin-secret" user_eve="eve-secret";`},
 		{Name: "windtunnel.bootstrap.scram", Value: "SCRAM-SHA-256=[name=node,password=node-secret]"},
 		{Name: "delegation.token.secret.key", Value: "sesame"},
 		{Name: "delegation.token.expiry.check.interval.ms", Value: "60000"},
 	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	own, err := settings.SASL("ALL")
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 // Every command of the release exists and parses all its flags, long and short.
 // --help stops a command after parsing.
-func TestFlags(t *testing.T) { eachListedReleaseSince(t, firstRelease, checkFlags) }
+func TestFlags(t *testing.T) { withLastRelease(t, checkFlags) }
 
 func checkFlags(t *testing.T, r release) {
 	// It has a line for each command, with every flag set to a sample value, and then the variables that its help names.
@@ -108,11 +108,4 @@ func recordCommand(t *testing.T, path []string) []string {
 		}
 	}
 	return lines
-}
-
-// The release's only alias, which its help does not list as a command.
-func TestTailIsConsume(t *testing.T) {
-	if help := succeed(t, command(t, current(t, "brokerctl"), "tail", "--help")); !strings.Contains(help, "Usage:\n  brokerctl consume ") {
-		t.Errorf("brokerctl tail --help:\n%s", help)
-	}
 }

@@ -10,16 +10,28 @@ import (
 	"testing"
 )
 
-// The pytest plugin and the JUnit extension keep their public names and parameters. The names are read from the source, so that
+// The pytest plugin and the JUnit extension keep the names that the manual shows, with their parameters. The names are read from the source, so that
 // this test needs neither Python nor Java. It relies on an indentation of four spaces.
 func TestIntegrationNames(t *testing.T) {
-	eachListedReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "pytest.txt", sourceTree, func(root string) []string {
-			return pythonNames(readFiles(t, root+"/integrations/pytest", "pyproject.toml", "src/pytest_windtunnel/*.py"))
+			return documented(t, root, pythonNames(readFiles(t, root+"/integrations/pytest", "pyproject.toml", "src/pytest_windtunnel/*.py")))
 		})
 		r.requireNames(t, "junit.txt", sourceTree, func(root string) []string {
-			return javaNames(readFiles(t, root+"/integrations/junit", "pom.xml", "src/main/java/windtunnel/junit/*.java"))
+			return documented(t, root, javaNames(readFiles(t, root+"/integrations/junit", "pom.xml", "src/main/java/windtunnel/junit/*.java")))
 		})
+	})
+}
+
+// lastName matches the name that an entry is about: the word before its parameters, or else its last word.
+var lastName = regexp.MustCompile(`(\w+)(?:\(|\W*$)`)
+
+// documented keeps the entries whose name the manual of a source tree shows.
+func documented(t *testing.T, root string, entries []string) []string {
+	words := regexp.MustCompile(`\w+`).FindAllString(readFiles(t, root, "docs/services/test-frameworks.md"), -1)
+	return slices.DeleteFunc(entries, func(entry string) bool {
+		name := lastName.FindStringSubmatch(entry)
+		return name == nil || !slices.Contains(words, name[1])
 	})
 }
 

@@ -1,7 +1,7 @@
 // Package compat checks today's code against what each release recorded in testdata: scenario files, reports, shard results, load
 // tests, a traffic trace, data directories and an object store, the baselines, drill files and .windtunnel.yaml of simrun check,
 // the prices and results of simrun size, the saved cases of simrun test, and the inputs of the GitHub Action.
-// The releases up to b9743143 have also recorded their Go API, flags, keys, and the public names of the integrations.
+// The last release has also recorded the flags, keys and names that its manual shows.
 // The package imports none of today's packages, and only the upgrade test needs a release itself.
 //
 // To guard a new release, run make compat-record RELEASE=COMMIT and commit testdata.

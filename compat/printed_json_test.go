@@ -1,8 +1,13 @@
 package compat
 
 import (
+	"go/types"
+	"reflect"
 	"strconv"
+	"strings"
 	"testing"
+
+	"golang.org/x/tools/go/packages"
 )
 
 // printedType is what a command of simrun prints with --format json. If a type moves, correct its row.
@@ -10,8 +15,12 @@ type printedType struct{ command, importPath, name string }
 
 // keys lists the JSON keys of the type in a source tree.
 func (p printedType) keys(t *testing.T, root string) (names []string) {
-	_, loaded := loadPackages(t, root, p.importPath)
-	object := loaded[p.importPath].Scope().Lookup(p.name)
+	loaded, err := packages.Load(&packages.Config{Dir: root, Mode: packages.NeedName | packages.NeedTypes}, p.importPath)
+	check(t, err)
+	if len(loaded[0].Errors) > 0 {
+		t.Fatalf("%s is gone or does not compile: %v", p.importPath, loaded[0].Errors)
+	}
+	object := loaded[0].Types.Scope().Lookup(p.name)
 	if object == nil {
 		t.Fatalf("%s has no type %s; correct the row of %s", p.importPath, p.name, p.command)
 	}
@@ -26,16 +35,19 @@ func (p printedType) keys(t *testing.T, root string) (names []string) {
 	return names
 }
 
+const module = "github.com/windtunnel/windtunnel"
+
 var printedTypes = []printedType{
+	{"run", module + "/reports", "Result"},
 	{"fix", module + "/advisor/internal/fix", "Report"},
 	{"limit", module + "/advisor/internal/limit", "Report"},
-	{"compare --baseline", reportsPackage, "Gate"},
+	{"compare --baseline", module + "/reports", "Gate"},
 }
 
 // Every key that a release could print is still there with its type, and has not become optional. The keys come from the Go
 // types, so they do not depend on what a search finds.
 func TestPrintedKeys(t *testing.T) {
-	eachListedReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "printed-keys.txt", sourceTree, func(root string) (names []string) {
 			for _, printed := range printedTypes {
 				names = append(names, printed.keys(t, root)...)
@@ -83,4 +95,33 @@ func TestLimitMeaning(t *testing.T) {
 			t.Errorf("the limit is %s", report.text("limit"))
 		}
 	})
+}
+
+type jsonKey struct {
+	kind     string
+	optional bool
+}
+
+// collectKeys adds the keys below a type, by path, and returns the type's kind.
+func collectKeys(keys map[string]jsonKey, path string, of types.Type) (kind string) {
+	switch of := of.Underlying().(type) {
+	case *types.Pointer:
+		return collectKeys(keys, path, of.Elem())
+	case *types.Slice:
+		return "list of " + collectKeys(keys, path, of.Elem())
+	case *types.Map:
+		return "map of " + collectKeys(keys, path+".*", of.Elem())
+	case *types.Struct:
+		for i := range of.NumFields() {
+			name, options, _ := strings.Cut(reflect.StructTag(of.Tag(i)).Get("json"), ",")
+			switch field := of.Field(i); {
+			case name == "" && field.Embedded():
+				collectKeys(keys, path, field.Type())
+			case name != "-" && field.Exported():
+				keys[path+"."+name] = jsonKey{collectKeys(keys, path+"."+name, field.Type()), strings.Contains(options, "omit")}
+			}
+		}
+		return "object"
+	}
+	return of.Underlying().String()
 }

@@ -61,18 +61,11 @@ func eachReleaseSince(t *testing.T, first release, test func(*testing.T, release
 	}
 }
 
-// eachListedReleaseSince is eachReleaseSince for the releases that have [release.hasLists].
-func eachListedReleaseSince(t *testing.T, first release, test func(*testing.T, release)) {
-	for _, name := range releasesSince(t, first) {
-		if r := release(name); r.hasLists() {
-			t.Run(name, func(t *testing.T) { test(t, r) })
-		}
-	}
-}
-
-// hasLists reports whether a release has recorded its Go API, and its flags, keys and names. Later releases record only stored data.
-func (r release) hasLists() bool {
-	return slices.Contains([]release{firstRelease, secondRelease, thirdRelease, fourthRelease, fifthRelease}, r)
+// withLastRelease runs a test of the flags, keys or names that the manual shows. Only the last release has a recording of those.
+func withLastRelease(t *testing.T, test func(*testing.T, release)) {
+	names := releasesSince(t, firstRelease)
+	last := names[len(names)-1]
+	t.Run(last, func(t *testing.T) { test(t, release(last)) })
 }
 
 func (r release) recording() bool { return string(r) == *record }

@@ -55,7 +55,7 @@ func recordScenarios(t *testing.T, r release) {
 
 // Every key of a scenario file still exists, with every word that it accepted: verbs, executors and metrics among them.
 func TestScenarioKeys(t *testing.T) {
-	eachListedReleaseSince(t, secondRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "scenario-keys.txt", "simrun", func(simrun string) []string {
 			var root schema
 			check(t, json.Unmarshal([]byte(succeed(t, command(t, simrun, "schema"))), &root))
@@ -129,7 +129,7 @@ func (s *schema) mapValues() *schema {
 // Every property that brokerd listed is still listed.
 func TestBrokerProperties(t *testing.T) {
 	property := regexp.MustCompile(`(?m)^[\w.]+=`)
-	eachListedReleaseSince(t, secondRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "properties.txt", "brokerd", func(brokerd string) []string {
 			return property.FindAllString(succeed(t, command(t, brokerd, "config")), -1)
 		})

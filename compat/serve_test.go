@@ -59,7 +59,7 @@ var serveRequests = []struct {
 
 // simrun serve still takes each request of a release, and its responses have all their keys.
 func TestServeRoutes(t *testing.T) {
-	eachListedReleaseSince(t, thirdRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "serve.txt", "simrun", func(simrun string) []string {
 			cluster := startServe(t, simrun)
 			names := jsonKeys("stdout ", cluster.root)

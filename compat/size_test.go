@@ -14,7 +14,7 @@ const smallLoad = "size --write 100/s --record-size 1000B --groups 2 --average 5
 // Every key of size.json is still there with its type.
 func TestKeysOfSize(t *testing.T) {
 	report := printedType{"size", module + "/advisor", "SizeReport"}
-	eachListedReleaseSince(t, fifthRelease, func(t *testing.T, r release) {
+	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "size-keys.txt", sourceTree, func(root string) []string { return report.keys(t, root) })
 	})
 }

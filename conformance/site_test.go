@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -27,7 +26,7 @@ type site struct {
 	root string
 }
 
-// Goal: the site's search finds properties and flags, old addresses redirect, every page and report fits a phone,
+// Goal: the site's search finds properties and flags, every page and report fits a phone,
 // and no page sends a request to another host. Method: serve the site below a path, as GitHub Pages does.
 func TestSite(t *testing.T) {
 	if *siteDir == "" {
@@ -44,13 +43,8 @@ func TestSite(t *testing.T) {
 		if err != nil || path.Ext(name) != ".html" {
 			return err
 		}
-		content, err := fs.ReadFile(files, name)
-		if strings.Contains(string(content), "<!-- moved -->") {
-			s.checkRedirects(name, string(content))
-		} else {
-			s.checkWidth(name)
-		}
-		return err
+		s.checkWidth(name)
+		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -127,21 +121,5 @@ func (s site) checkWidth(name string) {
 	s.wantPhoneWidth(name)
 	if *screenshots != "" && slices.Contains([]string{"index.html", "start/gallery.html", "sizing/size.html"}, name) {
 		s.picture(path.Base(name))
-	}
-}
-
-var stubLink = regexp.MustCompile(`(?:<a id="([^"]+)"></a>)?<a href="([^"]+)"`)
-
-// checkRedirects opens a moved page without an anchor, and with its last old anchor.
-func (s site) checkRedirects(name, stub string) {
-	links := stubLink.FindAllStringSubmatch(stub, -1)
-	targets := map[string]string{name: links[0][2]}
-	if last := links[len(links)-1]; last[1] != "" {
-		targets[name+"#"+last[1]] = last[2]
-	}
-	for from, to := range targets {
-		s.page.Timeout(browserPatience).MustNavigate(s.root + from)
-		s.expect("Source code") // the footer, which a stub lacks
-		s.waitFor(`address => location.href === address`, s.root+path.Join(path.Dir(name), to))
 	}
 }

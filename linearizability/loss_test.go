@@ -375,7 +375,7 @@ func TestReturnedAndExpired(t *testing.T) {
 		c.Acked(p, id, 0, 2)
 		c.Truncated(p, 0, testCause, 3)
 		if test.returned {
-			c.Returned(p, []int64{0})
+			c.ReturnedBatch(p, id, 0)
 		}
 		if test.again {
 			c.Truncated(p, 0, testCause, 4)
@@ -496,7 +496,6 @@ func TestOneOfTwoBatchesReturns(t *testing.T) {
 	c.Truncated(p, 0, testCause, 6)
 	c.ReturnedBatch(p, first, 0)
 	c.ReturnedBatch(Partition{7, 7}, second, 0)
-	c.Returned(p, []int64{1})
 	c.ReturnedBatch(p, second, 1) // not where it was acknowledged
 	c.LogStart(p, 3, RetentionReason, 7)
 	c.Drained(9, p, 3, 8)

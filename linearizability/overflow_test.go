@@ -14,7 +14,7 @@ func TestOverflowIsNoFinding(t *testing.T) {
 	at := Partition{Topic: 1}
 	key := OffsetKey{Group: 1, Partition: at}
 	for _, records := range []int64{100_000, intervalsMax + 1} {
-		copies, shares, letters := NewCopyChecker(nil), NewShareChecker(), &LetterChecker{}
+		copies, shares, letters := NewCopyChecker(nil), NewShareChecker(noMarkers), &LetterChecker{}
 		shares.Rules(key.Group, ShareRules{Limit: 5, Lock: 1})
 		last := 2 * (records - 1)
 		for offset := int64(0); offset <= last; offset += 2 {

@@ -118,14 +118,9 @@ const (
 	lateNanos = 60_000_000_000
 )
 
-// NewShareChecker returns a checker that knows no group yet.
-func NewShareChecker() *ShareChecker {
-	return NewShareCheckerWithMarkers(func(Partition, int64, int64) int64 { return 0 })
-}
-
-// NewShareCheckerWithMarkers is NewShareChecker for logs with transactions, and takes [TransactionChecker.Markers]. Members acquire
+// NewShareChecker returns a checker that knows no group yet. It takes [TransactionChecker.Markers]. Members acquire
 // a marker as they acquire a record, but a marker that reaches the delivery limit is no record that the group has given up.
-func NewShareCheckerWithMarkers(markers func(p Partition, from, to int64) int64) *ShareChecker {
+func NewShareChecker(markers func(p Partition, from, to int64) int64) *ShareChecker {
 	return &ShareChecker{groups: map[int32]*shareGroup{}, markers: markers}
 }
 

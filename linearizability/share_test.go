@@ -105,7 +105,7 @@ func TestShareStories(t *testing.T) {
 		"not counted":            {func(s *shareStory) { s.given(1, 0, 9, 1, 0); s.says(1, Released, 0, 9, 2); s.given(2, 0, 9, 1, 4) }, WrongDeliveryCount},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &shareStory{c: NewShareChecker()}
+			s := &shareStory{c: NewShareChecker(noMarkers)}
 			s.c.Rules(1, ShareRules{Limit: 5, Lock: nanos(lockSeconds)})
 			story.play(s)
 			findings, inconclusive := s.c.Finish()
@@ -122,7 +122,7 @@ func TestShareStories(t *testing.T) {
 
 // Goal: what a group owes is what nobody is done with, and may still be given. Method: as before.
 func TestShareOwed(t *testing.T) {
-	s := &shareStory{c: NewShareChecker()}
+	s := &shareStory{c: NewShareChecker(noMarkers)}
 	s.c.Rules(1, ShareRules{Limit: 2, Lock: nanos(lockSeconds)})
 	open := func(at, want int64) {
 		t.Helper()
@@ -149,7 +149,7 @@ func TestShareOwed(t *testing.T) {
 
 // Goal: a dead-letter record is due for what the group gave up before retention deleted it, and not for what a member still had.
 func TestDeletedRecordsAreNotGivenUp(t *testing.T) {
-	s := &shareStory{c: NewShareChecker()}
+	s := &shareStory{c: NewShareChecker(noMarkers)}
 	s.c.Rules(1, ShareRules{Limit: 1, Lock: nanos(lockSeconds)})
 	s.given(1, 0, 9, 1, 0)
 	s.c.LogStart(shareKey, 1, nanos(1))
@@ -193,7 +193,7 @@ func TestLastDeliveryOutOfSight(t *testing.T) {
 		}, 99, 10},
 		"counted again": {func(s *shareStory) { s.given(2, 0, 2, 2, 0); s.given(1, 0, 9, 1, 40) }, 99, 10},
 	} {
-		s := &shareStory{c: NewShareChecker()}
+		s := &shareStory{c: NewShareChecker(noMarkers)}
 		s.c.Rules(1, ShareRules{Limit: 2, Lock: nanos(lockSeconds)})
 		if c.play(s); s.c.Open(shareKey, 0, 10, nanos(c.at)) != c.open {
 			t.Errorf("%s: %d open, want %d", name, s.c.Open(shareKey, 0, 10, nanos(c.at)), c.open)
@@ -209,7 +209,7 @@ func loseSecondDelivery(s *shareStory) {
 // Goal: a transaction marker at the delivery limit is not given up, and the records beside it are.
 func TestMarkersAreNotGivenUp(t *testing.T) {
 	markers := spans{{interval: interval{2, 3}}}
-	s := &shareStory{c: NewShareCheckerWithMarkers(func(_ Partition, from, to int64) int64 { return markers.below(to) - markers.below(from) })}
+	s := &shareStory{c: NewShareChecker(func(_ Partition, from, to int64) int64 { return markers.below(to) - markers.below(from) })}
 	s.c.Rules(1, ShareRules{Limit: 1, Lock: nanos(lockSeconds)})
 	s.given(1, 0, 3, 1, 0)
 	s.says(1, Released, 0, 3, 2)
@@ -227,7 +227,7 @@ func TestMarkersAreNotGivenUp(t *testing.T) {
 // Goal: the count of the records that are given up leaves out only the markers among them, and the records that a member has finished.
 func TestGivenUpCountsExactly(t *testing.T) {
 	markers := spans{{interval: interval{7, 8}}}
-	s := &shareStory{c: NewShareCheckerWithMarkers(func(_ Partition, from, to int64) int64 { return markers.below(to) - markers.below(from) })}
+	s := &shareStory{c: NewShareChecker(func(_ Partition, from, to int64) int64 { return markers.below(to) - markers.below(from) })}
 	s.c.Rules(1, ShareRules{Limit: 1, Lock: nanos(lockSeconds)})
 	s.given(1, 4, 7, 1, 0)
 	s.says(1, Released, 4, 7, 2)
@@ -244,3 +244,5 @@ func TestGivenUpCountsExactly(t *testing.T) {
 		t.Errorf("%d are given up after two more records, beside one that was finished earlier", givenUp)
 	}
 }
+
+func noMarkers(Partition, int64, int64) int64 { return 0 }

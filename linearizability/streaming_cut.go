@@ -264,17 +264,6 @@ func (c *Checker) ReturnedBatch(name Partition, id BatchID, base int64) {
 	}
 }
 
-// Returned calls [Checker.ReturnedBatch] for every batch that was cut off at one of these offsets, which rise.
-//
-// Deprecated: Use [Checker.ReturnedBatch]. Two leaders can acknowledge different batches at one offset, and only one of them returns.
-func (c *Checker) Returned(name Partition, bases []int64) {
-	for id, b := range c.cut {
-		if _, back := slices.BinarySearch(bases, b.base); back {
-			c.ReturnedBatch(name, id, b.base)
-		}
-	}
-}
-
 // finishReturned counts as expired what came back and was gone before it was seen.
 func (c *Checker) finishReturned() {
 	for _, b := range c.cut {

@@ -92,14 +92,6 @@ func BrokerCost() Cost {
 		Disk: time.Microsecond, Conn: 20 * time.Microsecond, Wake: time.Microsecond}
 }
 
-// AtSpeed returns the cost on a processor whose speed is so many per cent of the usual one.
-func (c Cost) AtSpeed(percent int64) Cost {
-	for _, d := range []*time.Duration{&c.Frame, &c.KiB, &c.Send, &c.Disk, &c.Conn, &c.Wake, &c.Partition, &c.Record} {
-		*d = *d * 100 / time.Duration(percent)
-	}
-	return c
-}
-
 // of returns the cost of one step; received is the length of what came with
 // the event, which the machine may have released.
 func (c *Cost) of(ev *edge.Event, received int, e *edge.Effects) time.Duration {

@@ -226,6 +226,6 @@ func (x *Passage) submit(now clock.Instant, d *disk.Disk, ops []edge.DiskOp) {
 		case op.Kind == edge.OpSync && x.awaitsSyncs && written != nil && written.Queue == op.Queue:
 			lead += d.SyncTime(written)
 		}
-		d.SubmitFrom(now, &ops[i], t)
+		d.Submit(now, &ops[i], t)
 	}
 }

@@ -72,13 +72,6 @@ func DescribeTopic(topic []KV, layers *Layers, names []string) []Entry {
 	return describe(topicTable, topic, SourceDynamicTopic, layers, names)
 }
 
-// DescribeAllOfTopic is DescribeTopic.
-//
-// Deprecated: Use DescribeTopic, which also lists the properties of tiered storage.
-func DescribeAllOfTopic(topic []KV, layers *Layers, names []string) []Entry {
-	return DescribeTopic(topic, layers, names)
-}
-
 // DescribeGroup is DescribeTopic for a group.
 func DescribeGroup(group []KV, layers *Layers, names []string) []Entry {
 	return describe(groupTable, group, SourceGroup, layers, names)

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/broker/security/jaas"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
+	"github.com/windtunnel/windtunnel/internal/jaas"
 	"github.com/windtunnel/windtunnel/internal/lists"
 )
 
@@ -306,12 +306,3 @@ func nodeWide(name string) bool {
 
 // SASLProperties is the table of the SASL properties, by name.
 func SASLProperties() []*Property { return saslTable.All() }
-
-// ParseSasl returns Kafka's defaults changed by overrides. The error is an *Error.
-func ParseSasl(overrides []KV) (Sasl, error) {
-	s := saslTable.Defaults()
-	if err := saslTable.Apply(overrides, &s); err != nil {
-		return Sasl{}, err
-	}
-	return s, nil
-}

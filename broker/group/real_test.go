@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/log"
@@ -12,7 +14,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/sim/disk"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Goal: the coordinator runs on the broker's real logs and partitions: writes
@@ -115,7 +116,7 @@ func (b *realBroker) send(req kmsg.Request) {
 func (b *realBroker) work() {
 	for busy := true; busy || len(b.Out.Disk) > 0; {
 		for i := range b.Out.Disk {
-			b.disk.Submit(b.Now, &b.Out.Disk[i])
+			b.disk.Submit(b.Now, &b.Out.Disk[i], disk.Thread{})
 		}
 		b.Out.Reset()
 		busy = b.disk.Busy()

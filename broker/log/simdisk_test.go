@@ -23,7 +23,7 @@ type simRig struct {
 
 func (x *simRig) submit() {
 	for i := range x.out.Disk {
-		x.sim.Submit(x.c.Now, &x.out.Disk[i])
+		x.sim.Submit(x.c.Now, &x.out.Disk[i], disk.Thread{})
 	}
 	x.out.Disk = x.out.Disk[:0]
 	x.changes = x.m.TakeChanges(x.changes[:0])

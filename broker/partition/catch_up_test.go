@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 // backlog is a broker with partitions to catch up on. It counts what it reads
@@ -114,7 +115,7 @@ func (b *backlog) runDisk() {
 				b.read += op.Length
 				b.inFlight += op.Length
 			}
-			b.disk.Submit(b.disk.now, &b.out.Disk[i])
+			b.disk.Submit(b.disk.now, &b.out.Disk[i], disk.Thread{})
 		}
 		b.inFlightMost = max(b.inFlightMost, b.inFlight)
 		b.out.Reset()

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -17,7 +19,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 // node is a broker of the world: real partitions and logs, and a disk that outlives the process.
@@ -104,7 +106,7 @@ func (n *node) io() {
 			n.w.t.Fatalf("broker %d: disk operations never end", n.id)
 		}
 		for k := range n.out.Disk {
-			n.disk.Submit(n.disk.now, &n.out.Disk[k])
+			n.disk.Submit(n.disk.now, &n.out.Disk[k], disk.Thread{})
 		}
 		for _, l := range n.out.Logs {
 			if l.Severity >= edge.Warn {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/conn"
@@ -23,7 +25,6 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/sim/disk"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // world is broker 1 with real partitions on a real log, its clients, and a toy share coordinator.
@@ -118,7 +119,7 @@ func (w *world) settle() {
 	for progress := true; progress; {
 		progress = false
 		for i := range w.out.Disk {
-			w.disk.Submit(w.now, &w.out.Disk[i])
+			w.disk.Submit(w.now, &w.out.Disk[i], disk.Thread{})
 		}
 		for _, l := range w.out.Logs {
 			if l.Severity >= edge.Warn {

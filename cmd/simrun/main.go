@@ -50,7 +50,7 @@ func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOption
 	if err := real.CheckForKafka(s); err != nil {
 		return err
 	}
-	kafka, err := real.FindKafkaFor(ctx, s, o.KafkaHome, o.Progress)
+	kafka, err := real.FindKafka(ctx, s, o.KafkaHome, o.Progress)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions)
 	}
 	var err error
 	if o.Kafka {
-		options.Kafka, err = real.FindKafkaFor(ctx, s, o.KafkaHome, options.Progress)
+		options.Kafka, err = real.FindKafka(ctx, s, o.KafkaHome, options.Progress)
 	} else {
 		options.Brokerd, options.BrokerdArgs, err = findBrokerd(o.Brokerd)
 		options.SeedsPlacement = options.BrokerdArgs != nil

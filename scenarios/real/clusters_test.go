@@ -29,7 +29,7 @@ func TestSeveralClustersAreRefused(t *testing.T) {
 	s := scenariotest.Parse(t, twoClusters)
 	_, run := Run(t.Context(), s, Options{})
 	_, sideBySide := RunSideBySide(t.Context(), []*scenarios.Scenario{s}, Options{})
-	_, find := FindKafkaFor(t.Context(), s, t.TempDir(), nil)
+	_, find := FindKafka(t.Context(), s, t.TempDir(), nil)
 	for i, err := range []error{run, sideBySide, find, CheckForKafka(s), InstallClients(t.Context(), s, nil, nil)} {
 		if !errors.Is(err, errSeveralClusters) {
 			t.Errorf("call %d: %v", i, err)

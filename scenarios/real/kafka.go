@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/real/driverload"
@@ -17,14 +16,9 @@ import (
 // brokerd, and entries that name no client run on its Java clients instead of franz-go.
 type Kafka struct{ jvm *kafkajvm.Installation }
 
-// FindKafka returns the Apache Kafka in home, an unpacked release of 3.6 or later. With an
-// empty home, Maven fetches the newest. Either way it needs a JDK 17 or later.
-func FindKafka(ctx context.Context, home string, progress func(text string)) (*Kafka, error) {
-	return findKafka(ctx, home, new(config.Release).String(), progress)
-}
-
-// FindKafkaFor is FindKafka for a scenario's cluster.release. It refuses a home with another release.
-func FindKafkaFor(ctx context.Context, s *scenarios.Scenario, home string, progress func(text string)) (*Kafka, error) {
+// FindKafka returns the Apache Kafka of a scenario's cluster.release. home is an unpacked release, and must be that release.
+// With an empty home, Maven fetches the release. Either way it needs a JDK 17 or later.
+func FindKafka(ctx context.Context, s *scenarios.Scenario, home string, progress func(text string)) (*Kafka, error) {
 	if len(s.Clusters) > 0 {
 		return nil, errSeveralClusters
 	}

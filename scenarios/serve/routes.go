@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // route is one request of the API.
@@ -131,9 +131,9 @@ const durationMax = 24 * time.Hour
 
 // parseDuration reads a duration with a unit, or a number of seconds.
 func parseDuration(name, text string) (time.Duration, error) {
-	d, err := units.ParseDuration(text)
+	d, err := quantity.ParseDuration(text)
 	if err != nil {
-		d, err = units.ParseDuration(text + "s")
+		d, err = quantity.ParseDuration(text + "s")
 	}
 	if err != nil || d < 0 || d > durationMax {
 		return 0, fmt.Errorf("%s is a duration from 0s to 24h, such as 30s; got %q", name, text)

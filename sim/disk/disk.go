@@ -190,18 +190,14 @@ type pendingOp struct {
 	moved  int64   // bytes that the device transfers for it
 }
 
-// Submit hands over one operation. The disk copies what it needs; the buffers
-// of op.Data were retained for it.
-func (d *Disk) Submit(now clock.Instant, op *edge.DiskOp) { d.SubmitFrom(now, op, Thread{}) }
-
 // Thread is the time of the thread that performs an operation.
 type Thread struct {
 	// Lead passes before the operation can start. Hold is the least time for which the operation then occupies its queue.
 	Lead, Hold time.Duration
 }
 
-// SubmitFrom is Submit for a thread that takes some time.
-func (d *Disk) SubmitFrom(now clock.Instant, op *edge.DiskOp, t Thread) {
+// Submit hands over one operation of a thread. The disk copies what it needs; the buffers of op.Data were retained for it.
+func (d *Disk) Submit(now clock.Instant, op *edge.DiskOp, t Thread) {
 	p := d.newOp()
 	p.notBefore, p.hold = now.Add(t.Lead), t.Hold
 	data := p.op.Data[:0]

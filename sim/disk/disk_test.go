@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
 )
@@ -31,7 +32,7 @@ func data(s string) []edge.Slice { return []edge.Slice{edge.NewBuffer([]byte(s))
 func (r *driver) submit(op edge.DiskOp) {
 	r.token++
 	op.Token.B = r.token
-	r.d.Submit(r.now, &op)
+	r.d.Submit(r.now, &op, Thread{})
 }
 
 // drain pops until nothing that was submitted is pending.

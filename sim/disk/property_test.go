@@ -6,8 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/broker/edge"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
 // Goal: whatever happens, the page cache shows what was written, and a crash
@@ -354,7 +355,7 @@ func TestSeedDecides(t *testing.T) {
 func (r *driver) segment(pool *edge.Pool, id edge.FileID, op *edge.DiskOp) {
 	do := func(kind edge.DiskOpKind) {
 		op.Kind = kind
-		r.d.Submit(r.now, op)
+		r.d.Submit(r.now, op, Thread{})
 		for r.d.Busy() {
 			r.now = max(r.now, r.d.Next())
 			if res, ok := r.d.Pop(r.now); ok && res.Data != nil {

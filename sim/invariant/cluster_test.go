@@ -418,7 +418,7 @@ func TestForgottenFile(t *testing.T) {
 	k := newCluster(plan{minISR: 2, seed: 1})
 	k.run(10 * time.Second)
 	d := k.world.Disk(k.checker.nodes[3].Host)
-	d.Submit(k.world.Now(), &edge.DiskOp{Kind: edge.OpReplaceFile, Path: "t-0/00000000000000000007.log.deleted"})
+	d.Submit(k.world.Now(), &edge.DiskOp{Kind: edge.OpReplaceFile, Path: "t-0/00000000000000000007.log.deleted"}, disk.Thread{})
 	for at := d.Next(); at != clock.Never; at = d.Next() {
 		d.Pop(at)
 	}

@@ -31,7 +31,7 @@ func sideWith(name string, mark int64, files ...[]byte) contentSide {
 	for i, file := range files {
 		path := string(rune('a' + i))
 		data := edge.NewBuffer(file).Whole()
-		s.disk.Submit(now, &edge.DiskOp{Kind: edge.OpReplaceFile, Path: path, Data: data})
+		s.disk.Submit(now, &edge.DiskOp{Kind: edge.OpReplaceFile, Path: path, Data: data}, disk.Thread{})
 		for s.disk.Busy() {
 			now = s.disk.Next()
 			s.disk.PopInto(now, &edge.DiskResult{})

@@ -8,9 +8,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // This file has the changes of how an operator does the work of a timeline, and of where the replicas are.
@@ -66,7 +66,7 @@ func longerGaps(s *scenarios.Scenario) Treatment {
 	var values []string
 	for _, seconds := range []time.Duration{5, 10, 30, 60, 120} {
 		if gap := seconds * time.Second; gap > longest && 2*gap < s.Duration {
-			values = append(values, units.Format(int64(gap), units.Durations))
+			values = append(values, quantity.Format(int64(gap), quantity.Durations))
 		}
 	}
 	return r.treat(settings, values...)
@@ -87,7 +87,7 @@ func throttles(s *scenarios.Scenario) []Treatment {
 			return "no limit"
 		}
 		rate = max(rate, int64(e.Throttle))
-		return units.Format(int64(e.Throttle), units.Sizes) + "/s"
+		return quantity.Format(int64(e.Throttle), quantity.Sizes) + "/s"
 	})
 	unthrottled := min(cmp.Or(int64(s.Cluster.Disks.Bandwidth)/8, rateMax), cmp.Or(int64(s.Cluster.Network.Interface)/8, rateMax))
 	present := min(cmp.Or(rate, unthrottled), unthrottled)
@@ -95,9 +95,9 @@ func throttles(s *scenarios.Scenario) []Treatment {
 	for power := int64(rateMin); power < rateMax; power *= 10 {
 		for _, round := range []int64{power, 2 * power, 5 * power} {
 			if round < present && round*factorMax >= present {
-				lower = slices.Insert(lower, 0, units.Format(round, units.Sizes))
+				lower = slices.Insert(lower, 0, quantity.Format(round, quantity.Sizes))
 			} else if round > present && round <= min(present*factorMax, unthrottled) {
-				higher = append(higher, units.Format(round, units.Sizes))
+				higher = append(higher, quantity.Format(round, quantity.Sizes))
 			}
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // scale reads and writes the values of one kind as whole numbers.
@@ -27,12 +26,12 @@ func writeMillis(n int64) string {
 	if n > 1000 && n%1000 != 0 {
 		return decimal(n, 1000) + "s"
 	}
-	return units.Format(n*int64(time.Millisecond), units.Durations)
+	return quantity.Format(n*int64(time.Millisecond), quantity.Durations)
 }
 
-var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}}
+var decimalSizes = []quantity.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}}
 
-var bandwidths = []units.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}}
+var bandwidths = []quantity.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}}
 
 // scales are in the order in which they are tried.
 var scales = []scale{
@@ -52,18 +51,18 @@ var scales = []scale{
 	{func(text string) (int64, bool) {
 		d, problem := quantity.Duration(text)
 		return d.Microseconds(), problem == nil
-	}, func(n int64) string { return units.Format(n*int64(time.Microsecond), units.Durations) }},
+	}, func(n int64) string { return quantity.Format(n*int64(time.Microsecond), quantity.Durations) }},
 	{func(text string) (int64, bool) {
 		n, is := ok(quantity.Bandwidth(text))
 		return n, is && strings.Contains(strings.ToLower(text), "bit") || is && strings.HasSuffix(text, "bps")
-	}, func(n int64) string { return units.Format(n, bandwidths) }},
+	}, func(n int64) string { return quantity.Format(n, bandwidths) }},
 	{func(text string) (int64, bool) {
 		n, is := ok(quantity.Size(strings.TrimSuffix(text, "/s")))
 		return n, is && strings.HasSuffix(text, "/s") && quantity.IsByteRate(text)
-	}, func(n int64) string { return units.Format(n, decimalSizes) + "/s" }},
+	}, func(n int64) string { return quantity.Format(n, decimalSizes) + "/s" }},
 	{ratePer(time.Second), func(n int64) string { return fmt.Sprint(n, "/s") }},
 	{ratePer(time.Hour), func(n int64) string { return fmt.Sprint(n, "/h") }},
-	{func(text string) (int64, bool) { return ok(quantity.Size(text)) }, func(n int64) string { return units.Format(n, decimalSizes) }},
+	{func(text string) (int64, bool) { return ok(quantity.Size(text)) }, func(n int64) string { return quantity.Format(n, decimalSizes) }},
 }
 
 // ratePer reads a rate that is a whole number of records in a period.

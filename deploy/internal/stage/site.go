@@ -94,10 +94,7 @@ func siteProject(source fs.FS, revision string) (tree, error) {
 	if err := checkMenu(docs, groups); err != nil {
 		return nil, err
 	}
-	project, err := redirectPages(settings[redirectsFile], docs)
-	if err != nil {
-		return nil, err
-	}
+	project := tree{}
 	project["mkdocs.yml"] = settings["deploy/site/mkdocs.yml"] + "site_url: " + published + "\n" + nav
 	for name, content := range settings {
 		if asset, ok := strings.CutPrefix(name, "deploy/site/assets/"); ok {

@@ -23,7 +23,6 @@ func sampleRepository(changes tree) fs.FS {
 		sample + "README.md":      "## Why?\n- [`A`](a.md): a\n- [More](more/README.md): b\n## Appendix\n- [Keys](keys.md): c\n",
 		sample + "a.md":           "## `a.b` & `--c`\n## Again\n## Again\nList:\n- x\n  - y\n\n| h |\n|---|\n| `a\\|b` |\n",
 		sample + "keys.md":        "# Keys\n",
-		redirectsFile:             "# comment\nold.md a.md#again\nold.md#keys keys.md\n",
 		sample + "more/README.md": "[b](b.md)",
 		sample + "more/b.md":      "[up](../README.md#why) [code](../../go.mod) [report](" + published + "reports/r.html)",
 	}
@@ -52,7 +51,6 @@ func TestSiteProject(t *testing.T) {
 		"mkdocs.yml":         {"- \"Why?\":\n  - \"A\": \"a.md\"\n  - \"More\": \"more/README.md\"\n- \"Appendix\":\n"},
 		sample + "a.md":      {"{#ab----c}", "{#again}", "{#again-1}", "<li>x\n<ul>\n<li>y", "<td><code>a|b</code>"},
 		sample + "keys.md":   {appendixWeight},
-		sample + "old.html":  {`href="a.html#again"`, `<a id="keys"></a><a href="keys.html">`},
 		sample + "more/b.md": {`"../index.html#why"`, repository + "/blob/abc/go.mod", `"./../reports/r.html"`},
 	} {
 		for _, text := range texts {
@@ -71,9 +69,6 @@ func TestSiteRefusesLostPages(t *testing.T) {
 	for want, changes := range map[string]tree{
 		sample + "new.md is in no menu":      {sample + "new.md": ""},
 		sample + "more/new.md is in no menu": {sample + "more/new.md": ""},
-		"must not be a page of today":        {redirectsFile: "a.md keys.md\n"},
-		"needs a new place":                  {redirectsFile: "old.md\n"},
-		"before its anchors":                 {redirectsFile: "old.md#x a.md\n"},
 	} {
 		_, err := siteProject(sampleRepository(changes), "abc")
 		wantError(t, err, want)

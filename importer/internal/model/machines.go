@@ -7,9 +7,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // machine is a broker's hardware in the scenario. What is zero keeps the simulator's default.
@@ -98,10 +98,10 @@ func (m *model) commonMachine() machine {
 func addSize(to *yamltree.Node, key string, bytes int64) {
 	scale := decimalSizes
 	if bytes%(1<<20) == 0 {
-		scale = units.Sizes
+		scale = quantity.Sizes
 	}
 	if bytes > 0 {
-		to.Add(key, yamltree.Text(units.Format(bytes, scale)))
+		to.Add(key, yamltree.Text(quantity.Format(bytes, scale)))
 	}
 }
 

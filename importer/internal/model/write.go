@@ -12,9 +12,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // tree returns the scenario without its opening comment.
@@ -195,7 +195,7 @@ func (m *model) brokersTree() *yamltree.Node {
 	return brokers
 }
 
-var decimalSizes = []units.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
+var decimalSizes = []quantity.Unit{{Suffix: "B", Factor: 1}, {Suffix: "kB", Factor: 1e3}, {Suffix: "MB", Factor: 1e6}, {Suffix: "GB", Factor: 1e9}, {Suffix: "TB", Factor: 1e12}}
 
 // topicsTree leaves out the usual replication factor, and writes properties that several topics have only once.
 func (m *model) topicsTree(usualFactor int) *yamltree.Node {
@@ -209,7 +209,7 @@ func (m *model) topicsTree(usualFactor int) *yamltree.Node {
 			entry.Add("config", shared.node(t.config))
 		}
 		if recordBytes, _ := t.recordBytes(); t.history > 0 {
-			size := yamltree.Text(units.Format(t.history, decimalSizes))
+			size := yamltree.Text(quantity.Format(t.history, decimalSizes))
 			history := flow().Add("size", size).Add("message_size", textf("%dB", recordBytes))
 			if t.historyAge > 0 {
 				history.Add("age", yamltree.Text(durationText(t.historyAge)))

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/tuning"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // described returns the sentences that package tuning has for a change.
@@ -35,7 +35,7 @@ func (c change) sentence() string {
 	case "throttle":
 		value = strings.TrimSuffix(value, "/s")
 	case "dns_cache":
-		length, _ := units.ParseDuration(value) // the loader has accepted it
+		length, _ := quantity.ParseDuration(value) // the loader has accepted it
 		value = fmt.Sprintf("%.0f", length.Seconds())
 	}
 	other := "Change what the scenario calls " + c.Path + " to {value}."

@@ -99,51 +99,18 @@ func TestEveryPageIsReachable(t *testing.T) {
 	}
 }
 
-// Goal: the pages that help texts, messages and comments name exist. A deprecated constant keeps its released value, and so may
-// name a released address, which TestReleasedAddressesWork follows.
+// Goal: the pages that help texts, messages and comments name exist.
 func TestEveryPageNamedInCodeExists(t *testing.T) {
 	pages := readPages(t, repository)
 	reference := regexp.MustCompile(`docs/[\w/-]+\.md(#[\w-]+)?`)
-	deprecated, released := regexp.MustCompile(`(?m)^// Deprecated:.*\nconst .*`), releasedAddresses(t)
 	for _, name := range append(listFiles(t, repository, ".go"), listFiles(t, repository, ".yaml")...) {
 		if path.Dir(name) == "internal/dev/doctest" {
 			continue
 		}
-		text := deprecated.ReplaceAllFunc(readFile(t, repository, name), func(constant []byte) []byte {
-			if slices.Contains(released, string(reference.Find(constant))) {
-				return reference.ReplaceAll(constant, nil)
-			}
-			return constant
-		})
-		for _, link := range reference.FindAll(text, -1) {
+		for _, link := range reference.FindAll(readFile(t, repository, name), -1) {
 			if _, problem := checkLink(repository, pages, "README.md", string(link)); problem != "" {
 				t.Errorf("%s: %s %s", name, link, problem)
 			}
-		}
-	}
-}
-
-func releasedAddresses(t *testing.T) []string {
-	t.Helper()
-	return strings.Fields(string(readFile(t, repository, "internal/dev/doctest/testdata/released_addresses.txt")))
-}
-
-// Goal: each address that a released page or message points to still leads to its subject, by itself or through the site's redirects.
-func TestReleasedAddressesWork(t *testing.T) {
-	pages, redirects := readPages(t, repository), map[string]string{}
-	for line := range strings.Lines(string(readFile(t, repository, "deploy/site/redirects.txt"))) {
-		if old, place, _ := strings.Cut(strings.TrimSpace(line), " "); old != "#" {
-			redirects["docs/"+old] = "docs/" + place
-		}
-	}
-	for _, address := range slices.AppendSeq(releasedAddresses(t), maps.Keys(redirects)) {
-		page, anchor, _ := strings.Cut(address, "#")
-		place := cmp.Or(redirects[address], address)
-		if moved := redirects[page]; redirects[address] == "" && moved != "" {
-			place = moved + "#" + anchor
-		}
-		if _, problem := checkLink(repository, pages, "README.md", place); problem != "" {
-			t.Errorf("%s, now %s, %s", address, place, problem)
 		}
 	}
 }

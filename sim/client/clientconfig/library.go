@@ -99,11 +99,6 @@ func LibraryNames() []string {
 // RunTheRealLibrary ends the message about what the simulator cannot model.
 const RunTheRealLibrary = "to test the real library, run your program under simrun exec (docs/services/test-your-own-service.md)"
 
-// RunTheRealOne names the page's former place.
-//
-// Deprecated: use RunTheRealLibrary.
-const RunTheRealOne = "to test the real library, run your program under simrun exec (docs/test-your-own-service.md)"
-
 var versionNumber = regexp.MustCompile(`^v?\d+(\.\d+){0,3}$`)
 
 // ParseLibrary reads a name such as sarama, confluent-kafka-python or java@3.6. The error is a *config.Error.

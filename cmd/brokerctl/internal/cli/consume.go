@@ -8,14 +8,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/survey"
 )
 
 // formatTail prints a line for each record, with long values cut, as
@@ -99,7 +100,7 @@ prints one object a line and yaml one document each. A tombstone prints as 0 NUL
 func (a *App) consumeCommand() *cobra.Command {
 	var f consumeFlags
 	cmd := &cobra.Command{
-		Use: "consume TOPIC...", Aliases: []string{"tail"}, Short: "Read records and print them", Long: consumeHelp,
+		Use: "consume TOPIC...", Short: "Read records and print them", Long: consumeHelp,
 		Args: atLeastOne("TOPIC"), ValidArgsFunction: a.completeTopics,
 		Example: "  brokerctl consume orders --offset end --format tail\n  brokerctl consume orders -o -10 -e -f '%p@%o %k=%v\\n'\n  brokerctl consume orders -o @-1h --format json | jq .value",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // durationFlag is a duration with a unit; days are allowed.
@@ -23,11 +22,11 @@ func (f *durationFlag) String() string {
 	if !f.given {
 		return ""
 	}
-	return units.Format(int64(f.duration), units.Durations)
+	return quantity.Format(int64(f.duration), quantity.Durations)
 }
 
 func (f *durationFlag) Set(text string) error {
-	duration, err := units.ParseDuration(text)
+	duration, err := quantity.ParseDuration(text)
 	if err != nil {
 		return err
 	}
@@ -47,7 +46,7 @@ func (f *byteRateFlag) String() string {
 	if f.bytesPerSecond == 0 {
 		return ""
 	}
-	return units.Format(f.bytesPerSecond, units.Sizes) + "/s"
+	return quantity.Format(f.bytesPerSecond, quantity.Sizes) + "/s"
 }
 
 func (f *byteRateFlag) Set(text string) (err error) {

@@ -7,13 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/units"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 func (a *App) quotaCommand() *cobra.Command {
@@ -99,7 +100,7 @@ func quotaText(quota string, value float64) string {
 	case unit == percent:
 		return number + "%"
 	case unit == bytesPerSecond && value == math.Trunc(value) && value < 1<<62:
-		return units.Format(int64(value), units.Sizes) + "/s"
+		return quantity.Format(int64(value), quantity.Sizes) + "/s"
 	}
 	return number + "/s"
 }

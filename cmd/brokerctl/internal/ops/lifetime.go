@@ -6,11 +6,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/units"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 // The topic properties that say how long records live.
@@ -168,7 +169,7 @@ func (l Lifetime) WithRetention(text string) (Lifetime, error) {
 	if _, err := parseMillis(text); err == nil { // first, because 30m is also a size
 		return l.withAge(text)
 	}
-	size, err := units.ParseSize(text)
+	size, err := quantity.ParseSize(text)
 	if err != nil || size <= 0 || strings.HasSuffix(text, "M") { // M may be months
 		return l, problem.Input("retention %q: write a time such as 36h or 10d, a size such as 1GiB, or disable", text)
 	}
@@ -196,6 +197,6 @@ func retentionText(text string) (string, error) {
 }
 
 func parseMillis(text string) (int64, error) {
-	duration, err := units.ParseDuration(text)
+	duration, err := quantity.ParseDuration(text)
 	return duration.Milliseconds(), err
 }

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/units"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 // TopicPartition names a partition.
@@ -195,7 +196,7 @@ func unixMoment(text string, number int64) (time.Time, error) {
 // ParseMoment reads a date, a time, a Unix time or a duration before now such as -36h.
 func ParseMoment(text string, now time.Time) (time.Time, error) {
 	if ago, ok := strings.CutPrefix(text, "-"); ok {
-		duration, err := units.ParseDuration(ago)
+		duration, err := quantity.ParseDuration(ago)
 		if err != nil {
 			return time.Time{}, problem.Input("time %q: %w", text, err)
 		}

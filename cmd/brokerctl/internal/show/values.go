@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/units"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 )
 
 // Bytes is a number of bytes: a plain number in JSON, 1.5 GiB in text.
@@ -35,7 +35,7 @@ func (m Millis) String() string {
 	if m < 0 || m > Millis(1<<63-1)/Millis(time.Millisecond) {
 		return "forever"
 	}
-	return units.Format(int64(m)*int64(time.Millisecond), units.Durations)
+	return quantity.Format(int64(m)*int64(time.Millisecond), quantity.Durations)
 }
 
 // Instant is a moment in milliseconds since 1970; -1 is no moment.

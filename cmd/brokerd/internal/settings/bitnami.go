@@ -11,8 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/listener"
-	"github.com/windtunnel/windtunnel/broker/security/jaas"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
+	"github.com/windtunnel/windtunnel/internal/jaas"
 	"github.com/windtunnel/windtunnel/internal/kafkaenv"
 	"github.com/windtunnel/windtunnel/internal/properties"
 )

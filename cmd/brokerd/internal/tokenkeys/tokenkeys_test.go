@@ -28,12 +28,17 @@ func server(t *testing.T, answer func(n int) (status int, body []byte)) *Source 
 		_, _ = w.Write(body) // a reader that has gone learns nothing
 	}))
 	t.Cleanup(web.Close)
-	s, err := config.ParseSasl([]config.KV{
+	settings, err := config.ParseSettings([]config.KV{
+		{Name: "node.id", Value: "1"}, {Name: "process.roles", Value: "broker"}, {Name: "log.dirs", Value: "data"},
 		{Name: "sasl.oauthbearer.jwks.endpoint.url", Value: web.URL + "/jwks"},
 		{Name: "sasl.oauthbearer.jwks.endpoint.refresh.ms", Value: "1"},
 		{Name: "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Value: "1"},
 		{Name: "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Value: "2"},
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := settings.SASL("CLIENT")
 	if err != nil {
 		t.Fatal(err)
 	}

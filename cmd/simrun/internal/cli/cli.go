@@ -187,7 +187,7 @@ func (a *App) addCommands(root *cobra.Command) {
 // withScenario adds the scenario flags and the completion of scenario names to a command that
 // calls App.load.
 func (a *App) withScenario(cmd *cobra.Command) *cobra.Command {
-	a.scenarioFlags.addTo(cmd.Flags())
+	a.scenarioFlags.addTo(cmd)
 	cmd.ValidArgsFunction = completeScenario
 	completeFlag(cmd, "set", completeSettingPath)
 	return cmd

@@ -35,16 +35,10 @@ var commonFlags = map[string]string{
 	"import": "cluster var spring-profile brokers command-config prometheus record since help",
 }
 
-// refusedFlags has the scenario flags that a command refuses or switches off, with a message that says why. No help shows them.
-var refusedFlags = map[string]string{"size": "scale fast", "hunt": "fast", "exec": "scale"}
-
 const helpAllFlag = "help-all"
 
-// addHelpFlags gives a command --help-all if its help is short, and hides the flags that it refuses.
+// addHelpFlags gives a command --help-all if its help is short.
 func addHelpFlags(cmd *cobra.Command) {
-	for name := range strings.FieldsSeq(refusedFlags[cmd.Name()]) {
-		cmd.Flags().Lookup(name).Hidden = true
-	}
 	if commonFlags[cmd.Name()] != "" {
 		cmd.Flags().BoolFunc(helpAllFlag, "show every flag", func(string) error { return cmd.Flags().Set("help", "true") })
 	}

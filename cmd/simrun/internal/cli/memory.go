@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // memoryMin is about what the smallest simulation needs.
@@ -30,11 +30,11 @@ func (m *memoryFlag) String() string {
 	if *m == 0 {
 		return ""
 	}
-	return units.Format(int64(*m), units.Sizes)
+	return quantity.Format(int64(*m), quantity.Sizes)
 }
 
 func (m *memoryFlag) Set(text string) error {
-	bytes, err := units.ParseSize(text)
+	bytes, err := quantity.ParseSize(text)
 	if err != nil {
 		return err
 	}

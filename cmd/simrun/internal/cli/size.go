@@ -171,8 +171,6 @@ func (f *sizeFlags) validate(cmd *cobra.Command, paths []string) error {
 	given := cmd.Flags().Changed
 	hasCluster := len(paths) > 0 || f.input.measuresLoad()
 	switch {
-	case given("scale") || given("fast"):
-		return errors.New("size chooses its own scale models; leave out --scale and --fast, or run at full size with --exact")
 	case f.patch != "" && given("write") && len(paths) == 0:
 		return errors.New("--patch needs the files of a cluster; name their directory, such as simrun size . --write 50MB/s")
 	case f.patch != "" && f.options.OnlyEstimate:

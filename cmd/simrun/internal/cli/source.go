@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/broker/config"
@@ -133,7 +135,22 @@ type scenarioFlags struct {
 	forHunt  bool
 }
 
-func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
+// uselessFlags has the scenario flags that would change nothing in a command, or that the command cannot follow.
+var uselessFlags = map[string][]string{
+	"size": {"scale", "fast"}, "hunt": {"fast"}, "exec": {"scale"}, "k6": {"porcupine"}, "show": {"porcupine"}, "validate": {"porcupine"},
+}
+
+func (f *scenarioFlags) addTo(cmd *cobra.Command) {
+	f.flagSet().VisitAll(func(flag *pflag.Flag) {
+		if !slices.Contains(uselessFlags[cmd.Name()], flag.Name) {
+			cmd.Flags().AddFlag(flag)
+		}
+	})
+}
+
+func (f *scenarioFlags) flagSet() *pflag.FlagSet {
+	set := pflag.NewFlagSet("scenario", pflag.ContinueOnError)
+	set.SortFlags = false
 	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
 	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and timeouts; auto picks N", func(text string) error {
 		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
@@ -162,6 +179,7 @@ func (f *scenarioFlags) addTo(set *pflag.FlagSet) {
 		}
 		return nil
 	})
+	return set
 }
 
 // everyPartition is what --porcupine stands for.

@@ -70,7 +70,7 @@ func (a *App) showCommand() *cobra.Command {
 			return err
 		},
 	}
-	a.scenarioFlags.addTo(cmd.Flags())
+	a.scenarioFlags.addTo(cmd)
 	return cmd
 }
 

@@ -149,7 +149,7 @@ func New(c Config) *History {
 		Owners: lin.NewOwnershipChecker(), Offsets: lin.NewOffsetChecker(), ProducerIDs: lin.NewProducerIDChecker(),
 		Transactions: lin.NewTransactionChecker(), Metadata: lin.NewMetadataChecker(), DeadLetters: new(lin.LetterChecker),
 	}
-	h.Checkers.Shares = lin.NewShareCheckerWithMarkers(h.Checkers.Transactions.Markers)
+	h.Checkers.Shares = lin.NewShareChecker(h.Checkers.Transactions.Markers)
 	h.Checkers.Copies = lin.NewCopyChecker(h.Checkers.Transactions)
 	h.Checkers.Log = lin.NewChecker(lin.Config{
 		AssertedOf: func(p lin.Partition) lin.Asserted { return h.Guarantees.Asserted(h.Topics[p.Topic].Name) }, Name: h.Name,

@@ -10,6 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
@@ -19,7 +20,6 @@ import (
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 var (
@@ -51,7 +51,7 @@ func named(name string, s *reports.Setting) *reports.Setting {
 }
 
 func integer(n int64) string { return strconv.FormatInt(n, 10) }
-func size(n int64) string    { return units.Format(n, units.Sizes) }
+func size(n int64) string    { return quantity.Format(n, quantity.Sizes) }
 func percent(ppm int64) string {
 	return strconv.FormatFloat(float64(ppm)/10_000, 'f', -1, 64) + "%"
 }
@@ -60,11 +60,11 @@ func duration(n int64) string {
 	if n == 0 {
 		return "0s"
 	}
-	return units.Format(n, units.Durations)
+	return quantity.Format(n, quantity.Durations)
 }
 
 func bandwidth(bits int64) string {
-	return units.Format(bits, []units.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}})
+	return quantity.Format(bits, []quantity.Unit{{Suffix: "bit", Factor: 1}, {Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}})
 }
 
 // shorter is a timeout, in milliseconds, that would have ended a wait much sooner. It is neither below least nor above value.

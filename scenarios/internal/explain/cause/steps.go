@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/tuning"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // This file gives candidates their values, from the ranges of package tuning.
@@ -93,15 +93,15 @@ func (x *explainer) rangedMove(s *reports.Setting, all []owner) (owner, tuning.M
 // keyValues returns the values to try for a key of the scenario, the mildest first.
 func keyValues(s *reports.Setting) (values []string) {
 	if strings.HasSuffix(s.Name, "_byte_rate") && s.Path != allQuotas.String() || strings.HasSuffix(s.Name, ".throttle") {
-		rate, _ := units.ParseSize(s.Value) // a cause only ever raises these
+		rate, _ := quantity.ParseSize(s.Value) // a cause only ever raises these
 		return append([]string{size(2 * rate), size(5 * rate)}, s.Try...)
 	}
 	documented := tuning.Documented().Find(tuning.Property{Name: s.Name + ".ms"})
 	if len(s.Try) == 0 || documented == nil {
 		return s.Try
 	}
-	from, _ := units.ParseDuration(s.Value) // this package has written both
-	to, _ := units.ParseDuration(s.Try[0])
+	from, _ := quantity.ParseDuration(s.Value) // this package has written both
+	to, _ := quantity.ParseDuration(s.Try[0])
 	for _, value := range documented.Values(tuning.Move{From: from.Milliseconds(), To: to.Milliseconds()}) {
 		values = append(values, duration(int64(millis(value))))
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // Expect is what a run must show to pass.
@@ -265,7 +264,7 @@ func (a Assertion) pointless() string {
 	least, most, bounds := int64(0), int64(math.MaxInt64), "is never negative"
 	if strings.HasSuffix(a.Metric, "_latency") {
 		least, most = int64(LatencyMin), int64(LatencyMax)
-		bounds = fmt.Sprintf("is measured from %s to %s", units.Format(int64(LatencyMin), units.Durations), units.Format(int64(LatencyMax), units.Durations))
+		bounds = fmt.Sprintf("is measured from %s to %s", quantity.Format(int64(LatencyMin), quantity.Durations), quantity.Format(int64(LatencyMax), quantity.Durations))
 	}
 	low, high := a.Compare.Holds(least, a.Limit), a.Compare.Holds(most, a.Limit)
 	inside := a.Limit >= least && a.Limit <= most

@@ -9,7 +9,6 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // Range is a span of durations from which the seed draws one.
@@ -17,9 +16,9 @@ type Range struct{ Min, Max time.Duration }
 
 // String is the range as written in a file: 4s, or 3s..5s.
 func (r Range) String() string {
-	text := units.Format(int64(r.Min), units.Durations)
+	text := quantity.Format(int64(r.Min), quantity.Durations)
 	if r.Max != r.Min {
-		text += ".." + units.Format(int64(r.Max), units.Durations)
+		text += ".." + quantity.Format(int64(r.Max), quantity.Durations)
 	}
 	return text
 }
@@ -281,7 +280,7 @@ func dirtyAboveCache(d *Disks) string {
 	return fmt.Sprintf("dirty_limit (%s) is larger than page_cache (%s), which holds the dirty pages", sizeText(d.DirtyLimit), sizeText(d.PageCache))
 }
 
-func sizeText(s Size) string { return units.Format(int64(s), units.Sizes) }
+func sizeText(s Size) string { return quantity.Format(int64(s), quantity.Sizes) }
 
 func (l *loader) checkOverride(s *Scenario, index int) *Error {
 	c := &s.Cluster

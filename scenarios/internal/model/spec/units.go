@@ -9,7 +9,6 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // Size is a number of bytes.
@@ -75,9 +74,9 @@ type Flush struct {
 }
 
 var (
-	bandwidthUnits = []units.Unit{{Suffix: "bit", Factor: 1},
+	bandwidthUnits = []quantity.Unit{{Suffix: "bit", Factor: 1},
 		{Suffix: "kbit", Factor: 1e3}, {Suffix: "Mbit", Factor: 1e6}, {Suffix: "Gbit", Factor: 1e9}, {Suffix: "Tbit", Factor: 1e12}}
-	rateUnits = []units.Unit{{Suffix: "s", Factor: 1e9}, {Suffix: "m", Factor: 60e9}, {Suffix: "h", Factor: 3600e9}}
+	rateUnits = []quantity.Unit{{Suffix: "s", Factor: 1e9}, {Suffix: "m", Factor: 60e9}, {Suffix: "h", Factor: 3600e9}}
 )
 
 // parseFlush reads "os", "every 100" and "before_ack".

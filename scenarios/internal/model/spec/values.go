@@ -10,13 +10,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 // registerScalars tells a schema how to read and write each type that is a single value.
 func registerScalars(s *yamltree.Schema) {
-	registerNumber[time.Duration](s, number{parse: parseDuration, min: "0", format: inUnits(units.Durations)})
-	registerNumber[Size](s, number{parse: parseSize, min: "0", format: inUnits(units.Sizes)})
+	registerNumber[time.Duration](s, number{parse: parseDuration, min: "0", format: inUnits(quantity.Durations)})
+	registerNumber[Size](s, number{parse: parseSize, min: "0", format: inUnits(quantity.Sizes)})
 	registerNumber[Bandwidth](s, number{parse: plain(quantity.Bandwidth), min: "0", format: inUnits(bandwidthUnits)})
 	registerNumber[PPM](s, number{parse: plain(quantity.Percent), min: "0%", max: "100%", format: func(n int64) string { return decimal(n, 4) + "%" }})
 	registerNumber[int64](s, number{parse: parseWhole, format: func(n int64) string { return strconv.FormatInt(n, 10) }})
@@ -70,8 +69,8 @@ func (kind number) checkBounds(n int64, f *yamltree.Field) *quantity.Problem {
 	return nil
 }
 
-func inUnits(table []units.Unit) func(int64) string {
-	return func(n int64) string { return units.Format(n, table) }
+func inUnits(table []quantity.Unit) func(int64) string {
+	return func(n int64) string { return quantity.Format(n, table) }
 }
 
 func parseDuration(text string, _ *yamltree.Field) (int64, *quantity.Problem) {

@@ -12,7 +12,7 @@ import (
 // Goal: a disk is as fast as the file says, not to the next lower megabyte.
 func TestDiskBandwidth(t *testing.T) {
 	d := disk.New(*diskConfig(&scenarios.Disks{Bandwidth: 1_900_000}), 1)
-	d.Submit(0, &edge.DiskOp{Kind: edge.OpReplaceFile, Path: "f", Data: []edge.Slice{edge.NewBuffer(make([]byte, 1_900_000)).All()}})
+	d.Submit(0, &edge.DiskOp{Kind: edge.OpReplaceFile, Path: "f", Data: []edge.Slice{edge.NewBuffer(make([]byte, 1_900_000)).All()}}, disk.Thread{})
 	if took := d.Next().Sub(0).Round(10 * time.Millisecond); took != time.Second {
 		t.Errorf("1.9 MB at 1.9 MB/s take %v", took)
 	}

@@ -8,13 +8,13 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 func init() {
@@ -23,7 +23,7 @@ func init() {
 		operate: (*Injector).reassign,
 		subject: moveSubject,
 		details: func(e *plan.Event) []string {
-			return options{}.add(e.Throttle > 0, units.Format(int64(e.Throttle), units.Sizes)+"/s")
+			return options{}.add(e.Throttle > 0, quantity.Format(int64(e.Throttle), quantity.Sizes)+"/s")
 		},
 	})
 }
@@ -72,7 +72,7 @@ func (in *Injector) reassign(f *Fault) {
 		r.unfinished = fmt.Sprintf("%s of %s had not completed by the end of the run", e.Verb(), movedName(e))
 	}
 	if e.Throttle > 0 {
-		r.unfinished += "; its throttle was " + units.Format(int64(e.Throttle), units.Sizes) + "/s"
+		r.unfinished += "; its throttle was " + quantity.Format(int64(e.Throttle), quantity.Sizes) + "/s"
 	}
 	for _, m := range r.moves {
 		if older := in.moveOf(m.topic, m.index); older != nil && m.to != nil && !m.leaderOnly {

@@ -3,15 +3,15 @@ package simfault
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/units"
 )
 
 func init() {
 	verbs.Define(&spec.ResizeDisk{}, verb{operate: resizeDisks, details: func(e *plan.Event) []string {
-		return []string{"to " + units.Format(int64(e.Action.(*spec.ResizeDisk).Capacity), units.Sizes)}
+		return []string{"to " + quantity.Format(int64(e.Action.(*spec.ResizeDisk).Capacity), quantity.Sizes)}
 	}})
 }
 

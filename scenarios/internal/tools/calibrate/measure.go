@@ -67,7 +67,7 @@ func assignClusters(ctx context.Context, o *options, subjects []subject) (cluste
 	for _, s := range subjects {
 		var kafka *real.Kafka
 		if o.brokerd == "" {
-			kafka, err = real.FindKafkaFor(ctx, s.Scenario, o.kafkaHome, harness.Progress)
+			kafka, err = real.FindKafka(ctx, s.Scenario, o.kafkaHome, harness.Progress)
 		}
 		if err == nil {
 			err = real.InstallClients(ctx, s.Scenario, kafka, harness.Progress)
