@@ -54,64 +54,72 @@ linters:
             - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: imports go downward only }
             - { pkg: github.com/windtunnel/windtunnel/reports, desc: imports go downward only }
             - { pkg: github.com/windtunnel/windtunnel/linearizability, desc: imports go downward only }
-        leaves: # the top-level internal directory holds utilities
+        utilities: # this rule and the next ones: the groups of internal, as in ARCHITECTURE.md
           list-mode: lax
-          files: ["${base-path}/internal/**/*.go"]
+          files:
+            - "${base-path}/internal/base/**/*.go"
+            - "${base-path}/internal/kafka/**/*.go"
+            - "${base-path}/internal/system/**/*.go"
+            - "${base-path}/internal/text/**/*.go"
           allow:
-            - github.com/windtunnel/windtunnel/internal/
+            - github.com/windtunnel/windtunnel/internal/base/
+            - github.com/windtunnel/windtunnel/internal/kafka/
+            - github.com/windtunnel/windtunnel/internal/system/
+            - github.com/windtunnel/windtunnel/internal/text/
+            - github.com/windtunnel/windtunnel/internal/dev/
           deny:
             - { pkg: github.com/windtunnel/windtunnel/, desc: a utility imports only other utilities }
-        model: # this rule and the next four: the groups of scenarios/internal, as in ARCHITECTURE.md
+        scenario:
           list-mode: lax
-          files: ["${base-path}/scenarios/internal/model/**/*.go", "!$test"]
-          allow:
-            - github.com/windtunnel/windtunnel/scenarios/internal/model/
+          files: ["${base-path}/internal/scenario/**/*.go", "!$test"]
           deny:
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/internal/, desc: "model may import no other group" }
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/runner, desc: a driver imports the groups }
+            - { pkg: github.com/windtunnel/windtunnel/internal/check, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/explain, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
         check:
           list-mode: lax
-          files: ["${base-path}/scenarios/internal/check/**/*.go", "!$test"]
-          allow:
-            - github.com/windtunnel/windtunnel/scenarios/internal/model/
-            - github.com/windtunnel/windtunnel/scenarios/internal/check/
+          files: ["${base-path}/internal/check/**/*.go", "!$test"]
           deny:
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/internal/, desc: "check may import only model" }
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/runner, desc: a driver imports the groups }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/explain, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
         simulated:
           list-mode: lax
-          files: ["${base-path}/scenarios/internal/simulated/**/*.go", "!$test"]
-          allow:
-            - github.com/windtunnel/windtunnel/scenarios/internal/model/
-            - github.com/windtunnel/windtunnel/scenarios/internal/check/
-            - github.com/windtunnel/windtunnel/scenarios/internal/simulated/
+          files: ["${base-path}/internal/run/simulated/**/*.go", "!$test"]
           deny:
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/internal/, desc: "simulated may import only model and check" }
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/runner, desc: a driver imports the groups }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run/real, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/explain, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
         real:
           list-mode: lax
-          files: ["${base-path}/scenarios/internal/real/**/*.go", "!$test"]
-          allow:
-            - github.com/windtunnel/windtunnel/scenarios/internal/model/
-            - github.com/windtunnel/windtunnel/scenarios/internal/check/
-            - github.com/windtunnel/windtunnel/scenarios/internal/real/
+          files: ["${base-path}/internal/run/real/**/*.go", "!$test"]
           deny:
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/internal/, desc: "real may import only model and check" }
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/runner, desc: a driver imports the groups }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run/simulated, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/explain, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
+        program:
+          list-mode: lax
+          files: ["${base-path}/internal/run/program/**/*.go", "!$test"]
+          deny:
+            - { pkg: github.com/windtunnel/windtunnel/internal/explain, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
         explain:
           list-mode: lax
-          files: ["${base-path}/scenarios/internal/explain/**/*.go", "!$test"]
-          allow:
-            - github.com/windtunnel/windtunnel/scenarios/internal/model/
-            - github.com/windtunnel/windtunnel/scenarios/internal/check/
-            - github.com/windtunnel/windtunnel/scenarios/internal/simulated/
-            - github.com/windtunnel/windtunnel/scenarios/internal/explain/
+          files: ["${base-path}/internal/explain/**/*.go", "!$test"]
           deny:
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/internal/, desc: "explain may import only model, check and simulated" }
-            - { pkg: github.com/windtunnel/windtunnel/scenarios/runner, desc: a driver imports the groups }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run/real, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/run/program, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/internal/search, desc: imports follow the data }
+            - { pkg: github.com/windtunnel/windtunnel/scenarios, desc: a public package imports the groups }
         product: # the libraries know no command
           list-mode: lax
-          files: ["${base-path}/advisor/**/*.go", "${base-path}/importer/**/*.go", "${base-path}/scenarios/**/*.go", "!$test"]
+          files: ["${base-path}/advisor/**/*.go", "${base-path}/importer/**/*.go", "${base-path}/scenarios/**/*.go", "${base-path}/internal/**/*.go", "!$test"]
           deny:
             - { pkg: github.com/windtunnel/windtunnel/cmd, desc: a command imports the libraries }
         syntaxes: # a syntax knows no platform
@@ -123,7 +131,7 @@ linters:
             - { pkg: github.com/windtunnel/windtunnel/importer/internal/platform, desc: a syntax only evaluates }
         below-advisor:
           list-mode: lax
-          files: ["${base-path}/importer/**/*.go", "${base-path}/scenarios/**/*.go", "!$test"]
+          files: ["${base-path}/importer/**/*.go", "${base-path}/scenarios/**/*.go", "${base-path}/internal/**/*.go", "!$test"]
           deny:
             - { pkg: github.com/windtunnel/windtunnel/advisor, desc: imports go downward only }
         checkers: # the checkers judge the broker and share no code with it
@@ -143,4 +151,7 @@ linters:
   exclusions:
     generated: lax
     rules:
-      - { path: "(_test\\.go|cmd/|advisor/|importer/|internal/survey/|broker/host/|scenarios/|reports/|bench/|examples/|internal/dependency/|internal/logread/|internal/memory/|internal/dev/mutants/|internal/runcache/|internal/wait/|clock/system\\.go)", linters: [forbidigo] }
+      - linters: [forbidigo]
+        path: (_test\.go|cmd/|advisor/|importer/|broker/host/|scenarios/|reports/|bench/|examples/|clock/system\.go)
+      - linters: [forbidigo]
+        path: internal/(check|dev|explain|run|scenario|search|kafka/survey|system/(dependency|memory|wait))/

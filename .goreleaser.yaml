@@ -14,7 +14,7 @@ builds:
     binary: simrun
     env: &env [CGO_ENABLED=0]
     flags: &flags [-trimpath]
-    ldflags: &ldflags ["-s -w -X {{ .ModulePath }}/internal/build.stamp={{ .Tag }}"]
+    ldflags: &ldflags ["-s -w -X {{ .ModulePath }}/internal/system/build.stamp={{ .Tag }}"]
     goos: &all-systems [linux, darwin, windows]
     goarch: &architectures [amd64, arm64]
   - id: brokerd

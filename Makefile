@@ -2,7 +2,7 @@
 
 GO            ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-CORE          := ./broker/... ./netsim/... ./sim/... ./internal/fixedpoint ./internal/jaas ./internal/lists ./internal/remotelog ./internal/spelling
+CORE          := ./broker/... ./netsim/... ./sim/... ./internal/base/fixedpoint ./internal/kafka/jaas ./internal/base/lists ./internal/kafka/remotelog ./internal/text/spelling
 NEWER_GO      ?= go1.27.3
 SEEDS         ?= 20
 FUZZTIME      ?= 30s
@@ -25,7 +25,7 @@ UNTIERED_DIR  ?= $(CURDIR)/bin/release-$(UNTIERED)
 export LONG_TESTS := 1
 test: LONG_TESTS := 0
 
-TARGET_FILES := Makefile scenarios/calibration/calibration.mk
+TARGET_FILES := Makefile internal/dev/calibration/calibration.mk
 
 # No target with a plain name is a file.
 .PHONY: $(shell grep -ohE '^[a-z0-9-]+:' $(TARGET_FILES) | tr -d :)
@@ -47,24 +47,24 @@ test-long: ## every test at its full size, but those of the nested modules: benc
 lint: lint-width lint-detlint lint-golangci lint-nested ## the width of lines, determinism, and golangci-lint with vet
 
 docs: ## write the generated pages of docs/ and scenarios/schema.json again
-	$(GO) test ./scenarios/internal/model/spec -run Docs -update
+	$(GO) test ./internal/scenario/spec -run Docs -update
 	$(GO) test ./advisor/internal/repofile -run Schema -update
 	$(GO) test ./scenarios/museum -run Page -update
-	$(GO) test ./scenarios/internal/check/fidelity ./scenarios/internal/model/support -run Page -update
+	$(GO) test ./internal/check/fidelity ./internal/scenario/support -run Page -update
 	$(GO) test ./cmd/brokerctl -run Walk -update
 	$(GO) test ./cmd/brokerctl/internal/cli -run Docs -update
 	$(GO) test ./cmd/simrun/internal/cli ./internal/dev/doctest -run Appendix -update
 
 golden: ## write the golden trace hashes and error texts again
-	$(GO) test ./scenarios ./scenarios/internal/model/spec -run 'Golden|Broken' -update
+	$(GO) test ./scenarios ./internal/scenario/spec -run 'Golden|Broken' -update
 
 diverge: ## the first event in which SCENARIO differs from the commit that recorded the golden hashes
 	.ci/diverge $(SCENARIO) $(BASE)
 
-mutants: MUTANTS ?= advisor/... importer/... linearizability/... scenarios/internal/check/... scenarios/internal/explain/cause \
-	scenarios/internal/model/spec/scale.go scenarios/internal/shard scenarios/pool scenarios/internal/simulated/live \
-	$(addprefix scenarios/internal/simulated/,service/conclude.go explore/outcome.go explore/search.go) \
-	internal/mirrorconfig internal/tuning/... internal/survey internal/properties internal/kafkaenv bench/internal/loadtest/...
+mutants: MUTANTS ?= advisor/... importer/... linearizability/... internal/check/... internal/explain/cause \
+	internal/scenario/spec/scale.go internal/search/shard scenarios/pool internal/run/simulated/live \
+	internal/run/program/service/conclude.go internal/search/explore/outcome.go internal/search/explore/search.go \
+	internal/kafka/mirrorconfig internal/explain/tuning/... internal/kafka/survey internal/kafka/properties internal/kafka/kafkaenv bench/internal/loadtest/...
 mutants: ## mutation tests of the code that decides a verdict, a cure or an imported value, or of MUTANTS; BASE=COMMIT: only the new lines
 	$(GO) run ./internal/dev/mutants $(if $(BASE),-base $(BASE)) $(addprefix -also ,$(ALSO)) $(MUTANTS)
 
@@ -82,8 +82,8 @@ site: site-programs $(SITE_TOOLS)/python/installed ## the manual with search and
 ##@ Parts of .ci/run
 
 # The two halves of test-long. No test of the first half waits on the clock, so .ci/run can give that half the lowest priority.
-SIMULATING := /(broker(/(api|conn|controller|group|log|partition|record|share|txn|wire))?|sim/.*|linearizability|importer/.*
-SIMULATING := $(SIMULATING)|advisor(/.*)?|scenarios(/(hunt|museum|runner|shrink|swarm|internal/(check|explain|model)/.*))?)$$
+SIMULATING := /(broker(/(internal/(api|conn|txn)|controller|group|log|partition|record|share|wire))?|sim/.*|linearizability|importer/.*
+SIMULATING := $(SIMULATING)|advisor(/.*)?|scenarios(/(museum|runner|shrink))?|internal/((check|explain|scenario)/.*|search/(hunt|swarm)))$$
 test-long-simulated:
 	$(GO) test -timeout 1h $$($(GO) list ./... | grep -E '$(SIMULATING)')
 
@@ -96,7 +96,7 @@ race: race-real race-simulated ## the packages that use goroutines, with the rac
 race-real:
 	$(GO) test -race -skip TestCheckExitStatus ./scenarios/real $$($(GO) list ./cmd/simrun/internal/... ./scenarios/pool/...) \
 		./broker/host/... ./clock/... ./cmd/brokerd/internal/... ./cmd/brokerctl/internal/console \
-		./scenarios/serve ./scenarios/internal/real/proxy ./scenarios/internal/real/franzload ./scenarios/internal/real/process
+		./scenarios/serve ./internal/run/real/proxy ./internal/run/real/franzload ./internal/run/real/process
 
 race-simulated:
 	$(GO) test -race -timeout 1h ./advisor/internal/limit
@@ -189,10 +189,10 @@ fresh-check: ## simrun check with new seeds: 100 on the sound files, and every d
 		-check.seed=$$(date +%s) -check.seeds=100 -check.all
 
 swarm: ## 200 random clusters, loads and faults, the same ones each time
-	$(GO) test -count=1 -run TestSwarm ./scenarios/swarm -rapid.checks=200 -rapid.seed=5
+	$(GO) test -count=1 -run TestSwarm ./internal/search/swarm -rapid.checks=200 -rapid.seed=5
 
 soak: ## random clusters, loads and faults for SOAK, a duration or a number of runs; SHARD=2/8 takes a part
-	WINDTUNNEL_SOAK=$(SOAK) $(if $(SHARD),WINDTUNNEL_SOAK_SHARD=$(SHARD)) $(GO) test -count=1 -timeout 0 -v -run TestSwarm ./scenarios/swarm \
+	WINDTUNNEL_SOAK=$(SOAK) $(if $(SHARD),WINDTUNNEL_SOAK_SHARD=$(SHARD)) $(GO) test -count=1 -timeout 0 -v -run TestSwarm ./internal/search/swarm \
 		$(if $(TIERED),-only-tiered)
 
 sim-large: build ## the other shipped scenarios with three seeds each; takes an hour
@@ -206,7 +206,8 @@ advice-check: ## whether advice and fix help, and do no harm, on fresh seeds and
 	$(GO) test -count=1 -timeout 0 -v -run 'TestFixCuresIncidents|TestCuresAreFit' ./cmd/simrun -fix-incidents
 
 fast-check: ## the shipped scenarios, the regressions and 200 random ones, exact and with --fast, five seeds each; takes an hour
-	$(GO) test -count=1 -timeout 0 -v -run TestFastAgrees ./scenarios/swarm -fast-seeds 5 -fast-random 200 -fast-files '../*.yaml,../testdata/regressions/*.yaml'
+	$(GO) test -count=1 -timeout 0 -v -run TestFastAgrees ./internal/search/swarm -fast-seeds 5 -fast-random 200 -fast-files \
+		'../../../scenarios/*.yaml,../../../scenarios/testdata/regressions/*.yaml'
 
 size-check: ## the sizes that simrun size recommends for five small loads, in exact runs with all their data and fresh seeds
 	$(GO) test -count=1 -v -timeout 0 -run '^TestRecommendedSizePassesExactRuns$$' ./advisor/internal/size -fresh-seed $$(date +%s)
@@ -224,7 +225,7 @@ projections: ## compare the projections of the capacity drills with whole runs a
 hunt-museum: ON ?= 5m
 hunt-museum: OFF ?= 5m
 hunt-museum: ## hunt for the museum's BUGS (default: all), ON of CPU time each and OFF with the switch off, then docs/appendix/museum.md; needs Linux
-	$(GO) run ./scenarios/internal/tools/campaign/huntmuseum -on $(ON) -off $(OFF) $(BUGS); status=$$?; \
+	$(GO) run ./internal/dev/campaign/huntmuseum -on $(ON) -off $(OFF) $(BUGS); status=$$?; \
 	  $(GO) test ./scenarios/museum -run Page -update && exit $$status
 
 fuzz: ## each fuzz target for FUZZTIME
@@ -294,7 +295,7 @@ judge-patches: ## apply the patches of the sample repositories, and give the res
 
 prometheus-real: ## import a known load from a Prometheus that scrapes Apache Kafka; needs the same, a JDK 17 and Maven; RULES: the JMX exporter's
 	$(GO) build -o bin/ ./cmd/simrun
-	$(GO) run ./scenarios/internal/tools/scrape -rules '$(RULES)'
+	$(GO) run ./internal/dev/scrape -rules '$(RULES)'
 
 slurm-test: ## the Slurm commands of docs/reference/shards.md on a private cluster on loopback; needs Debian's slurmctld, slurmd, slurm-client and munge
 	$(GO) test -tags dist,slurm -count=1 -v -run '^TestSlurm$$' ./deploy
@@ -313,7 +314,7 @@ k6: ## k6 with the module k6/x/kafka into bin/
 k6-smoke: build k6 ## a broker, the smoke script, its report in results/k6-smoke
 	bench/k6/smoke.sh
 
-include scenarios/calibration/calibration.mk
+include internal/dev/calibration/calibration.mk
 
 ##@ Recorded data
 
@@ -325,7 +326,7 @@ prometheus-records: ## record the responses of a real Prometheus to the queries 
 	RECORD_PROMETHEUS=1 $(GO) test -count=1 -run '^TestMetrics' ./importer ./cmd/simrun
 
 kafka-sums: ## record the SHA-256 sums of the jars of each Kafka release that simrun fetches; needs a JDK 17 and Maven
-	$(GO) test -count=1 -timeout 30m -v -run '^TestEveryReleaseHasSums$$' ./scenarios/internal/real/kafkajvm -update
+	$(GO) test -count=1 -timeout 30m -v -run '^TestEveryReleaseHasSums$$' ./internal/run/real/kafkajvm -update
 
 library-defaults: ## record the defaults of each version of the client libraries, or of ONLY; needs Python 3, Node.js, a JDK and Maven
 	importer/internal/library/testdata/record/record.sh
@@ -345,7 +346,7 @@ kubernetes-test: ## the manifests of deploy/kubernetes against Kubernetes' API t
 
 cross: ## compile and vet for macOS and Windows, and simrun test's runtime for macOS; the tests of brokerd's process are for Unix only
 	GOOS=darwin GOARCH=arm64 $(GO) vet ./...
-	$(GO) test -count=1 -run '^TestOverlayCompilesForOtherSystem$$' ./internal/seeded/overlay -compile-for darwin/arm64
+	$(GO) test -count=1 -run '^TestOverlayCompilesForOtherSystem$$' ./internal/run/program/seeded/overlay -compile-for darwin/arm64
 	GOOS=windows GOARCH=amd64 $(GO) vet $$($(GO) list ./... | grep -v /cmd/brokerd$$)
 
 upgrade: $(RELEASE_DIR)/brokerd ## three nodes go from the last release to this tree and back under load, and lose nothing; needs git history

@@ -20,11 +20,12 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/swarm"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
-	"github.com/windtunnel/windtunnel/scenarios/swarm"
 )
 
 var (
@@ -32,7 +33,7 @@ var (
 	adviceShipped = flag.Bool("advice-shipped", false, "also make the shipped scenarios fail")
 )
 
-const incidents = "../scenarios/internal/explain/cause/testdata/"
+const incidents = "../internal/explain/cause/testdata/"
 
 // binary is simrun, which must accept the commands that the advice suggests.
 var binary string
@@ -86,8 +87,8 @@ func stallLimit(r *reports.Result, metric string, of func(reports.Unavailability
 }
 
 // failing returns the text of a scenario with an expectation that it misses, or nil. The number selects the first to try.
-func failing(t *testing.T, s *scenarios.Scenario, number int) []byte {
-	text := scenarios.Marshal(s)
+func failing(t *testing.T, s *spec.Scenario, number int) []byte {
+	text := spec.Marshal(s)
 	out, err := runner.Run(s, runner.Options{Seed: uint64(s.Seed)})
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +98,7 @@ func failing(t *testing.T, s *scenarios.Scenario, number int) []byte {
 	}
 	for i := range tightenings {
 		path, value, hasSymptom := strings.Cut(tightenings[(number+i)%len(tightenings)](out.Result), "=")
-		if tight, err := scenarios.Apply(text, s.File, []scenarios.Setting{{Path: "expect." + path, Value: value}}); hasSymptom && err == nil {
+		if tight, err := spec.Apply(text, s.File, []yamltree.Setting{{Path: "expect." + path, Value: value}}); hasSymptom && err == nil {
 			return tight
 		}
 	}
@@ -108,7 +109,7 @@ func failing(t *testing.T, s *scenarios.Scenario, number int) []byte {
 type subject struct {
 	name     string
 	number   int
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 }
 
 // checkFailing runs a subtest for each subject, so that -run can select one. It returns how many could not be made to fail.
@@ -260,7 +261,7 @@ func TestAdviceHolds(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	var a tally
-	a.check(t, "single-replica", scenarios.Marshal(scenariotest.Open(t, incidents+"single-replica.yaml")))
+	a.check(t, "single-replica", spec.Marshal(scenariotest.Open(t, incidents+"single-replica.yaml")))
 	files, _ := filepath.Glob("../scenarios/*.yaml") // the pattern is valid
 	var shipped []subject
 	for number, file := range files {

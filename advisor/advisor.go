@@ -7,7 +7,7 @@
 //   - [Explain] tests the causes of a run that has failed.
 //   - [ProgramDrills] has the drills for a program of your own, and their report.
 //
-// A scenario is given as its text and the name of its file, as for [scenarios.Load]. All simulations run in this process.
+// A scenario is given as its text and the name of its file, as for [spec.Load]. All simulations run in this process.
 // When the context ends, the work stops early, and its report has what is known by then.
 package advisor
 
@@ -21,8 +21,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/memory"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -41,14 +41,14 @@ type Options struct {
 
 // work is a scenario, with what it takes to run its variants.
 type work struct {
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	seed     uint64
 	lab      lab.Options
 	progress func(stage string, runs int)
 }
 
 func (o Options) prepare(ctx context.Context, text []byte, file string) (*work, error) {
-	s, err := scenarios.Load(text, file)
+	s, err := spec.Load(text, file)
 	if err != nil {
 		return nil, err
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/runcache"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/search/runcache"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

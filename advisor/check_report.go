@@ -13,9 +13,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -146,7 +146,7 @@ func writeFiles(out output.Dir, render func(root string) ([]output.Content, erro
 }
 
 func (r *CheckReport) writeDrill(ctx context.Context, dir string, row *Row) error {
-	s, err := scenarios.Load([]byte(row.Scenario), pool.FileScenario)
+	s, err := spec.Load([]byte(row.Scenario), pool.FileScenario)
 	if err != nil {
 		return err
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -24,7 +24,7 @@ workload: { producers: [{ name: shop, topic: orders, rate: 5/s, config: { acks: 
 
 // losing returns options whose runs simulate nothing. With acks=1 they lose a record in one drill, and with acks=all in another.
 func losing(withOne, withAll string) CheckOptions {
-	engine := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+	engine := func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		r := &reports.Result{Verdict: reports.Pass, Seed: o.Seed, VirtualSeconds: 60, FaultsInjected: 1}
 		if isSafe := s.Workload.Producers[0].Settings.Acks == clientconfig.AcksAll; s.Name == withOne && !isSafe || s.Name == withAll && isSafe {
 			r.Records.Lost = 1

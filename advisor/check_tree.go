@@ -14,12 +14,12 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/runcache"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/runcache"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // A million simulated events of a drill take five to ten seconds. Events, unlike seconds, give the same report on every machine.
@@ -57,7 +57,7 @@ func (t *target) selectors() []string {
 	return selectors
 }
 
-func (t *target) describe(r *check.Report, s *scenarios.Scenario) {
+func (t *target) describe(r *check.Report, s *spec.Scenario) {
 	if t.hasRivals {
 		names := []string{t.Name}
 		for _, d := range t.equal {
@@ -96,7 +96,7 @@ func (t *target) makePatch(steps *check.Check, src importer.PatchSource, patches
 			p.Partial, p.Cures[0].Steps = true, append(slices.Clip(p.Cures[0].Steps), step)
 			break
 		}
-		if s, err := scenarios.Load(d.Scenario, t.file); err == nil { // targetsOf has loaded it
+		if s, err := spec.Load(d.Scenario, t.file); err == nil { // targetsOf has loaded it
 			src.Scenario, src.After = s, p
 			p = importer.MakePatch(src, steps.Report.Changes()...)
 		}
@@ -109,7 +109,7 @@ func (t *target) makePatch(steps *check.Check, src importer.PatchSource, patches
 func targetsOf(tree *importer.Tree, file string, repository *Repository) (targets []*target, err error) {
 	byContent := map[string]*target{}
 	for _, d := range tree.Deployments {
-		s, err := scenarios.Load(d.Scenario, file)
+		s, err := spec.Load(d.Scenario, file)
 		if err != nil {
 			return nil, err
 		}
@@ -127,7 +127,7 @@ func targetsOf(tree *importer.Tree, file string, repository *Repository) (target
 }
 
 // contentOf is all that decides the verdict of a scenario: its values, which of them are assumed, and the kinds of its gaps.
-func contentOf(s *scenarios.Scenario) string {
+func contentOf(s *spec.Scenario) string {
 	var doubts []string
 	for _, o := range s.Origins {
 		if o.Assumed != "" {
@@ -143,7 +143,7 @@ func contentOf(s *scenarios.Scenario) string {
 	}
 	bare := *s
 	bare.Name, bare.Description, bare.Origins, bare.Notes, bare.ImportedFrom = "bare", "", nil, nil, nil
-	return fmt.Sprintf("%q\n%s", slices.Sorted(slices.Values(doubts)), scenarios.Marshal(&bare))
+	return fmt.Sprintf("%q\n%s", slices.Sorted(slices.Values(doubts)), spec.Marshal(&bare))
 }
 
 // TreeReport is the result of [Check.RunEach]. With exactly one cluster, its JSON and its files are those of that cluster.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -34,7 +34,7 @@ func writeCluster(t *testing.T, environment string, replicas int) {
 
 func checkTree(t *testing.T, options advisor.CheckOptions) (report *advisor.TreeReport, runs int64) {
 	var counter atomic.Int64
-	options.Engine = func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+	options.Engine = func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		counter.Add(1)
 		return runner.Run(s, o)
 	}

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
 )
 
 // SingleFaults returns the faults of the standard drills that have only one fault. A hunt begins with them.
-func SingleFaults(s *scenarios.Scenario) (list []hunt.SingleFault) {
+func SingleFaults(s *spec.Scenario) (list []hunt.SingleFault) {
 	steady := drill.Steady(s)
 	for _, d := range drill.Standard() {
 		if len(d.Timeline) != 1 || d.Kind == drill.Noise {

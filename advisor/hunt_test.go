@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )

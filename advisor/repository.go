@@ -11,10 +11,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 type (
@@ -42,7 +42,7 @@ func ApplyRepository(repository *Repository, tree *importer.Tree, given []string
 		return err
 	}
 	for i, d := range tree.Deployments {
-		s, err := scenarios.Load(d.Scenario, "the imported scenario")
+		s, err := spec.Load(d.Scenario, "the imported scenario")
 		if err == nil {
 			s, err = check.WithEntries(s, entriesOf(repository, d, tree), values)
 		}
@@ -50,7 +50,7 @@ func ApplyRepository(repository *Repository, tree *importer.Tree, given []string
 			return err
 		}
 		const heading = "# Written by simrun import, with the entries of " + repofile.Name + ".\n"
-		tree.Deployments[i].Scenario = append([]byte(heading), scenarios.Marshal(s)...)
+		tree.Deployments[i].Scenario = append([]byte(heading), spec.Marshal(s)...)
 	}
 	tree.Unread = slices.DeleteFunc(tree.Unread, func(gap reports.Note) bool {
 		return repository.AcceptsGap(repository.Accept, gap.File, gap.Line, gap.Text) != ""

@@ -4,15 +4,15 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // verdictsOfLimit returns the verdicts of the values that Limit tries, if a function stands for the simulator.
-func verdictsOfLimit(t *testing.T, runs int, run func(s *scenarios.Scenario, seed uint64) *reports.Result) map[reports.Verdict]bool {
+func verdictsOfLimit(t *testing.T, runs int, run func(s *spec.Scenario, seed uint64) *reports.Result) map[reports.Verdict]bool {
 	t.Helper()
-	engine := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+	engine := func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		return &runner.Outcome{Result: run(s, o.Seed)}, nil
 	}
 	o := LimitOptions{Options: Options{Engine: engine}, Path: "topics.orders.partitions", From: "1", To: "2", Runs: runs}
@@ -30,7 +30,7 @@ func verdictsOfLimit(t *testing.T, runs int, run func(s *scenarios.Scenario, see
 
 // Goal: a value passes only on all the seeds that the caller has requested, and the default is one seed.
 func TestLimitRunsEachSeed(t *testing.T) {
-	failsOnSecondSeed := func(s *scenarios.Scenario, seed uint64) *reports.Result {
+	failsOnSecondSeed := func(s *spec.Scenario, seed uint64) *reports.Result {
 		if seed == uint64(s.Seed)+1 {
 			return &reports.Result{Verdict: reports.Fail}
 		}
@@ -45,7 +45,7 @@ func TestLimitRunsEachSeed(t *testing.T) {
 
 // Goal: if a run is inconclusive only because it was fast, an exact run decides the value.
 func TestLimitRepeatsAFastRunExactly(t *testing.T) {
-	got := verdictsOfLimit(t, 1, func(s *scenarios.Scenario, _ uint64) *reports.Result {
+	got := verdictsOfLimit(t, 1, func(s *spec.Scenario, _ uint64) *reports.Result {
 		if s.Fast {
 			return &reports.Result{Verdict: reports.Inconclusive, Fast: true, TypedReasons: []reports.Reason{{OfBursts: true}}}
 		}
@@ -58,9 +58,9 @@ func TestLimitRepeatsAFastRunExactly(t *testing.T) {
 
 // Goal: Explain tests the causes of a failed run, unless its budget is 0.
 func TestExplainNeedsABudget(t *testing.T) {
-	toy := &labtest.Toy{Stall: func(*scenarios.Scenario, uint64) float64 { return 2 * labtest.Limit }}
+	toy := &labtest.Toy{Stall: func(*spec.Scenario, uint64) float64 { return 2 * labtest.Limit }}
 	for budget, want := range map[uint64]bool{0: false, labtest.Events: true} {
-		run, _ := toy.Run(new(scenarios.Scenario), runner.Options{Seed: 1})
+		run, _ := toy.Run(new(spec.Scenario), runner.Options{Seed: 1})
 		o := ExplainOptions{Options: Options{Engine: toy.Run}, Budget: budget}
 		err := Explain(t.Context(), []byte(labtest.Source), "toy.yaml", run, o)
 		if got := run.Result.Experiments != nil; err != nil || got != want {

@@ -10,9 +10,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
 	"github.com/windtunnel/windtunnel/advisor/internal/size"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/runcache"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/search/runcache"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -81,7 +81,7 @@ type SizeOptions struct {
 }
 
 // TodaySettings returns the settings that give the scenario of a [Load] so many brokers of TodaysMachine.
-func (o *SizeOptions) TodaySettings(brokers int) []scenarios.Setting {
+func (o *SizeOptions) TodaySettings(brokers int) []yamltree.Setting {
 	search, _ := o.search() // Size reports a bad option
 	return size.TodaySettings(search, brokers)
 }

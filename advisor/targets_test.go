@@ -13,8 +13,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/publish"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -128,8 +128,8 @@ func TestUnreadFileKeepsAFailure(t *testing.T) {
 }
 
 // costing is an engine whose runs all pass, and cost so many events.
-func costing(events uint64) func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
-	return func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+func costing(events uint64) func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
+	return func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, Events: events}}, nil
 	}
 }

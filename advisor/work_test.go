@@ -8,7 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/dev/manyservices"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -24,7 +24,7 @@ func checkServices(t *testing.T, project manyservices.Project) (*advisor.TreeRep
 	var mu sync.Mutex
 	work := map[string]effort{}
 	options := advisor.CheckOptions{RisksOnly: true}
-	options.Engine = func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+	options.Engine = func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		out, err := runner.Run(s, o)
 		if err == nil {
 			mu.Lock()

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 // run carries out a scenario in this process; it must pass.
-func run(tb testing.TB, s *scenarios.Scenario) *reports.Result {
+func run(tb testing.TB, s *spec.Scenario) *reports.Result {
 	tb.Helper()
 	out, err := runner.Run(s, runner.Options{Seed: 1})
 	if err != nil {
@@ -119,9 +119,9 @@ func allocationsOf(tb testing.TB, name string, records int64) (mallocs, events u
 
 // reduce gives a load that is counted in records fewer of them, and takes away
 // the fault that would come after its end.
-func reduce(s *scenarios.Scenario, records int64) {
+func reduce(s *spec.Scenario, records int64) {
 	s.Workload.Producers[0].Records = records
 	s.Timeline = nil
 	s.Duration = time.Hour
-	s.Expect = scenarios.Expect{Safety: s.Expect.Safety}
+	s.Expect = spec.Expect{Safety: s.Expect.Safety}
 }

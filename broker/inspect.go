@@ -1,15 +1,15 @@
 package broker
 
 import (
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/group"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/txn"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/share"
-	"github.com/windtunnel/windtunnel/broker/txn"
 	"github.com/windtunnel/windtunnel/clock"
 )
 

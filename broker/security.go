@@ -3,12 +3,12 @@ package broker
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/broker/authn"
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/authn"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
 )

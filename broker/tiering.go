@@ -4,7 +4,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 func (n *Node) store(c *step.Context, r *edge.StoreResult) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// The pytest plugin and the JUnit extension keep the names that the manual shows, with their parameters. The names are read from the source, so that
-// this test needs neither Python nor Java. It relies on an indentation of four spaces.
+// The pytest plugin and the JUnit extension keep the names that the manual shows, with their parameters. The names are read from the
+// source, so that this test needs neither Python nor Java. It relies on an indentation of four spaces.
 func TestIntegrationNames(t *testing.T) {
 	withLastRelease(t, func(t *testing.T, r release) {
 		r.requireNames(t, "pytest.txt", sourceTree, func(root string) []string {

@@ -26,7 +26,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/internal/dev/s3server"
-	"github.com/windtunnel/windtunnel/internal/loopback"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
 
 var killRounds = flag.Int("rounds", 0, "rounds of TestTieredKillLoop")

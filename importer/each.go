@@ -11,9 +11,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/patch"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Disk has the files that an import has read, so that a patch need not read them again.
@@ -125,9 +125,9 @@ type Variable struct {
 }
 
 // Variables returns the variables that leave values of the deployment's scenario unknown.
-func (d *Deployment) Variables(s *scenarios.Scenario) (list []Variable) {
+func (d *Deployment) Variables(s *spec.Scenario) (list []Variable) {
 	for _, p := range cmp.Or(d.files, &inventory.Description{}).Selecting {
-		if slices.ContainsFunc(s.Origins, func(o scenarios.Origin) bool { return o.Subject != "" && o.Assumed == p.At.Why }) {
+		if slices.ContainsFunc(s.Origins, func(o spec.Origin) bool { return o.Subject != "" && o.Assumed == p.At.Why }) {
 			list = append(list, Variable{p.Name, p.Value, p.At.String()})
 		}
 	}

@@ -11,13 +11,14 @@ import (
 	"io"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/live"
 	"github.com/windtunnel/windtunnel/importer/internal/model"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // Options are the choices that files leave to their user.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/dev/promtest"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 const day = 24 * time.Hour
@@ -60,7 +60,7 @@ func serve(t *testing.T, period time.Duration, clusters ...promtest.Kafka) impor
 
 // imported is a scenario, with the usage that the metrics show.
 type imported struct {
-	*scenarios.Scenario
+	*spec.Scenario
 	*testing.T
 	cluster *importer.Cluster
 	usage   importer.Usage
@@ -90,7 +90,7 @@ func (i imported) written() imported {
 	err := d.SetScenario(i.cluster)
 	if err == nil {
 		i.Log(string(d.Scenario))
-		i.Scenario, err = scenarios.Load(d.Scenario, "imported")
+		i.Scenario, err = spec.Load(d.Scenario, "imported")
 	}
 	if err != nil {
 		i.Fatal(err)
@@ -114,8 +114,8 @@ func (i imported) near(what string, got, want float64) {
 	}
 }
 
-func (i imported) producer(topic string) *scenarios.Producer {
-	return &i.Workload.Producers[slices.IndexFunc(i.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(topic) })]
+func (i imported) producer(topic string) *spec.Producer {
+	return &i.Workload.Producers[slices.IndexFunc(i.Workload.Producers, func(p spec.Producer) bool { return p.Writes(topic) })]
 }
 
 func (i imported) rate(topic string) float64 {
@@ -150,8 +150,8 @@ func (i imported) wantNotes(parts ...string) {
 // wantGaps takes a part of the text of each gap.
 func (i imported) wantGaps(parts ...string) {
 	i.Helper()
-	gaps := slices.DeleteFunc(slices.Clone(i.Notes), func(n scenarios.Note) bool { return n.Severity != "gap" })
-	if !slices.EqualFunc(gaps, parts, func(n scenarios.Note, part string) bool { return strings.Contains(n.Text, part) }) {
+	gaps := slices.DeleteFunc(slices.Clone(i.Notes), func(n spec.Note) bool { return n.Severity != "gap" })
+	if !slices.EqualFunc(gaps, parts, func(n spec.Note, part string) bool { return strings.Contains(n.Text, part) }) {
 		i.Errorf("the gaps are %v, and should have %q", gaps, parts)
 	}
 }
@@ -258,7 +258,7 @@ func TestMetricsOfSeveralClusters(t *testing.T) {
 	i.cluster.SetFit(importer.Fit{Speed: 1.6, Warnings: []string{"It is kinder."}})
 	i = i.written()
 	i.near("the fitted speed of 1.5 cores", float64(i.Cluster.Brokers.CPUSpeed), 120)
-	if !slices.ContainsFunc(i.Notes, func(n scenarios.Note) bool { return n.Text == "It is kinder." && n.Severity == "warning" }) {
+	if !slices.ContainsFunc(i.Notes, func(n spec.Note) bool { return n.Text == "It is kinder." && n.Severity == "warning" }) {
 		t.Error("the fit's warning is missing")
 	}
 

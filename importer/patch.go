@@ -2,8 +2,8 @@ package importer
 
 import (
 	"github.com/windtunnel/windtunnel/importer/internal/patch"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 type (
@@ -34,9 +34,9 @@ func NewLimits(src PatchSource) *Limits { return patch.NewLimits(src) }
 
 // InValues returns the place of a setting in the user's values, if a file is the output of Helm that stands for those values.
 // The line is 0 if no single line has the setting. The path is empty if the values cannot be found.
-func InValues(s *scenarios.Scenario, file string, setting scenarios.KV) (path string, line int) {
+func InValues(s *spec.Scenario, file string, setting spec.KV) (path string, line int) {
 	return patch.InValues(s, file, setting)
 }
 
 // Snippets returns a cure without regard to the user's files.
-func Snippets(s *scenarios.Scenario, cure []reports.Change) []Snippet { return patch.Snippets(s, cure) }
+func Snippets(s *spec.Scenario, cure []reports.Change) []Snippet { return patch.Snippets(s, cure) }

@@ -3,7 +3,7 @@ package linearizability
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // Copy says that consecutive records of a batch are copies of those at consecutive offsets.

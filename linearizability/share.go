@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // Acquisition says that a member of a share group (KIP-932) has been given records, which nobody

@@ -3,7 +3,7 @@ package linearizability
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // Invoke says that a producer first sends a batch of count records (>= 1). Call it

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // What a log loses at its beginning, by retention or DeleteRecords, and at its end, to faults.

@@ -3,7 +3,7 @@ package linearizability
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // Drained says that, after the last fault healed, a reader was reset to the log

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sort"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // place puts a run into slots that must be free (C1). It reports whether they were.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // TransactionChecker holds transactions to being seen as a whole or not at all. Its

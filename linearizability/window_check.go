@@ -7,8 +7,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/windtunnel/windtunnel/internal/extsort"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/system/extsort"
 )
 
 // WindowResult is what porcupine and the preparation before it have to say.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 )
 
 // recordBatches records a healthy history of three operations for each batch.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/extsort"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/system/extsort"
 )
 
 // batchJoin follows one batch at a time through its outcome and its reads, to find its place in the log. Sorting the history by

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/fixedpoint"
+	"github.com/windtunnel/windtunnel/internal/base/fixedpoint"
 )
 
 // LatencyMax bounds any single latency or jitter.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // briefFaultsMax is how many kinds of event the first screen describes. It counts the events of the other kinds.

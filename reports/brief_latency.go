@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // The histogram of the first screen has one column for each bucket, from 0.1 ms to 100 s. Its last column also has what is slower.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/shell"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // Cause explains one or more symptoms of a simulated run from the state that the simulator recorded. Incidents
@@ -130,7 +130,7 @@ func (r *Result) SetSweeps(scenario string) {
 }
 
 // ShellWord quotes a text as one word for a POSIX shell.
-func ShellWord(s string) string { return shell.Word(s) }
+func ShellWord(s string) string { return textlayout.ShellWord(s) }
 
 // SecondsText spells a length of time as reports do: 310 ms, 9.8 s, 3 min 7 s.
 func SecondsText(seconds float64) string { return secondsText(seconds) }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
 // chartPointsMax bounds the points of a chart; longer runs are thinned.

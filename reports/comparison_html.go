@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/textlayout"
-	"github.com/windtunnel/windtunnel/internal/uplot"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/uplot"
 )
 
 var (

@@ -5,8 +5,8 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // How figures are spelled is decided here once, so that the terminal, the page

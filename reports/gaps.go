@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
 // gaps are the longest times of one kind in which partitions were unavailable, the

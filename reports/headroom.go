@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // The parts of ResourceProcessor, which is the busiest of them.

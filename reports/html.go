@@ -13,9 +13,9 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/textlayout"
-	"github.com/windtunnel/windtunnel/internal/uplot"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/uplot"
 )
 
 //go:embed assets/page.html

@@ -18,8 +18,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/windtunnel/windtunnel/internal/junit"
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 func mustHTML(t interface{ Fatal(...any) }, r *Result) string {
@@ -142,7 +142,7 @@ func TestHTMLEscapesHostileNames(t *testing.T) {
 }
 
 func TestVersionsOfAssets(t *testing.T) {
-	b, err := os.ReadFile("../internal/uplot/VERSIONS.md")
+	b, err := os.ReadFile("../internal/text/uplot/VERSIONS.md")
 	if err != nil {
 		t.Fatal(err)
 	}

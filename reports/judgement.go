@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // How a Result's parts are to be read, whoever shows them. Nothing is decided here that the verdict

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/junit"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
 )
 
 // JUnit is the XML that CI systems read. Each scenario is a test suite, with cases for each seed: one for the run, two for

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // How texts are cleaned and joined.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/junit"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
 )
 
 // linearizableResult is a PASS in which porcupine has checked two of 24 partitions.

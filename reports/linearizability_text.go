@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/junit"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // The terminal and JUnit name so many partitions or topics in one row; the page and result.json have more.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // LoadTest describes a run of k6 or bench against a cluster that Windtunnel does not control. Such a run has no seed and no

@@ -3,7 +3,7 @@ package reports
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // ObjectStore is what tiered storage did in a run.

@@ -3,7 +3,7 @@ package reports
 import (
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // screen is a terminal text with a budget of lines. A paragraph is shown whole or not at all.

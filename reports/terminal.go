@@ -3,7 +3,7 @@ package reports
 import (
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // columnsMax is the width that every terminal text keeps to.

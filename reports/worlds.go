@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // Worlds sets a simulated run beside a real one of the same scenario: claims,

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 )
 
 // Names of the files of a run's directory. Each histogram adds NAME.hgrm and

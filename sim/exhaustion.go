@@ -5,7 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 	"github.com/windtunnel/windtunnel/netsim"
 )
 

@@ -23,7 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
-	"github.com/windtunnel/windtunnel/internal/keystore"
+	"github.com/windtunnel/windtunnel/internal/kafka/keystore"
 )
 
 // Goal: scripts written for xk6-kafka run unchanged, and what is missing is named.
@@ -84,7 +84,7 @@ func TestXK6SchemaRegistry(t *testing.T) {
 
 func TestXK6KeyStores(t *testing.T) {
 	t.Parallel()
-	const stores = "../../internal/keystore/testdata/"
+	const stores = "../../internal/kafka/keystore/testdata/"
 	clientCAs, loadErr := keystore.Truststore{Location: stores + "trust.jks"}.Load()
 	key, keyErr := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/bench/workloads"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

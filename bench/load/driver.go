@@ -9,11 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/internal/properties"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 // ignoredProperties are those of Java's clients that franz-go has no use for. A run names the ones that it finds.

@@ -10,10 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/connect"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
 )
 
 const (

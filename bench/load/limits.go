@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/reports/gate"
 )

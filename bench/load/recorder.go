@@ -6,7 +6,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
 const (

@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

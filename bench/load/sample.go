@@ -5,7 +5,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
 // samplePeriod is the distance between two values of a series that the OpenMessaging Benchmark's charts assume.

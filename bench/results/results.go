@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
-	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

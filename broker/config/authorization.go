@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/broker/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 )
 
 // Authorization says whether and how requests are authorized.

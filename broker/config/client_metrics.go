@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // clientMetricsTable has what a subscription to metrics of clients says (KIP-714). It is kept and

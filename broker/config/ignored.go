@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The Parse functions are strict: they refuse every property that has no effect. Callers that

@@ -128,7 +128,7 @@ func TestDescribedValues(t *testing.T) {
 	}
 	layers := &Layers{Static: s.Described()}
 	got := make(map[string]string)
-	for _, e := range slices.Concat(DescribeBroker(layers, nil), DescribeAllOfTopic(lines("retention.ms=007 cleanup.policy=compact,,delete"), layers, nil)) {
+	for _, e := range slices.Concat(DescribeBroker(layers, nil), DescribeTopic(lines("retention.ms=007 cleanup.policy=compact,,delete"), layers, nil)) {
 		if got[e.Property.Name] = e.Value; e.Null {
 			got[e.Property.Name] = "null"
 		}

@@ -1,6 +1,6 @@
 package config
 
-import "github.com/windtunnel/windtunnel/internal/spelling"
+import "github.com/windtunnel/windtunnel/internal/text/spelling"
 
 // Nearest returns the candidate that word was most likely meant to be, or "" when no candidate is near.
 // Of equally near candidates the first wins.

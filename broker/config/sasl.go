@@ -11,8 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
-	"github.com/windtunnel/windtunnel/internal/jaas"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/jaas"
 )
 
 // Sasl holds how the peers of one listener prove who they are, and how this node

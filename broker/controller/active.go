@@ -4,16 +4,17 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/bugs"
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // pendingMax bounds the requests that wait for a commit. A controller that

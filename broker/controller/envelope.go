@@ -3,14 +3,15 @@ package controller
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/broker/wire"
 )
 
 // asker is who has sent a request and where the answer goes.

@@ -7,16 +7,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/caller"
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/windtunnel/windtunnel/broker/caller"
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // errUnacceptable is nearly always the settings' mistake, not the message's.

@@ -13,9 +13,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
-	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"

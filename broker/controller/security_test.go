@@ -14,15 +14,16 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/quota"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Goal: what the controller does depends on who asks, also for somebody else; delegation

@@ -13,7 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The properties of tiered storage reach the metadata log only while every node has tiered storage. An older broker cannot parse them,

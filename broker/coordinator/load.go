@@ -11,7 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // loadBytesMax is how much of the log is replayed at a time; Kafka's

@@ -1,11 +1,12 @@
 package group
 
 import (
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/step"
 )
 
 // Heartbeat (key 12, versions 0 to 4): a member says that it lives, and learns

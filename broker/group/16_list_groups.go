@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/step"
 )
 
 // ListGroups (key 16, versions 0 to 5): the groups of this coordinator, sorted by

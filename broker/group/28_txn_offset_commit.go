@@ -1,13 +1,14 @@
 package group
 
 import (
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/wire"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // TxnOffsetCommit (key 28, versions 0 to 6): a transactional producer stores how far the

@@ -3,14 +3,15 @@ package group
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/streams"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/step"
 )
 
 // StreamsGroupDescribe (key 89, versions 0 and 1): the topology of streams groups, their members, which

@@ -7,8 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 )
 
 // BenchmarkRebalance is what a large group costs the node's only thread at a stretch:

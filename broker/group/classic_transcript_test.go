@@ -5,8 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 )
 
 // What transcripts say of classic groups, and of the offsets that groups of all kinds commit.

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/group/consumer"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
 )
 

@@ -5,10 +5,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/share"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/share/persister"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 

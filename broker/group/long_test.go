@@ -6,8 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 )
 
 // Goal: no name that a client may give itself is too long for the log, where a string's

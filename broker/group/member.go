@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 )
 
 // parked is a request that waits for its answer; the zero value is none.

@@ -3,18 +3,19 @@ package group
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/group/consumer"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/share"
-	"github.com/windtunnel/windtunnel/broker/group/streams"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // A consumer group, share group or streams group has all that matters in the log (the packages of these

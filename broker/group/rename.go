@@ -3,10 +3,11 @@ package group
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // A static member may hear of its new member id only when the log has it: else

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/share"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/share/persister"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // A share coordinator can lose what it was told, as any log can whose replicas have all lost their

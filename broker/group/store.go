@@ -6,15 +6,16 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
-	"github.com/windtunnel/windtunnel/broker/group/consumer"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/share"
-	"github.com/windtunnel/windtunnel/broker/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/group/consumer"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/share"
+	"github.com/windtunnel/windtunnel/broker/internal/group/streams"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // store is what a shard's log adds up to. Only replay changes it, and only what

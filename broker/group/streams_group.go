@@ -5,14 +5,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/streams"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/streams"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // What is special about streams groups (KIP-1071): a new group waits for members before it is assigned

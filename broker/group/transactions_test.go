@@ -3,11 +3,12 @@ package group
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/broker/coordinator/fakelog"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/fakelog"
+	"github.com/windtunnel/windtunnel/broker/record"
 )
 
 // Producers in the random lives, which commit the offsets of one partition in transactions

@@ -5,11 +5,12 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/broker/coordinator"
-	"github.com/windtunnel/windtunnel/broker/group/modern"
-	"github.com/windtunnel/windtunnel/broker/group/streams"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/coordinator"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/group/modern"
+	"github.com/windtunnel/windtunnel/broker/internal/group/streams"
 )
 
 // What invariants and tools see of the coordinator. All of it is copied.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // Forgotten returns those of the files on the manager's disk, which has nothing to do just now, that hold nothing

@@ -5,7 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // localStarts are the offsets in the names of a log's files with remotelog.LocalStartSuffix. Such a file does for uploaded segments

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // A tiered log keeps its oldest segments only in the object store (KIP-405):

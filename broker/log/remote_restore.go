@@ -7,8 +7,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // restoredState is what a follower takes from a remote segment, in place of the records that it skips.

@@ -4,7 +4,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // Expire applies retention.ms and retention.bytes to the remote part of a leader's log, whose catalog must be complete. It moves the

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // tieredLog has the closed segments 0, 2, 4 and 6 of two records each, and offset 8 in the active segment. The record at offset n has the

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // Upload is a closed local segment that is due for its upload.

@@ -3,7 +3,7 @@ package log
 import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // shutdownPhase is how far a controlled shutdown has come: all logs flushed,

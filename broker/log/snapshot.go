@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // The layout of Kafka's producer snapshot: version, crc (of all that follows

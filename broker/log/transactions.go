@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // LastStableOffset bounds what read_committed consumers may see: the first offset of the

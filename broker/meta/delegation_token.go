@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/broker/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 )
 
 // DelegationToken lets whoever has it log in as its owner (KIP-48). Its times are

@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/windtunnel/windtunnel/broker/quota"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/security/sasl"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/quota"
+	"github.com/windtunnel/windtunnel/broker/security/sasl"
 )
 
 var ofEverybody = quota.Quota{Entity: quota.Entity{User: quota.Name{Given: true}}, Key: quota.RequestPercentage, Value: 12.5}

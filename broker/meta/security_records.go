@@ -3,7 +3,7 @@ package meta
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/broker/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
 )
 

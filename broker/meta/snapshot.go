@@ -5,7 +5,7 @@ import (
 	"hash/crc64"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/broker/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 )
 
 // snapshotVersion is the first byte of an encoded image. A batch of records

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The id of the cluster's object store is a property of a broker resource whose name is no broker's. No client can describe or alter

@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/table"
+	"github.com/windtunnel/windtunnel/internal/base/table"
 )
 
 // Session epochs with a meaning of their own (KIP-227).

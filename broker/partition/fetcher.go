@@ -17,7 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // replicaFetchVersion is the version of Fetch between brokers: what came later than this is of no

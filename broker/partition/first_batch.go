@@ -7,7 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // A log that does not know a producer may accept any sequence number. If the verification of a transaction's first batch fails, the

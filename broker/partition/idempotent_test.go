@@ -6,10 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"pgregory.net/rapid"
 )
 
 // idempotent is a producer with enable.idempotence=true. As Java's it has up to five

@@ -3,8 +3,8 @@ package partition
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
 )

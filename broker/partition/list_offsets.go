@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/step"

@@ -4,7 +4,7 @@
 // and replica fetchers in one room.
 //
 // It never touches a file (broker/log does), never parses a client's request
-// (broker/api does) and never chooses a leader (broker/controller does).
+// (broker/internal/api does) and never chooses a leader (broker/controller does).
 package partition
 
 import (
@@ -15,11 +15,11 @@ import (
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/quota"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/broker/security"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"

@@ -7,18 +7,18 @@ import (
 	"math"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
-// Produce is one produce request. The first part is the request, as broker/api
+// Produce is one produce request. The first part is the request, as broker/internal/api
 // decoded it; Parts hold the results when it is answered.
 type Produce struct {
 	Request       conn.RequestID

@@ -11,7 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"

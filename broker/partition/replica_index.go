@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/internal/table"
+	"github.com/windtunnel/windtunnel/internal/base/table"
 )
 
 // replicaIndex finds a replica by topic and index without hashing, as long as

@@ -7,7 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // A follower that gets OFFSET_MOVED_TO_TIERED_STORAGE does not copy the remote records (KIP-405):

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"pgregory.net/rapid"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"pgregory.net/rapid"
 )
 
 // transactional is a producer with its coordinator. A record is sent again until it is

@@ -3,13 +3,14 @@ package share
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
-	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
+	"github.com/windtunnel/windtunnel/broker/step"
 )
 
 // ShareFetch (key 78, versions 1 and 2; KIP-932). Version 2 has two modes to acquire records

@@ -1,11 +1,12 @@
 package share
 
 import (
-	"github.com/windtunnel/windtunnel/broker/conn"
-	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
-	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
+	"github.com/windtunnel/windtunnel/broker/step"
 )
 
 // ShareAcknowledge (key 79, versions 1 and 2; KIP-932). Version 2 renews locks (KIP-1222).

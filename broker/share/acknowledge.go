@@ -6,9 +6,9 @@ import (
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
-	"github.com/windtunnel/windtunnel/broker/share/persister"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
+	"github.com/windtunnel/windtunnel/broker/internal/share/persister"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
 )

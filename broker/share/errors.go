@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/log"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
 )
 
 // failure is an error as a client is told of it.

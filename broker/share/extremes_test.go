@@ -6,11 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/broker/conn"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Goal: no request in an open session ends the broker, whatever its numbers are. Method: members that

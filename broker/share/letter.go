@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 

@@ -1,8 +1,8 @@
 package share
 
 import (
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
 	"github.com/windtunnel/windtunnel/broker/log"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
 )
 
 // Stats counts what has been done for share groups since the process began.

@@ -9,16 +9,17 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/internal/share/inflight"
+	"github.com/windtunnel/windtunnel/broker/internal/share/persister"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
-	"github.com/windtunnel/windtunnel/broker/share/inflight"
-	"github.com/windtunnel/windtunnel/broker/share/persister"
 	"github.com/windtunnel/windtunnel/broker/timer"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Goal: what members are told, and what share coordinators have to keep, in the stories that a group

@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/windtunnel/windtunnel/bench/load"
-	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/system/build"
 )
 
 func main() {

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/keystore"
+	"github.com/windtunnel/windtunnel/internal/kafka/keystore"
 )
 
 // What Kafka's users already have: their files, variables, keystores and admin requests.
@@ -197,7 +197,7 @@ func TestHarmlessPropertiesInRequests(t *testing.T) {
 func TestKafkaVariablesStoresAndProviders(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	const stores = "../../internal/keystore/testdata/"
+	const stores = "../../internal/kafka/keystore/testdata/"
 	variables := []string{
 		"CLUSTER_ID=" + someClusterID, "KAFKA_NODE_ID=1", "KAFKA_PROCESS_ROLES=broker,controller", "KAFKA_LOG_DIRS=" + t.TempDir(),
 		"KAFKA_LISTENERS=SASL_SSL://localhost:0,PLAINTEXT://localhost:0,CONTROLLER://localhost:0", "KAFKA_HEAP_OPTS=-Xmx1G",

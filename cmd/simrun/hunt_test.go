@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/brokerd/embedded"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/cli"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -37,13 +37,13 @@ func main() {
 // world joins the command line to real processes.
 type world struct{}
 
-func (world) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
+func (world) Shorten(s *spec.Scenario) (*spec.Scenario, string) {
 	return real.Shorten(s, real.DefaultLimits())
 }
 
 func (world) CheckJava() error { return real.CheckJava() }
 
-func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) error {
+func (world) Check(ctx context.Context, s *spec.Scenario, o cli.WorldOptions) error {
 	if !o.Kafka {
 		return real.InstallClients(ctx, s, nil, o.Progress)
 	}
@@ -57,7 +57,7 @@ func (world) Check(ctx context.Context, s *scenarios.Scenario, o cli.WorldOption
 	return real.InstallClients(ctx, s, kafka, o.Progress)
 }
 
-func (world) Run(ctx context.Context, s *scenarios.Scenario, o cli.WorldOptions) (*reports.Result, error) {
+func (world) Run(ctx context.Context, s *spec.Scenario, o cli.WorldOptions) (*reports.Result, error) {
 	var guest *real.Guest
 	if o.Guest != nil {
 		guest = &real.Guest{Zone: o.Guest.Zone, Run: func(ctx context.Context, v *real.Visit) error { return o.Guest.Run(ctx, v) }}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/dev/promtest"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 var simulatedFigure = regexp.MustCompile(`([\d,.]+)( MB/s)? \(([\d,.]+)( MB/s)?\) (on the network|Produce requests)`)
@@ -51,7 +51,7 @@ func TestMetricsAreFitted(t *testing.T) {
 	}
 	for name, c := range clusters {
 		text, importErr := exec.CommandContext(t.Context(), binary, append([]string{"import"}, flags(name)...)...).Output()
-		s, err := scenarios.Load(text, name)
+		s, err := spec.Load(text, name)
 		if importErr != nil || err != nil {
 			t.Fatalf("%s: %v, %v", name, importErr, err)
 		}

@@ -16,7 +16,7 @@ import (
 
 var fixIncidents = flag.Bool("fix-incidents", false, "run simrun fix on every incident that a setting cures")
 
-const incidents = "../../scenarios/internal/explain/cause/testdata/"
+const incidents = "../../internal/explain/cause/testdata/"
 
 // Goal: fix cures each incident that a setting can cure, within its default time.
 func TestFixCuresIncidents(t *testing.T) {

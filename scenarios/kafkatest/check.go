@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/seeded/stacks"
+	"github.com/windtunnel/windtunnel/internal/check/program"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded/stacks"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/program"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
 )
 
 // NoDuplicates makes the test fail if a record was stored twice. Without it duplicates are only counted.

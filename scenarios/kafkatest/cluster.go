@@ -7,10 +7,10 @@ import (
 	"sync"
 	_ "testing/synctest" // simrun test puts a part of its runtime there
 
-	"github.com/windtunnel/windtunnel/internal/seeded"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func init() { live.WatchBubbles() }
@@ -31,7 +31,7 @@ type TB interface {
 type Cluster struct {
 	t        TB
 	live     *live.Cluster
-	declared *scenarios.Scenario
+	declared *spec.Scenario
 	expect   *live.Expectations
 
 	isExplored bool // Explore reports its result

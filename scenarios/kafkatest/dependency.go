@@ -3,7 +3,7 @@ package kafkatest
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // A Dependency is a proxy before a database or a service of the code under test. If one of its faults meets no request,

@@ -13,11 +13,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/windtunnel/windtunnel/internal/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/program/service"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/search/explore"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/explore"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/service"
 )
 
 // Explore tests a service with random faults. It starts a cluster, runs several instances of the service, feeds their input,

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // A Target is what a fault hits, written as in a scenario's timeline. It is resolved when the fault begins.

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/scenarios/kafkatest"
 )
 

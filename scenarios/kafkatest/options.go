@@ -1,7 +1,7 @@
 package kafkatest
 
 import (
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 )
 
 // An Option changes what [Start] builds, or what is checked at the end.

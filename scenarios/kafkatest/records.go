@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 )
 
 // A Record is a record as a consumer receives it.

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/dice"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/dice"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // A Schedule is a series of faults, one at a time.
@@ -87,12 +87,12 @@ func (c *Cluster) Steps(groups ...string) *rapid.Generator[Step] {
 	verbs := spec.VerbsIn(spec.Survivable)
 	steps := rapid.Custom(func(t *rapid.T) Step {
 		g := spec.Generator{Scenario: &s, Dice: dice.Rapid{T: t}, Scope: spec.Survivable}
-		g.Aim = func(v *spec.Verb) scenarios.Target {
+		g.Aim = func(v *spec.Verb) spec.Target {
 			switch {
 			case v.Odds.Aims == spec.AtZones:
-				return scenarios.Target{Kind: scenarios.TargetZone, Zone: rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "zone")}
+				return spec.Target{Kind: spec.TargetZone, Zone: rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "zone")}
 			case v.Traits().Has(spec.HitsClients) && g.Dice.Chance("clients", 60):
-				return scenarios.Target{Kind: scenarios.TargetZone, Zone: simcluster.ExternalZone}
+				return spec.Target{Kind: spec.TargetZone, Zone: simcluster.ExternalZone}
 			}
 			return nodes.Draw(t, "target")
 		}
@@ -109,17 +109,17 @@ func (c *Cluster) Steps(groups ...string) *rapid.Generator[Step] {
 }
 
 // singleNodes lists targets that are one node each.
-func (c *Cluster) singleNodes(topics []scenarios.Topic, groups []string) (targets []scenarios.Target) {
+func (c *Cluster) singleNodes(topics []spec.Topic, groups []string) (targets []spec.Target) {
 	for i := range c.Addrs() {
-		targets = append(targets, scenarios.Target{Kind: scenarios.TargetNodes, Nodes: []string{fmt.Sprintf("broker-%d", i+1)}})
+		targets = append(targets, spec.Target{Kind: spec.TargetNodes, Nodes: []string{fmt.Sprintf("broker-%d", i+1)}})
 	}
 	for _, t := range topics {
 		for p := range int32(t.Partitions) {
-			targets = append(targets, scenarios.Target{Kind: scenarios.TargetLeaderOf, Topic: t.Name, Partition: p})
+			targets = append(targets, spec.Target{Kind: spec.TargetLeaderOf, Topic: t.Name, Partition: p})
 		}
 	}
 	for _, group := range groups {
-		targets = append(targets, scenarios.Target{Kind: scenarios.TargetCoordinatorOf, Group: group})
+		targets = append(targets, spec.Target{Kind: spec.TargetCoordinatorOf, Group: group})
 	}
-	return append(targets, scenarios.Target{Kind: scenarios.TargetActiveController})
+	return append(targets, spec.Target{Kind: spec.TargetActiveController})
 }

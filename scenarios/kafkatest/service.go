@@ -8,9 +8,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/program"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/service"
+	"github.com/windtunnel/windtunnel/internal/check/program"
+	"github.com/windtunnel/windtunnel/internal/run/program/service"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 )
 
 // A Service is the code that [Explore] tests, and the work that it must do. Most services need only Run, From and To.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
-	"github.com/windtunnel/windtunnel/scenarios/internal/tools/campaign"
+	"github.com/windtunnel/windtunnel/internal/dev/campaign"
 )
 
 const huntIntroduction = `

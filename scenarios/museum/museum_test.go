@@ -14,8 +14,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -25,7 +26,7 @@ var update = flag.Bool("update", false, "write docs/appendix/museum.md again")
 const page = "../../docs/appendix/museum.md"
 
 // exhibit reads the scenario of a switch.
-func exhibit(t *testing.T, name string, settings ...scenarios.Setting) *scenarios.Scenario {
+func exhibit(t *testing.T, name string, settings ...yamltree.Setting) *spec.Scenario {
 	t.Helper()
 	file := name + ".yaml"
 	s := scenariotest.OpenWith(t, file, settings...)
@@ -35,7 +36,7 @@ func exhibit(t *testing.T, name string, settings ...scenarios.Setting) *scenario
 	return s
 }
 
-func run(t *testing.T, s *scenarios.Scenario, seed uint64) *reports.Result {
+func run(t *testing.T, s *spec.Scenario, seed uint64) *reports.Result {
 	t.Helper()
 	out, err := runner.Run(s, runner.Options{Seed: seed})
 	if err != nil {
@@ -45,7 +46,7 @@ func run(t *testing.T, s *scenarios.Scenario, seed uint64) *reports.Result {
 }
 
 // find runs the exhibit's seeds until one fails, by a finding or by a threshold.
-func find(t *testing.T, s *scenarios.Scenario) (seed uint64) {
+func find(t *testing.T, s *spec.Scenario) (seed uint64) {
 	t.Helper()
 	first := uint64(s.Seed)
 	for seed = first; seed < first+uint64(s.Runs); seed++ {
@@ -65,7 +66,7 @@ func find(t *testing.T, s *scenarios.Scenario) (seed uint64) {
 // and the switch alone does no harm where it takes a fault, so that it is the
 // protocol under failure that is tested. Invariants may see the danger before.
 // findAndSwitchOff returns the first seed that fails, which must pass without the bug.
-func findAndSwitchOff(t *testing.T, name string, settings ...scenarios.Setting) (seed uint64) {
+func findAndSwitchOff(t *testing.T, name string, settings ...yamltree.Setting) (seed uint64) {
 	t.Helper()
 	seed = find(t, exhibit(t, name, settings...))
 	off := exhibit(t, name, settings...)
@@ -85,7 +86,7 @@ func TestEveryBugIsFoundAsKafka(t *testing.T) {
 			if e.Name == "isr-ignore-broker-epoch" {
 				t.Skip("its timeline produces the race only with the windtunnel behavior")
 			}
-			findAndSwitchOff(t, e.Name, scenarios.Setting{Path: "cluster.behavior", Value: "apache-kafka"})
+			findAndSwitchOff(t, e.Name, yamltree.Setting{Path: "cluster.behavior", Value: "apache-kafka"})
 		})
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
@@ -23,12 +23,12 @@ type divergence struct {
 func (v *verifier) bisect(j *Job, first, second []sim.Checkpoint) divergence {
 	same, differ, ok := sim.FirstDifference(first, second)
 	again := *j
-	from := time.Duration(same.Time) - scenarios.WarmUp // the trace has the report's clock
+	from := time.Duration(same.Time) - spec.WarmUp // the trace has the report's clock
 	where := fmt.Sprintf("after event %d (%v)", same.Events, from)
 	if ok {
 		again.StopAtEvent = differ.Events
 		where = fmt.Sprintf("between event %d (%v) and event %d (%v)",
-			same.Events, from, differ.Events, time.Duration(differ.Time)-scenarios.WarmUp)
+			same.Events, from, differ.Events, time.Duration(differ.Time)-spec.WarmUp)
 	}
 	found, err := v.compareTraces(&again, from)
 	switch {

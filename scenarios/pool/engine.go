@@ -7,18 +7,19 @@ import (
 	"io"
 	"runtime/debug"
 
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // Engine runs a scenario in this process. It is runner.Run, except in tests that need no simulation.
-type Engine func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error)
+type Engine func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error)
 
 // Simulate runs a scenario with its own seed for as long as proceed returns true. A crash is a failed run.
-func (e Engine) Simulate(s *scenarios.Scenario, proceed func(events uint64) bool) (*reports.Result, error) {
+func (e Engine) Simulate(s *spec.Scenario, proceed func(events uint64) bool) (*reports.Result, error) {
 	out, err := e.Run(s, runner.Options{Seed: uint64(s.Seed), Progress: func(p runner.Progress) bool { return proceed(p.Events) }})
 	if c := new(crash); errors.As(err, &c) {
 		return (&Job{Name: s.Name, Seed: uint64(s.Seed)}).StandIn(runner.Crash(c.value)), nil
@@ -30,7 +31,7 @@ func (e Engine) Simulate(s *scenarios.Scenario, proceed func(events uint64) bool
 }
 
 // Run calls the engine under a memory limit, and turns its panic into an error.
-func (e Engine) Run(s *scenarios.Scenario, o runner.Options) (out *runner.Outcome, err error) {
+func (e Engine) Run(s *spec.Scenario, o runner.Options) (out *runner.Outcome, err error) {
 	defer func() {
 		if value := recover(); value != nil {
 			out, err = nil, &crash{value, debug.Stack()}
@@ -77,7 +78,7 @@ func (p *Pool) RunHere(e Engine, j *Job, w Watcher) Finished {
 
 // execute reports a seed that breaks an assertion like any other failing seed.
 func (p *Pool) execute(e Engine, j *Job, w Watcher) (*runner.Outcome, error) {
-	s, err := scenarios.Load(j.Source, j.File)
+	s, err := spec.Load(j.Source, j.File)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +119,7 @@ func (p *Pool) execute(e Engine, j *Job, w Watcher) (*runner.Outcome, error) {
 
 // repeatExactly turns a job into an exact one, so that its report and its commands describe the run that decides the verdict.
 func (p *Pool) repeatExactly(e Engine, j *Job, w Watcher) (*runner.Outcome, error) {
-	exact, err := scenarios.Apply(j.Source, j.File, []scenarios.Setting{{Path: "fast", Value: "false"}})
+	exact, err := spec.Apply(j.Source, j.File, []yamltree.Setting{{Path: "fast", Value: "false"}})
 	if err != nil {
 		return nil, err
 	}

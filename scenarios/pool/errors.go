@@ -5,7 +5,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/shard"
+	"github.com/windtunnel/windtunnel/internal/search/shard"
 )
 
 // pathErrors mean that a path is wrong, which another attempt does not change.

@@ -4,8 +4,8 @@ import (
 	"io"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -28,7 +28,7 @@ expect:
 		verdict reports.Verdict
 	}{{"5800us", 2, reports.Pass}, {"5300us", 2, reports.Fail}, {"20ms", 1, reports.Pass}} {
 		runs := 0
-		engine := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+		engine := func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 			runs++
 			return runner.Run(s, o)
 		}

@@ -3,7 +3,7 @@ package pool
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/system/build"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )

@@ -12,7 +12,7 @@ import (
 	"os"
 	"runtime"
 
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 )
 
 // Pool is the share of the machine that runs may use.

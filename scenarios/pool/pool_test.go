@@ -9,9 +9,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/search/shard"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/shard"
 )
 
 // Goal: a batch keeps within the pool's processes, shares the memory among them, and passes on its outcomes in order

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -18,7 +18,7 @@ const FileScenario = "scenario.yaml"
 
 // WriteReport puts everything about a run into a directory.
 func WriteReport(dir string, j *Job, out *runner.Outcome) error {
-	files := map[string][]byte{FileScenario: scenarios.WithoutSecrets(j.Source)}
+	files := map[string][]byte{FileScenario: spec.WithoutSecrets(j.Source, nil)}
 	maps.Copy(files, out.Files)
 	if err := reports.Write(dir, out.Result, files); err != nil {
 		return err
@@ -31,14 +31,14 @@ func copyTraces(j *Job, dir string) error {
 	if j.File == "" || !bytes.Contains(bytes.ToLower(bytes.ReplaceAll(j.Source, []byte{0}, nil)), []byte("trace")) {
 		return nil
 	}
-	s, err := scenarios.Load(j.Source, j.File)
+	s, err := spec.Load(j.Source, j.File)
 	if err != nil {
 		return err
 	}
 	var traces []output.Content
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
-		trace := output.Content{Name: filepath.ToSlash(scenarios.TraceCopy(FileScenario, p)), CopyOf: s.TracePath(p)}
+		trace := output.Content{Name: filepath.ToSlash(spec.TraceCopy(FileScenario, p)), CopyOf: s.TracePath(p)}
 		isCopied := slices.ContainsFunc(traces, func(other output.Content) bool { return other.Name == trace.Name })
 		if p.Trace != "" && !isCopied {
 			traces = append(traces, trace)

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: the scenario in a report loads with its trace after the original is gone.
@@ -26,7 +26,7 @@ workload: { producers: [{ name: p, topic: t, trace: ../load.csv }] }
 	if err := os.Remove(trace); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := scenarios.Load(text, copied); err != nil {
+	if _, err := spec.Load(text, copied); err != nil {
 		t.Error(err)
 	}
 }

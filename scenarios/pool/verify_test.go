@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 }
 
 // dependsOnProcess stands for a simulator that passes in each process, but with another result.
-func dependsOnProcess(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+func dependsOnProcess(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 	r := &reports.Result{Verdict: reports.Pass}
 	r.Records.Acked = int64(os.Getpid())
 	return &runner.Outcome{Result: r}, nil

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
+	"github.com/windtunnel/windtunnel/internal/run/real/process"
 )
 
 // FindBrokerd finds the brokerd to run: the one that was named, or beside this

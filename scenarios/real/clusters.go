@@ -9,18 +9,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/supervisor"
 )
 
 // runClusters runs the user's program on several clusters. The run of the cluster with the workload supervises the program and
 // decides the verdict. The other runs add their brokers and their events. One checker sees the program's connections to all clusters.
-func runClusters(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+func runClusters(ctx context.Context, s *spec.Scenario, o Options) (*reports.Result, error) {
 	if o.Guest == nil || o.Kafka != nil {
 		return nil, errSeveralClusters
 	}
@@ -65,7 +64,7 @@ func optionsIn(c *plan.Cluster, o Options) Options {
 	return o
 }
 
-func refuseKeysOfClusters(s *scenarios.Scenario) error {
+func refuseKeysOfClusters(s *spec.Scenario) error {
 	switch {
 	case len(s.Mirrors) > 0:
 		return errors.New("only the simulator runs mirrors; remove the key mirrors, and start the real MirrorMaker as your program")
@@ -75,7 +74,7 @@ func refuseKeysOfClusters(s *scenarios.Scenario) error {
 		return errors.New("with several clusters only the simulator checks expect.after_heal; remove the key")
 	case s.Program != nil && s.Program.EndSessions:
 		return errors.New("program.end_sessions works with one cluster only; remove the key, and shorten session.timeout.ms")
-	case slices.ContainsFunc(s.Topics, func(t scenarios.Topic) bool { return t.CreatedAt > 0 }):
+	case slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return t.CreatedAt > 0 }):
 		return errors.New("only the simulator applies created_at; remove the key, or let your program create the topic")
 	}
 	for _, a := range slices.Concat(s.Expect.Thresholds, s.Expect.DuringFault) {
@@ -161,7 +160,7 @@ func (r *run) settleOthers() (failures []string) {
 func (r *run) located(faults []reports.Fault) []reports.Fault {
 	faults = slices.Clone(faults)
 	for i, f := range faults {
-		target := scenarios.Target{Kind: scenarios.TargetClients, Clients: strings.Split(f.Target, ",")}
+		target := spec.Target{Kind: spec.TargetClients, Clients: strings.Split(f.Target, ",")}
 		if r.scenario.ClusterName != "" && !r.scenario.IsProgram(&target) {
 			faults[i].Target += " in " + r.scenario.ClusterName
 		}

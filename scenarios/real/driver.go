@@ -14,20 +14,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/internal/check/registry"
+	"github.com/windtunnel/windtunnel/internal/check/starvation"
+	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
+	"github.com/windtunnel/windtunnel/internal/run/real/driverload"
+	"github.com/windtunnel/windtunnel/internal/run/real/franzload"
+	"github.com/windtunnel/windtunnel/internal/run/real/journal"
+	"github.com/windtunnel/windtunnel/internal/run/real/load"
+	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/run/real/proxy"
+	"github.com/windtunnel/windtunnel/internal/run/real/realadmin"
+	"github.com/windtunnel/windtunnel/internal/run/real/realfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/registry"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/starvation"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/driverload"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/franzload"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/journal"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/proxy"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realadmin"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realfault"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/supervisor"
 )
 
 // run is the parts of one real run.
@@ -320,7 +320,7 @@ func (r *run) startWatchers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(r.scenario.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share }) {
+	if slices.ContainsFunc(r.scenario.Workload.Consumers, func(c spec.Consumer) bool { return c.Share }) {
 		r.watchers.Go(func() { r.admin.WatchTerms(ctx, r.journal, r.cluster.BrokerIDs()) })
 	}
 	r.watchers.Go(func() { r.admin.WatchLeaders(ctx, r.journal) })

@@ -5,8 +5,8 @@ import (
 	"math/rand/v2"
 	"os/exec"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/supervisor"
+	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Guest is the user's own program. Run is one process of it: it is called for each instance before the timeline
@@ -24,7 +24,7 @@ type Guest struct {
 
 // numberBase keeps {{n}} of a run with sources or sinks apart from other runs, whose results may be in the same database
 // and would hide a loss. It cannot follow from the seed, which runs share. The numbers fit in 31 bits.
-func numberBase(p *scenarios.Program) int64 {
+func numberBase(p *spec.Program) int64 {
 	const least, most = 1_000_000_000, 2_000_000_000
 	if p == nil || len(p.Sources)+len(p.Sinks) == 0 {
 		return 0

@@ -5,11 +5,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/driverload"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/kafkajvm"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
+	"github.com/windtunnel/windtunnel/internal/run/real/driverload"
+	"github.com/windtunnel/windtunnel/internal/run/real/kafkajvm"
+	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Kafka is an installation of Apache Kafka. With it in Options, a run starts Kafka's brokers and controllers instead of
@@ -18,7 +18,7 @@ type Kafka struct{ jvm *kafkajvm.Installation }
 
 // FindKafka returns the Apache Kafka of a scenario's cluster.release. home is an unpacked release, and must be that release.
 // With an empty home, Maven fetches the release. Either way it needs a JDK 17 or later.
-func FindKafka(ctx context.Context, s *scenarios.Scenario, home string, progress func(text string)) (*Kafka, error) {
+func FindKafka(ctx context.Context, s *spec.Scenario, home string, progress func(text string)) (*Kafka, error) {
 	if len(s.Clusters) > 0 {
 		return nil, errSeveralClusters
 	}
@@ -56,7 +56,7 @@ func (k *Kafka) checkRelease(s *plan.Cluster) error {
 
 // InstallClients installs the client libraries that a scenario names in the user's cache directory, unless they are there.
 // It refuses what the run cannot do. kafka is nil for a run on brokerd. Run calls it too.
-func InstallClients(ctx context.Context, s *scenarios.Scenario, kafka *Kafka, progress func(text string)) error {
+func InstallClients(ctx context.Context, s *spec.Scenario, kafka *Kafka, progress func(text string)) error {
 	if len(s.Clusters) > 0 {
 		return errSeveralClusters
 	}

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: whole runs on Apache Kafka. KAFKA_HOME names a release; without it Maven fetches one.
 
 func runOnKafka(t *testing.T, text string) (*reports.Result, error) {
 	t.Helper()
-	s, err := scenarios.Load([]byte(text), t.Name())
+	s, err := spec.Load([]byte(text), t.Name())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ timeline:
 
 // The cut loses records only if the proxies know every connection between Kafka's nodes.
 func TestLossOnKafkaIsFound(t *testing.T) {
-	text, err := os.ReadFile("../calibration/acks-1-loss.yaml")
+	text, err := os.ReadFile("../../internal/dev/calibration/acks-1-loss.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,10 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/run/real/kafkajvm"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/kafkajvm"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -24,7 +25,7 @@ func TestCheckForKafka(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := scenarios.Load(text, name)
+		s, err := spec.Load(text, name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -88,7 +88,7 @@ func compareLoss(t *testing.T, simulated, real *reports.Result) {
 	}
 }
 
-func simulate(t *testing.T, s *scenarios.Scenario) *reports.Result {
+func simulate(t *testing.T, s *spec.Scenario) *reports.Result {
 	t.Helper()
 	outcome, err := runner.Run(s, runner.Options{Seed: 1})
 	if err != nil {
@@ -97,7 +97,7 @@ func simulate(t *testing.T, s *scenarios.Scenario) *reports.Result {
 	return outcome.Result
 }
 
-func runOnBrokerd(t *testing.T, s *scenarios.Scenario) *reports.Result {
+func runOnBrokerd(t *testing.T, s *spec.Scenario) *reports.Result {
 	t.Helper()
 	res, err := Run(t.Context(), s, Options{Brokerd: builtBrokerd(), Dir: filepath.Join(t.TempDir(), "cluster"), Seed: 1})
 	if err != nil {
@@ -114,7 +114,7 @@ func TestLossOfUnsyncedDataIsNamed(t *testing.T) {
 	if lost := simulate(t, s).Records.Lost; lost == 0 || len(notChecked(support.Brokerd, plan.Compile(s).Only())) != 1 {
 		t.Errorf("the simulation loses %d records, and a real run says %q", lost, notChecked(support.Brokerd, plan.Compile(s).Only()))
 	}
-	s.Cluster.Disks.Flush.Mode = scenarios.FlushBeforeAck
+	s.Cluster.Disks.Flush.Mode = spec.FlushBeforeAck
 	if said := notChecked(support.Brokerd, plan.Compile(s).Only()); len(said) > 0 {
 		t.Errorf("nothing is unsynced, and a real run says %q", said)
 	}

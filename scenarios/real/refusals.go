@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/support"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/driverload"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realfault"
+	"github.com/windtunnel/windtunnel/internal/run/real/driverload"
+	"github.com/windtunnel/windtunnel/internal/run/real/realfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -19,7 +18,7 @@ var errSeveralClusters = errors.New("on real brokers only simrun exec runs sever
 
 // CheckForKafka returns an error that lists everything in a scenario that a run on Apache
 // Kafka cannot do, each with the reason. Run calls it too.
-func CheckForKafka(s *scenarios.Scenario) error {
+func CheckForKafka(s *spec.Scenario) error {
 	if len(s.Clusters) > 0 {
 		return errSeveralClusters
 	}
@@ -55,7 +54,7 @@ func notChecked(engine support.Engines, s *plan.Cluster) (texts []string) {
 				l, l.OtherVersion, l.Version(), clientconfig.RunTheRealLibrary))
 		}
 	}
-	hasUnsynced := s.AnyEvent(spec.LosesPower) && s.Disks.Flush.Mode != scenarios.FlushBeforeAck
+	hasUnsynced := s.AnyEvent(spec.LosesPower) && s.Disks.Flush.Mode != spec.FlushBeforeAck
 	if hasUnsynced && !realfault.DropsUnsynced(s, engine) {
 		texts = append(texts, "the loss of unsynced data in a power loss: the data survives in this machine's page cache. "+
 			"On Apache Kafka, disks.lose_unsynced makes simrun remove it.")

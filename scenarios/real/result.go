@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/check/metric"
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
 )
 
 // result collects what is known of the cluster, and gets the verdict. unsettled is what did not come to rest, and

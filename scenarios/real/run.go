@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/registry"
+	"github.com/windtunnel/windtunnel/internal/run/real/load"
+	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/registry"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/process"
 )
 
 // Options are what a run needs besides its scenario.
@@ -49,7 +49,7 @@ type Delays struct {
 
 // Run carries the scenario out, as it is: see Shorten. An error means that the
 // cluster could not be built; everything that happens then is in the result.
-func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*reports.Result, error) {
+func Run(ctx context.Context, s *spec.Scenario, o Options) (*reports.Result, error) {
 	if len(s.Clusters) > 0 {
 		return runClusters(ctx, s, o)
 	}

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/check/liveness"
+	"github.com/windtunnel/windtunnel/internal/run/real/load"
+	"github.com/windtunnel/windtunnel/internal/run/real/realadmin"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/load"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realadmin"
 )
 
 const (

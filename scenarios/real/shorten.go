@@ -3,8 +3,8 @@ package real
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/shorten"
+	"github.com/windtunnel/windtunnel/internal/run/real/shorten"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Limits say how long a stretch of a scenario lasts in a shortened one, unless a timeout or a threshold needs more.
@@ -20,6 +20,6 @@ func DefaultLimits() Limits { return Limits{Quiet: 15 * time.Second, Fault: 30 *
 // worlds then run what is returned. A fault or stall that outlasted a timeout still does, and every guarantee and every
 // threshold that remains means what it did. If nothing can be cut, it returns the scenario itself, with a note unless
 // that is short enough anyway.
-func Shorten(s *scenarios.Scenario, l Limits) (short *scenarios.Scenario, note string) {
+func Shorten(s *spec.Scenario, l Limits) (short *spec.Scenario, note string) {
 	return shorten.Scenario(s, shorten.Limits(l))
 }

@@ -9,22 +9,21 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/windtunnel/windtunnel/internal/run/real/realfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/real/realfault"
 )
 
 // RunSideBySide runs scenarios at the same time on one cluster, so that their clients meet the very same faults. Each has its own
 // history and result. SideBySide says which scenarios can; Delayed is called for each.
-func RunSideBySide(ctx context.Context, all []*scenarios.Scenario, o Options) ([]*reports.Result, error) {
+func RunSideBySide(ctx context.Context, all []*spec.Scenario, o Options) ([]*reports.Result, error) {
 	var runs []*run
 	for i, s := range all {
 		if len(s.Clusters) > 0 {
 			return nil, errSeveralClusters
 		}
-		if j := slices.IndexFunc(all[:i], func(other *scenarios.Scenario) bool { return !SideBySide(other, s) }); j >= 0 {
+		if j := slices.IndexFunc(all[:i], func(other *spec.Scenario) bool { return !SideBySide(other, s) }); j >= 0 {
 			return nil, fmt.Errorf("%s and %s cannot share a cluster", all[j].Name, s.Name)
 		}
 		own := o
@@ -46,16 +45,16 @@ func RunSideBySide(ctx context.Context, all []*scenarios.Scenario, o Options) ([
 
 // SideBySide reports whether two scenarios can share a cluster. They must have the same cluster and clients, and different topics
 // and groups. Their timelines must be the same, and name either nodes or clients to kill.
-func SideBySide(a, b *scenarios.Scenario) bool {
+func SideBySide(a, b *spec.Scenario) bool {
 	if len(a.Clusters)+len(b.Clusters) > 0 {
 		return false
 	}
 	x, y := plan.Compile(a).Only().FullSize, plan.Compile(b).Only().FullSize
-	sharesTopic := func(t scenarios.Topic) bool { return y.TopicIndex(t.Name) >= 0 }
-	sharesGroup := func(c scenarios.Consumer) bool {
-		return slices.ContainsFunc(b.Workload.Consumers, func(other scenarios.Consumer) bool { return other.Group == c.Group })
+	sharesTopic := func(t spec.Topic) bool { return y.TopicIndex(t.Name) >= 0 }
+	sharesGroup := func(c spec.Consumer) bool {
+		return slices.ContainsFunc(b.Workload.Consumers, func(other spec.Consumer) bool { return other.Group == c.Group })
 	}
-	sameEvent := func(e, f scenarios.Event) bool {
+	sameEvent := func(e, f spec.Event) bool {
 		e.Line = f.Line
 		return reflect.DeepEqual(e, f)
 	}
@@ -67,11 +66,11 @@ func SideBySide(a, b *scenarios.Scenario) bool {
 }
 
 func killsClientsOnly(s *plan.Cluster) bool {
-	return !slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return !plan.Is[*spec.Kill](&e) || e.Target.Kind != scenarios.TargetClients })
+	return !slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return !plan.Is[*spec.Kill](&e) || e.Target.Kind != spec.TargetClients })
 }
 
 func namesNodesOnly(s *plan.Cluster) bool {
-	return !slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return e.Target.Kind != scenarios.TargetNodes })
+	return !slices.ContainsFunc(s.Timeline, func(e plan.Event) bool { return e.Target.Kind != spec.TargetNodes })
 }
 
 func runOnOneCluster(runs []*run) (results []*reports.Result, errs []error) {

@@ -3,7 +3,7 @@ package runner
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 

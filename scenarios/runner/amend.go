@@ -1,8 +1,8 @@
 package runner
 
 import (
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
 )
 
 // Amendment is what the caller of Run knows and the run cannot: that a second process did something else, for example.

@@ -9,17 +9,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/fidelity"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 var allShipped = flag.Bool("all-shipped", false, "run every shipped scenario with the windtunnel behavior")
 
 // behaving loads a scenario file with a behavior, whichever the file has.
-func behaving(t *testing.T, path, behavior string) *scenarios.Scenario {
+func behaving(t *testing.T, path, behavior string) *spec.Scenario {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
-	"github.com/windtunnel/windtunnel/scenarios/internal/explain/cause"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/internal/explain/cause"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // newJointRun starts several clusters in one world, and returns the run of the first.
-func newJointRun(s *scenarios.Scenario, o Options) (*run, error) {
+func newJointRun(s *spec.Scenario, o Options) (*run, error) {
 	if _, err := spec.Parts(s); err != nil {
 		return nil, err
 	}

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/crosscluster"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/crosscluster"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -120,7 +120,7 @@ func TestFailingBack(t *testing.T) {
 func TestPlantedMirrorBugsAreFound(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
-	slow := scenarios.Setting{Path: "workload.consumers.billing.pauses", Value: "[{ at: 12s, for: 12s }]"}
+	slow := yamltree.Setting{Path: "workload.consumers.billing.pauses", Value: "[{ at: 12s, for: 12s }]"}
 	s := scenariotest.OpenWith(t, "testdata/failover.yaml", slow)
 	for bug, kind := range map[client.MirrorBug]string{
 		0: "", client.MirrorDropsRecord: crosscluster.DroppedByMirror, client.MirrorTranslatesTooFar: crosscluster.TranslatedTooFar,

@@ -3,11 +3,11 @@ package runner
 import (
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 )
 
 // Goal: an operator's deletion reaches every replica though the leader dies that was asked for it, and takes no more than it says.

@@ -7,17 +7,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
 // pausing is a group of two that is stopped, or hangs, for two minutes.
-func pausing(t *testing.T, how, brokers string) *scenarios.Scenario {
+func pausing(t *testing.T, how, brokers string) *spec.Scenario {
 	t.Helper()
 	return scenariotest.Parse(t, fmt.Sprintf(`
 name: pausing
@@ -90,7 +90,7 @@ func TestOffsetsExpire(t *testing.T) {
 	if res.Verdict != reports.Pass || res.Records.Redelivered < 500 {
 		t.Errorf("%d records were delivered again\n%s", res.Records.Redelivered, reports.Text(res, false))
 	}
-	expire := func(s *scenarios.Scenario) bool {
+	expire := func(s *spec.Scenario) bool {
 		return slices.ContainsFunc(s.Claims(0), func(c lin.Claim) bool {
 			return c.Name == lin.ClaimNoOffsetRewind && strings.Contains(c.Why, "expiry")
 		})

@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 )
 
-const drainMax = scenarios.DrainMax
+const drainMax = spec.DrainMax
 
 // drive runs the scenario up to the point where its verdict can be decided.
 func (r *run) drive() {
@@ -46,7 +45,7 @@ func (r *run) started() bool {
 	if r.Admin.Ready() {
 		return true
 	}
-	why := fmt.Sprintf("the topics were not ready %s after the cluster started", scenarios.WarmUp)
+	why := fmt.Sprintf("the topics were not ready %s after the cluster started", spec.WarmUp)
 	if problem := r.unhealthy(); problem != "" {
 		why += " (" + problem + ")"
 	}
@@ -103,7 +102,7 @@ func (r *run) advanceRecorders(next clock.Instant) {
 
 func (r *run) progress() Progress {
 	p := Progress{Events: r.World.Trace().Events(), Virtual: time.Duration(r.World.Now())}
-	p.Total = scenarios.WarmUp + r.Plan.Duration + r.Plan.Settle
+	p.Total = spec.WarmUp + r.Plan.Duration + r.Plan.Settle
 	for _, c := range r.all {
 		p.Acked += c.History.Counts.Acked
 	}
@@ -116,7 +115,7 @@ func (r *run) doubt(kind reports.ReasonKind, text string) {
 
 // loadSent reports whether every producer has a fixed number of records, and all of them are decided.
 func (r *run) loadSent() bool {
-	endless := func(p scenarios.Producer) bool { return !plan.Executes[*spec.SharedIterations](&p) }
+	endless := func(p spec.Producer) bool { return !plan.Executes[*spec.SharedIterations](&p) }
 	return !slices.ContainsFunc(r.Plan.Workload.Producers, endless) && r.ProducersIdle()
 }
 

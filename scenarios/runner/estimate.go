@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/estimate"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/fast"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/fast"
+	"github.com/windtunnel/windtunnel/internal/scenario/estimate"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Cost is what a run takes on one core of a 2 GHz server.
@@ -15,7 +15,7 @@ type Cost = estimate.Cost
 
 // Estimate predicts what one run of a scenario costs, without running it. The figures tell seconds from hours and
 // megabytes from gigabytes, and no more.
-func Estimate(s *scenarios.Scenario) Cost {
+func Estimate(s *spec.Scenario) Cost {
 	if len(s.Clusters) > 0 { // a mirror gives each cluster about the load of the busiest
 		var most Cost
 		for _, c := range plan.Compile(s).Clusters {
@@ -37,6 +37,6 @@ func costOf(p *plan.Cluster) Cost {
 }
 
 // MayBurst reports whether a fast run of a scenario would differ from an exact one.
-func MayBurst(s *scenarios.Scenario) bool {
+func MayBurst(s *spec.Scenario) bool {
 	return slices.ContainsFunc(plan.Compile(s).Clusters, fast.MayBurst)
 }

@@ -10,8 +10,9 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -35,12 +36,12 @@ timeline: [{ at: 20s, for: 15s, fault: power_loss, target: { leader_of: orders/0
 // approximate runs that scenario with some changes, written as for --set.
 func approximate(t *testing.T, changes ...string) *reports.Result {
 	t.Helper()
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, change := range changes {
 		path, value, _ := strings.Cut(change, "=")
-		settings = append(settings, scenarios.Setting{Path: path, Value: value})
+		settings = append(settings, yamltree.Setting{Path: path, Value: value})
 	}
-	text, err := scenarios.Apply([]byte(approximable), "approximable.yaml", settings)
+	text, err := spec.Apply([]byte(approximable), "approximable.yaml", settings)
 	if err != nil {
 		t.Fatal(err)
 	}

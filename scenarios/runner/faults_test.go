@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/phase"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
-	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
@@ -84,11 +83,11 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 	twoReplicas := func(g glimpse) bool { return slices.Equal(g.PartitionNamed("orders", 0).Replicas, []int32{2, 3}) }
 	grown := func(g glimpse) bool { return g.PartitionNamed("orders", 4) != nil }
 	altered := func(g glimpse) bool {
-		return slices.Contains(g.Image().TopicConfig("orders"), scenarios.KV{Name: "segment.ms", Value: "9000"})
+		return slices.Contains(g.Image().TopicConfig("orders"), spec.KV{Name: "segment.ms", Value: "9000"})
 	}
 	trimmed := func(g glimpse) bool { return g.LeaderNamed("orders", 0).StartOffset() == 20 }
 	stormTopics := func(g glimpse) bool {
-		return slices.ContainsFunc(g.Image().Topics, func(t *meta.Topic) bool { return strings.HasPrefix(t.Name, scenarios.StormPrefix) })
+		return slices.ContainsFunc(g.Image().Topics, func(t *meta.Topic) bool { return strings.HasPrefix(t.Name, spec.StormPrefix) })
 	}
 	retransmits := func(g glimpse) bool {
 		return g.stat(func(s netsim.Stats) int64 { return s.Retransmissions }) > 0

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 

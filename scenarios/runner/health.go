@@ -8,13 +8,13 @@ import (
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/mark"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
 )
 
 // unhealthy describes what the cluster lacks although the nodes that are meant to run could provide it; "" if it is

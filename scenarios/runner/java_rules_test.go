@@ -5,15 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/fidelity"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/fidelity"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 // firstFailure returns the result of the first seed that does not pass, from the scenario's own on.
-func firstFailure(t *testing.T, s *scenarios.Scenario, seeds uint64) *reports.Result {
+func firstFailure(t *testing.T, s *spec.Scenario, seeds uint64) *reports.Result {
 	t.Helper()
 	for i := range seeds {
 		if res := runSeed(t, s, uint64(s.Seed)+i); res.Verdict != reports.Pass {

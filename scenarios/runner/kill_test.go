@@ -9,16 +9,16 @@ import (
 	"weak"
 
 	"github.com/windtunnel/windtunnel/broker"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 // killing is a scenario in which clients are killed. Their batches are slow to be
 // acknowledged, so that some are always on their way.
-func killing(t *testing.T, load, timeline string) *scenarios.Scenario {
+func killing(t *testing.T, load, timeline string) *spec.Scenario {
 	t.Helper()
 	return scenariotest.Parse(t, fmt.Sprintf(`
 name: killing

@@ -6,8 +6,9 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -130,15 +131,15 @@ func TestLibraryRules(t *testing.T) {
 		"4.0 waits for the last member of the ISR": {append(oneLeader, lastMemberDies, "cluster.release=4.0"), gapWithin(65, 90)},
 		"4.1 elects an eligible replica":           {append(oneLeader, lastMemberDies, "cluster.release=4.1"), gapWithin(15, 40)},
 	} {
-		var settings []scenarios.Setting
+		var settings []yamltree.Setting
 		for _, change := range c.changes {
 			path, value, _ := strings.Cut(change, "=")
-			settings = append(settings, scenarios.Setting{Path: path, Value: value})
+			settings = append(settings, yamltree.Setting{Path: path, Value: value})
 		}
 		t.Run(name, func(t *testing.T) {
 			testtier.LongUnless(t, name == "sarama's breaker opens")
 			t.Parallel()
-			text, err := scenarios.Apply([]byte(libraryBase), "libraries.yaml", settings)
+			text, err := spec.Apply([]byte(libraryBase), "libraries.yaml", settings)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -158,8 +159,8 @@ func TestFranzGoAsksAnyBroker(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
 	_, timeline, _ := strings.Cut(pauseLeader, "=")
-	text, err := scenarios.Apply([]byte(libraryBase), "libraries.yaml",
-		[]scenarios.Setting{{Path: "workload.producers.shop.client", Value: "franz-go"}, {Path: "timeline", Value: timeline}})
+	text, err := spec.Apply([]byte(libraryBase), "libraries.yaml",
+		[]yamltree.Setting{{Path: "workload.producers.shop.client", Value: "franz-go"}, {Path: "timeline", Value: timeline}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,8 +182,8 @@ func TestSpringStopsAtAFailedLogin(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
 	_, timeline, _ := strings.Cut(strings.ReplaceAll(rejectLogins, "shop", "billing"), "=")
-	text, err := scenarios.Apply([]byte(libraryBase), "libraries.yaml",
-		[]scenarios.Setting{{Path: "workload.consumers.billing.client", Value: "spring-kafka"}, {Path: "timeline", Value: timeline}})
+	text, err := spec.Apply([]byte(libraryBase), "libraries.yaml",
+		[]yamltree.Setting{{Path: "workload.consumers.billing.client", Value: "spring-kafka"}, {Path: "timeline", Value: timeline}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func setTempDir(t *testing.T, dir string) {
@@ -67,7 +67,7 @@ func TestRunStopsWhenResourcesRunOut(t *testing.T) {
 		if r.Verdict != reports.Inconclusive || !r.Partial || r.TypedReasons[0].Kind != kind || !strings.Contains(r.Reasons[0], c.cure) {
 			t.Errorf("%s: %s, partial %v: %v", kind, r.Verdict, r.Partial, r.Reasons)
 		}
-		if r.StoppedSeconds == nil || math.Abs(r.VirtualSeconds-*r.StoppedSeconds-scenarios.WarmUp.Seconds()) > 1e-6 {
+		if r.StoppedSeconds == nil || math.Abs(r.VirtualSeconds-*r.StoppedSeconds-spec.WarmUp.Seconds()) > 1e-6 {
 			t.Errorf("%s: the summary would not give the stop on the timeline's clock: %v", kind, r.StoppedSeconds)
 		}
 	}

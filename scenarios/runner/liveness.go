@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/liveness"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 

@@ -5,8 +5,9 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -83,12 +84,12 @@ func TestLiveness(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			testtier.LongUnless(t, name == "the only consumer is killed for good" || name == "commits stop while reading goes on")
 			t.Parallel()
-			var settings []scenarios.Setting
+			var settings []yamltree.Setting
 			for _, change := range c.changes {
 				path, value, _ := strings.Cut(change, "=")
-				settings = append(settings, scenarios.Setting{Path: path, Value: value})
+				settings = append(settings, yamltree.Setting{Path: path, Value: value})
 			}
-			text, err := scenarios.Apply([]byte(working), "working.yaml", settings)
+			text, err := spec.Apply([]byte(working), "working.yaml", settings)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -21,7 +21,7 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 	testtier.Long(t)
 	const hasty = "{ acks: all, delivery.timeout.ms: 4000, request.timeout.ms: 3000 }"
 	seen := map[string]bool{}
-	for _, s := range []*scenarios.Scenario{
+	for _, s := range []*spec.Scenario{
 		load(t, hasty, `[{ at: 2s, operator: alter_quota, quota: { client: writer, producer_byte_rate: 500B } },
   { at: 2s, operator: alter_quota, quota: { client: reader, consumer_byte_rate: 100B } }, { at: 12s, for: 5s, fault: kill, target: active_controller },
   { at: 14s, for: 2s, fault: kill, target: { clients: reader-1 } }, { at: 15s, for: 20s, fault: kill, target: { nodes: [broker-1, broker-2] } }]`, "{}"),
@@ -34,11 +34,11 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 			"[{ at: 5s, for: 20s, fault: link, zones: [a, b], latency: 100ms, loss: 30% }]", "{}"),
 	} {
 		s.Expect.DuringFault, s.Expect.Thresholds, s.Expect.AfterHeal = nil, nil, nil
-		for _, m := range scenarios.Metrics() {
+		for _, m := range spec.Metrics() {
 			if m.Clients == "mirrors" {
 				continue
 			}
-			a := scenarios.Assertion{Metric: m.Name, Unit: m.Unit, Compare: scenarios.Greater}
+			a := spec.Assertion{Metric: m.Name, Unit: m.Unit, Compare: spec.Greater}
 			if len(m.Statistics) > 0 {
 				a.Stat = "max"
 			}
@@ -53,7 +53,7 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 		`expect.thresholds={ mirror_lag: "max>0", mirror_delay: "max>0s", skipped_records: "count>0" }`).Thresholds {
 		seen[h.Metric] = h.Held
 	}
-	for _, m := range scenarios.Metrics() {
+	for _, m := range spec.Metrics() {
 		if !seen[m.Name] {
 			t.Errorf("%s was never above 0", m.Name)
 		}
@@ -66,7 +66,7 @@ func TestEveryMetricIsMeasured(t *testing.T) {
 func TestEveryStatisticIsMeasured(t *testing.T) {
 	testtier.Long(t)
 	var lines []string
-	for _, m := range scenarios.Metrics() {
+	for _, m := range spec.Metrics() {
 		if m.Clients == "mirrors" { // see TestKilledMirrorCopiesAgain
 			continue
 		}
@@ -74,8 +74,8 @@ func TestEveryStatisticIsMeasured(t *testing.T) {
 		if len(stats) == 0 {
 			stats = []string{""}
 		}
-		limit := map[scenarios.UnitKind]string{
-			scenarios.UnitDuration: "<1h", scenarios.UnitCount: "<1000000", scenarios.UnitShare: "<100%", scenarios.UnitBytes: "<1TiB",
+		limit := map[spec.UnitKind]string{
+			spec.UnitDuration: "<1h", spec.UnitCount: "<1000000", spec.UnitShare: "<100%", spec.UnitBytes: "<1TiB",
 		}[m.Unit]
 		var all []string
 		for _, s := range stats {
@@ -189,7 +189,7 @@ func TestPresence(t *testing.T) {
 	s := load(t, safe, "[]", "{}")
 	c := &s.Workload.Consumers[0]
 	c.StartAt, c.StopAt = 5*time.Second, 30*time.Second
-	c.Pauses = []scenarios.Window{{At: 10 * time.Second, For: 5 * time.Second}}
+	c.Pauses = []spec.Window{{At: 10 * time.Second, For: 5 * time.Second}}
 	s.Workload.Consumers = append(s.Workload.Consumers, *c)
 	s.Workload.Consumers[1].Pauses, s.Workload.Consumers[1].StopAt = nil, 8*time.Second
 	p := history.NewPresence(plan.Compile(s).Only(), "readers", 0)
@@ -211,7 +211,7 @@ func TestRebalancesAreCounted(t *testing.T) {
 	for static, want := range map[bool]int{true: 0, false: 2} {
 		s := load(t, safe, "[]", "{}")
 		one := s.Workload.Consumers[0]
-		one.Name, one.Count, one.Pauses = "other", 1, []scenarios.Window{{At: 10 * time.Second, For: 10 * time.Second}}
+		one.Name, one.Count, one.Pauses = "other", 1, []spec.Window{{At: 10 * time.Second, For: 10 * time.Second}}
 		s.Workload.Consumers = append(s.Workload.Consumers, one)
 		for i := range s.Workload.Consumers {
 			s.Workload.Consumers[i].InstanceIDs = static
@@ -226,7 +226,7 @@ func TestRebalancesAreCounted(t *testing.T) {
 func TestHangingApplicationIsUnavailable(t *testing.T) {
 	testtier.Long(t)
 	s := load(t, safe, "[]", `{ thresholds: { fetch_unavailability: "max<=10s" } }`)
-	s.Workload.Consumers[0].Stalls = []scenarios.Window{{At: 10 * time.Second, For: 20 * time.Second}}
+	s.Workload.Consumers[0].Stalls = []spec.Window{{At: 10 * time.Second, For: 20 * time.Second}}
 	if h := runSeed(t, s, 1).Thresholds[0]; h.Held || !strings.HasPrefix(h.Measured, "20") && !strings.HasPrefix(h.Measured, "19") {
 		t.Errorf("%+v", h)
 	}

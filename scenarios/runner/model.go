@@ -3,15 +3,15 @@ package runner
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/estimate"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/internal/scenario/estimate"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // BestScale is the smallest scale model of a scenario that is expected to hold; 1 if none is.
-func BestScale(s *scenarios.Scenario) scenarios.Scale {
+func BestScale(s *spec.Scenario) spec.Scale {
 	if len(s.Clusters) > 0 {
 		return 1
 	}

@@ -11,11 +11,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/swarm"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
-	"github.com/windtunnel/windtunnel/scenarios/swarm"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -134,9 +134,9 @@ func (t *tap) idle() (names []string) {
 }
 
 // compare returns how many clients are stuck.
-func (t *tap) compare(test *testing.T, s *scenarios.Scenario, res *reports.Result) int {
+func (t *tap) compare(test *testing.T, s *spec.Scenario, res *reports.Result) int {
 	complain := func(format string, args ...any) {
-		test.Errorf("%s\n%s\n%s", fmt.Sprintf(format, args...), reports.Brief(res, false), scenarios.Marshal(s))
+		test.Errorf("%s\n%s\n%s", fmt.Sprintf(format, args...), reports.Brief(res, false), spec.Marshal(s))
 	}
 	unproven := slices.ContainsFunc(res.TypedReasons, func(r reports.Reason) bool { return r.Kind == reports.RecoveryUnproven })
 	for _, name := range t.idle() {

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/phase"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/phase"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -40,7 +40,7 @@ expect: { %EXPECT% }
 const aSecond = "{ name: writer, topic: orders, executor: constant-arrival-rate, rate: 1/s, message_size: 100B, config: { %CONFIG% } }"
 
 // onPaper loads the scenario with replacements: name, text and so on.
-func onPaper(t *testing.T, replaced ...string) *scenarios.Scenario {
+func onPaper(t *testing.T, replaced ...string) *spec.Scenario {
 	t.Helper()
 	text := strings.NewReplacer(replaced...).Replace(paper)
 	text = strings.NewReplacer(append(replaced, "%PRODUCER%", aSecond)...).Replace(text)
@@ -283,7 +283,7 @@ func TestWhatHeldUpAnOutage(t *testing.T) {
 	testtier.Long(t)
 	still := onPaper(t, "%CONFIG%", "linger.ms: 0, request.timeout.ms: 5000", "%TIMELINE%", "{ at: 20s, for: 8s, fault: pause, target: { node: broker-1 } }")
 	for name, c := range map[string]struct {
-		scenario *scenarios.Scenario
+		scenario *spec.Scenario
 		longest  float64 // at least
 		heldUpBy string
 	}{
@@ -349,7 +349,7 @@ func TestJoinedFarBehind(t *testing.T) {
 	first.StartAt, first.ProcessingTime, first.Count = 25*time.Second, 3*time.Millisecond, 1
 	second := first
 	second.Name, second.StartAt = "second", 32*time.Second
-	s.Workload.Consumers = []scenarios.Consumer{first, second}
+	s.Workload.Consumers = []spec.Consumer{first, second}
 	if res := runSeed(t, s, 1); res.Verdict != reports.Pass || res.Rebalances == 0 || res.PeakLagRecords < 10_000 {
 		t.Error(reports.Text(res, false))
 	}

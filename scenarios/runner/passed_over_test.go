@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -15,23 +15,23 @@ import (
 // every record is accounted for. Method: groups that go on behind records, which then are
 // either delivered, passed over or still to be read.
 func TestAllReadKnowsNoExcuse(t *testing.T) {
-	away := []scenarios.Window{{At: 5 * time.Second, For: 25 * time.Second}}
+	away := []spec.Window{{At: 5 * time.Second, For: 25 * time.Second}}
 	for name, c := range map[string]struct {
-		plant func(s *scenarios.Scenario)
+		plant func(s *spec.Scenario)
 		why   string
 	}{
-		"begins at latest": {func(s *scenarios.Scenario) {
+		"begins at latest": {func(s *spec.Scenario) {
 			s.Workload.Consumers[0].StartAt, s.Workload.Consumers[0].Settings.AutoOffsetReset = 20*time.Second, clientconfig.ResetLatest
 		}, "auto.offset.reset"},
-		"begins behind transactions": {func(s *scenarios.Scenario) { // whose markers are no records
+		"begins behind transactions": {func(s *spec.Scenario) { // whose markers are no records
 			s.Workload.Consumers[0].StartAt, s.Workload.Consumers[0].Settings.AutoOffsetReset = 20*time.Second, clientconfig.ResetLatest
-			s.Workload.Producers[0].Transaction = scenarios.Transaction{Every: time.Second}
+			s.Workload.Producers[0].Transaction = spec.Transaction{Every: time.Second}
 		}, "auto.offset.reset"},
-		"overtaken by an operator": {func(s *scenarios.Scenario) {
+		"overtaken by an operator": {func(s *spec.Scenario) {
 			s.Workload.Consumers[0].Pauses = away
-			s.Timeline = append(s.Timeline, scenarios.Event{At: 20 * time.Second, Operator: "delete_records", Partition: "orders/0", Offset: -1})
+			s.Timeline = append(s.Timeline, spec.Event{At: 20 * time.Second, Operator: "delete_records", Partition: "orders/0", Offset: -1})
 		}, "delete_records had deleted them"},
-		"overtaken by retention": {func(s *scenarios.Scenario) { s.Workload.Consumers[0].Pauses = away }, "retention had deleted them"},
+		"overtaken by retention": {func(s *spec.Scenario) { s.Workload.Consumers[0].Pauses = away }, "retention had deleted them"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			testtier.LongUnless(t, name == "overtaken by retention")

@@ -7,18 +7,18 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 // runTestdata runs a file of testdata with some PATH=VALUE settings.
 func runTestdata(t testing.TB, name string, settings ...string) *reports.Result {
 	t.Helper()
-	var changes []scenarios.Setting
+	var changes []yamltree.Setting
 	for _, text := range settings {
 		path, value, _ := strings.Cut(text, "=")
-		changes = append(changes, scenarios.Setting{Path: path, Value: value})
+		changes = append(changes, yamltree.Setting{Path: path, Value: value})
 	}
 	s := scenariotest.OpenWith(t, "testdata/"+name+".yaml", changes...)
 	out, err := Run(s, Options{Seed: uint64(s.Seed)})

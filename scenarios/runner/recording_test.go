@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
 // troubled is a scenario in which everything waits for something: a leader dies, a disk is slow and a member is killed.
-func troubled(tb testing.TB, partitions, rate int, duration string) *scenarios.Scenario {
+func troubled(tb testing.TB, partitions, rate int, duration string) *spec.Scenario {
 	return scenariotest.Parse(tb, fmt.Sprintf(`
 name: troubled
 duration: %s

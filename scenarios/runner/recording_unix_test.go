@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func cpuTime(b *testing.B) time.Duration {
@@ -32,7 +32,7 @@ func liveHeap() float64 {
 func BenchmarkRecording(b *testing.B) {
 	for _, c := range []struct {
 		name     string
-		scenario *scenarios.Scenario
+		scenario *spec.Scenario
 	}{
 		{"small", troubled(b, 12, 500, "1m")},
 		{"3000-partitions", troubled(b, 3000, 2000, "20s")},
@@ -55,7 +55,7 @@ func BenchmarkRecording(b *testing.B) {
 }
 
 // interleave adds the CPU times of a run with the recorder and of one without to spent.
-func interleave(b *testing.B, s *scenarios.Scenario, spent *[2]time.Duration) (runs [2]*run) {
+func interleave(b *testing.B, s *spec.Scenario, spent *[2]time.Duration) (runs [2]*run) {
 	timed := func(i int, work func(*run)) {
 		before := cpuTime(b)
 		work(runs[i])
@@ -67,7 +67,7 @@ func interleave(b *testing.B, s *scenarios.Scenario, spent *[2]time.Duration) (r
 			b.Fatal(err)
 		}
 	}
-	for second := range int((scenarios.WarmUp + s.Duration) / time.Second) {
+	for second := range int((spec.WarmUp + s.Duration) / time.Second) {
 		for turn := range runs {
 			timed((second+turn)%2, func(r *run) { r.until(r.World.Now().Add(time.Second)) })
 		}

@@ -3,15 +3,17 @@ package runner
 import (
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
-func recreates(t *testing.T) *scenarios.Scenario {
+func recreates(t *testing.T) *spec.Scenario {
 	return load(t, safe, "[{ at: 15s, operator: recreate_topic, topic: orders, partitions: 4, gap: 1s }]", "{ safety: [no_lost_acks, no_reorder, no_broker_duplicates] }")
 }
 
@@ -104,14 +106,14 @@ func TestLateHeirOfARecreatedTopicIsNoZombie(t *testing.T) {
 	t.Parallel()
 	text, err := scenarios.ReadShipped("recreated-topic")
 	if err == nil {
-		text, err = scenarios.Apply(text, "recreated-topic.yaml", []scenarios.Setting{
+		text, err = spec.Apply(text, "recreated-topic.yaml", []yamltree.Setting{
 			{Path: "timeline.4", Value: "null"}, {Path: "timeline.3", Value: "null"}, {Path: "duration", Value: "60s"},
 		})
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "recreated-topic.yaml")
+	s, err := spec.Load(text, "recreated-topic.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

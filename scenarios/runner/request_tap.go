@@ -3,11 +3,11 @@ package runner
 import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/frame"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/kafka/frame"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: the loader refuses to hold no request that somebody sends. Method: the trace of
@@ -44,7 +44,7 @@ func TestWhoSendsWhat(t *testing.T) {
 			continue
 		}
 		way := [3]string{role(peers[[2]string{m[1], m[2]}]), role(m[1]), m[3]}
-		if !seen[way] && !scenarios.Sends(way[0], way[1], way[2]) {
+		if !seen[way] && !spec.Sends(way[0], way[1], way[2]) {
 			t.Errorf("a %s sends a %s %s", way[0], way[1], way[2])
 		}
 		seen[way] = true

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 )
 
 // restMargin is longer than the default interval of a consumer's commits.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -39,7 +39,7 @@ func TestLargeRunSettlesEarly(t *testing.T) {
 		r := prepare(t, scenariotest.Parse(t, large+c.more), 1)
 		r.drive()
 		res := r.outcome().Result
-		if took := res.VirtualSeconds - scenarios.WarmUp.Seconds(); res.Verdict != reports.Pass || !r.ReadsInBulk() || took < c.least || took > c.most {
+		if took := res.VirtualSeconds - spec.WarmUp.Seconds(); res.Verdict != reports.Pass || !r.ReadsInBulk() || took < c.least || took > c.most {
 			t.Errorf("%s: %s after %v s, want a pass after %v to %v s: %v", name, res.Verdict, took, c.least, c.most, res.Reasons)
 		}
 		read := int64(0)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 )
 
 // Goal: leaders that delete a segment although what is left has less than retention.bytes are found, and so are those
@@ -37,7 +37,7 @@ func TestRetentionIsJudged(t *testing.T) {
 }
 
 // retaining is the small scenario with properties of its topic by which records go soon.
-func retaining(t *testing.T, properties, expect string) *scenarios.Scenario {
+func retaining(t *testing.T, properties, expect string) *spec.Scenario {
 	t.Helper()
 	text := strings.NewReplacer("config: { min.insync.replicas: 2 } }", "config: { min.insync.replicas: 2, log.retention.check.interval.ms: 1000 } }",
 		"config: { min.insync.replicas: 2 }\n", "config: { min.insync.replicas: 2, "+properties+" }\n").Replace(small)

@@ -9,20 +9,20 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/check/fidelity"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/liveness"
+	"github.com/windtunnel/windtunnel/internal/check/metric"
+	"github.com/windtunnel/windtunnel/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/internal/explain/cause"
+	"github.com/windtunnel/windtunnel/internal/explain/recorder"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/fast"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simfault"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/fidelity"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/liveness"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/verdict"
-	"github.com/windtunnel/windtunnel/scenarios/internal/explain/cause"
-	"github.com/windtunnel/windtunnel/scenarios/internal/explain/recorder"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/fast"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simfault"
 	"github.com/windtunnel/windtunnel/sim"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
@@ -80,7 +80,7 @@ type Outcome struct {
 
 // Run runs a scenario with one seed. An error means that the scenario
 // cannot be built; everything that happens within the run is in the result.
-func Run(s *scenarios.Scenario, o Options) (out *Outcome, err error) {
+func Run(s *spec.Scenario, o Options) (out *Outcome, err error) {
 	if err := s.NeedsProgram(); err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ type run struct {
 	evidence   verdict.Run // what the driver has noticed so far
 }
 
-func newRun(s *scenarios.Scenario, o Options) (*run, error) {
+func newRun(s *spec.Scenario, o Options) (*run, error) {
 	if len(s.Clusters) > 0 {
 		return newJointRun(s, o)
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -51,19 +51,19 @@ checks: { porcupine: 100%, sweep_every: 1000 }
 
 const safe = "{ acks: all, enable.idempotence: true, request.timeout.ms: 5000 }"
 
-func load(t *testing.T, config, timeline, expect string) *scenarios.Scenario {
+func load(t *testing.T, config, timeline, expect string) *spec.Scenario {
 	t.Helper()
 	return loadText(t, small, config, timeline, expect)
 }
 
-func loadText(t *testing.T, text, config, timeline, expect string) *scenarios.Scenario {
+func loadText(t *testing.T, text, config, timeline, expect string) *spec.Scenario {
 	t.Helper()
 	text = strings.NewReplacer("%CONFIG%", config, "%TIMELINE%", timeline, "%EXPECT%", expect).Replace(text)
 	return scenariotest.Parse(t, text)
 }
 
 // prepare builds a run that the test carries out, and looks into on the way.
-func prepare(t *testing.T, s *scenarios.Scenario, seed uint64) *run {
+func prepare(t *testing.T, s *spec.Scenario, seed uint64) *run {
 	t.Helper()
 	r, err := newRun(s, Options{Seed: seed})
 	if err != nil {
@@ -72,7 +72,7 @@ func prepare(t *testing.T, s *scenarios.Scenario, seed uint64) *run {
 	return r
 }
 
-func runSeed(t *testing.T, s *scenarios.Scenario, seed uint64) *reports.Result {
+func runSeed(t *testing.T, s *spec.Scenario, seed uint64) *reports.Result {
 	t.Helper()
 	out, err := Run(s, Options{Seed: seed})
 	if err != nil {
@@ -134,7 +134,7 @@ func TestPermittedLossIsPredicted(t *testing.T) {
 }
 
 // isolated loses what broker-1 acknowledges under acks=1 while nobody follows it.
-func isolated(t *testing.T) *scenarios.Scenario {
+func isolated(t *testing.T) *spec.Scenario {
 	return load(t, "{ acks: 1, enable.idempotence: false, request.timeout.ms: 5000 }",
 		"[{ at: 10s, for: 20s, fault: partition, between: [[broker-1], [broker-2, broker-3, controller-1, controller-2, controller-3]] }]", "{ loss: some }")
 }

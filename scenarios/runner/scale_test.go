@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: where capacity decides, a 1/20 model is within 25 % of the full run in unavailability, ISR
@@ -34,17 +34,17 @@ func BenchmarkScaleModels(b *testing.B) {
 }
 
 // runAtScale returns the longest unavailability, and the times from the heal until all replicas are in sync and the lag is back.
-func runAtScale(b *testing.B, file string, scale scenarios.Scale) (seconds [3]float64) {
+func runAtScale(b *testing.B, file string, scale spec.Scale) (seconds [3]float64) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		b.Fatal(err)
 	}
-	s, err := scenarios.Load(text, file)
+	s, err := spec.Load(text, file)
 	if err != nil {
 		b.Fatal(err)
 	}
 	s.Scale = scale
-	s.Expect.AfterHeal = []scenarios.Recovery{{Name: "in_sync_replicas", Reach: 1_000_000, ReachText: "100%", Within: s.Duration}}
+	s.Expect.AfterHeal = []spec.Recovery{{Name: "in_sync_replicas", Reach: 1_000_000, ReachText: "100%", Within: s.Duration}}
 	out, err := Run(s, Options{Seed: 1})
 	if err != nil || out.Result.Verdict != reports.Pass {
 		b.Fatalf("%v\n%s", err, reports.Text(out.Result, false))

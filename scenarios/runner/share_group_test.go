@@ -7,18 +7,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
 // sharing is the small scenario with a share group (KIP-932) for readers, which has a dead-letter queue. With committed it wants only what
 // transactions have committed.
-func sharing(t *testing.T, timeline string, committed bool) *scenarios.Scenario {
+func sharing(t *testing.T, timeline string, committed bool) *spec.Scenario {
 	t.Helper()
 	return scenariotest.Parse(t, sharingText(timeline, committed))
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -87,9 +87,9 @@ func TestUploadLag(t *testing.T) {
 // Goal: an emptied broker copies only the local part of a history, and the missing bytes count only that part.
 func TestRebuildCopiesTheLocalPart(t *testing.T) {
 	s := scenariotest.OpenWith(t, "testdata/tiered.yaml",
-		scenarios.Setting{Path: "workload", Value: "{ producers: [{ name: shop, topic: orders, rate: 1/s }] }"},
-		scenarios.Setting{Path: "topics.orders.history.size", Value: "1GB"},
-		scenarios.Setting{Path: "timeline", Value: "[{ at: 1s, for: 12s, fault: kill, target: { node: broker-1 } }, " +
+		yamltree.Setting{Path: "workload", Value: "{ producers: [{ name: shop, topic: orders, rate: 1/s }] }"},
+		yamltree.Setting{Path: "topics.orders.history.size", Value: "1GB"},
+		yamltree.Setting{Path: "timeline", Value: "[{ at: 1s, for: 12s, fault: kill, target: { node: broker-1 } }, " +
 			"{ at: 2s, fault: disk, lose: true, target: { node: broker-1 } }]"})
 	out, err := Run(s, Options{Seed: 1, Watch: func([]Sample) bool { return true }})
 	if err != nil || out.Result.Verdict != reports.Pass {

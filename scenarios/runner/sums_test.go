@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -15,7 +15,7 @@ import (
 // although they are gone; what was counted apart must sum up.
 func TestFiguresAddUp(t *testing.T) {
 	testtier.Long(t)
-	for name, s := range map[string]*scenarios.Scenario{
+	for name, s := range map[string]*spec.Scenario{
 		"phantom": scenariotest.Open(t, "../museum/elect-trust-unclean-shutdown.yaml"),
 		"lost":    isolated(t),
 		"delivered again": loadText(t, strings.Replace(small, "enable.auto.commit: false", "enable.auto.commit: true", 1), safe,

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -19,7 +19,7 @@ func TestThrottledMove(t *testing.T) {
 	s := load(t, safe, "[{ at: 8s, operator: add_brokers, zones: [a] }, { at: 10s, operator: reassign, partition: orders/0, to: { nodes: [broker-2, broker-3, broker-4] }, throttle: 2MB }]", "{}")
 	s.Workload.Producers[0].MessageSize, s.Workload.Producers[0].For = 50<<10, 10*time.Second
 	r := prepare(t, s, 3)
-	throttle := scenarios.KV{Name: "follower.replication.throttled.rate", Value: "2000000"}
+	throttle := spec.KV{Name: "follower.replication.throttled.rate", Value: "2000000"}
 	r.until(history.Origin.Add(14 * time.Second))
 	if !slices.Contains(r.Image().BrokerConfig("4"), throttle) || r.faults.Begun[1].Over(r.World.Now()) {
 		t.Errorf("after 4 s: %v, %+v", r.Image().BrokerConfig("4"), r.faults.Begun[1])
@@ -54,7 +54,7 @@ func TestQuotaOfOneClient(t *testing.T) {
 		s := load(t, safe, "[]", `{ thresholds: { produce_throughput: { writer: "<=150kB" }, produce_throttle_time: { writer: "max>0s" }, fetch_throttle_time: { reader: "max<=0s" } } }`)
 		s.Workload.Producers[0].MessageSize = 5 << 10
 		if limited {
-			s.Quotas = []scenarios.Quota{{Client: "writer", ProducerByteRate: 20_000}}
+			s.Quotas = []spec.Quota{{Client: "writer", ProducerByteRate: 20_000}}
 		}
 		if res := runSeed(t, s, 1); (res.Verdict == reports.Pass) != limited {
 			t.Errorf("limited: %v\n%s", limited, reports.Text(res, false))
@@ -68,7 +68,7 @@ func TestNoisyNeighbourNeedsItsQuotas(t *testing.T) {
 	testtier.Long(t)
 	for _, limited := range []bool{true, false} {
 		s := scenariotest.Open(t, "../noisy-neighbour.yaml")
-		s.Duration, s.Timeline, s.Expect.DuringFault, s.Expect.Minimums = 30*time.Second, nil, nil, scenarios.Minimums{}
+		s.Duration, s.Timeline, s.Expect.DuringFault, s.Expect.Minimums = 30*time.Second, nil, nil, spec.Minimums{}
 		if !limited {
 			s.Quotas = nil
 		}

@@ -7,10 +7,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/netsim"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -19,12 +19,12 @@ import (
 func TestTopology(t *testing.T) {
 	const ms = time.Millisecond
 	s := load(t, safe, "[]", "{}")
-	s.Cluster.Network = scenarios.Network{
-		SameZone:  scenarios.Link{Latency: ms, Jitter: 2 * ms, Loss: 50},
-		CrossZone: scenarios.Link{Latency: 3 * ms, P99: 9 * ms, Bandwidth: 8000},
-		Links: []scenarios.ZoneLink{
-			{Between: []string{"a", "c"}, Link: scenarios.Link{Delays: []time.Duration{40 * ms, 41 * ms}}},
-			{Between: []string{"b", "b"}, Link: scenarios.Link{Latency: 5 * ms}},
+	s.Cluster.Network = spec.Network{
+		SameZone:  spec.Link{Latency: ms, Jitter: 2 * ms, Loss: 50},
+		CrossZone: spec.Link{Latency: 3 * ms, P99: 9 * ms, Bandwidth: 8000},
+		Links: []spec.ZoneLink{
+			{Between: []string{"a", "c"}, Link: spec.Link{Delays: []time.Duration{40 * ms, 41 * ms}}},
+			{Between: []string{"b", "b"}, Link: spec.Link{Latency: 5 * ms}},
 		},
 		Interface: 80_000,
 	}

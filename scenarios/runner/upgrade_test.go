@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/sim"
 )
 

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
@@ -68,7 +68,7 @@ func TestSplitBatchesAreNoErrors(t *testing.T) {
 	testtier.Long(t)
 	s := load(t, "{ acks: all, linger.ms: 200 }", "[]", `{ thresholds: { produce_errors: "==0" } }`)
 	s.Topics[0].Settings.MaxMessageBytes = 600
-	s.Topics[0].Config = append(s.Topics[0].Config, scenarios.KV{Name: "max.message.bytes", Value: "600"})
+	s.Topics[0].Config = append(s.Topics[0].Config, spec.KV{Name: "max.message.bytes", Value: "600"})
 	res := runSeed(t, s, 1)
 	if n := res.Records; res.Verdict != reports.Pass || n.Offered != 2000 || n.Acked != 2000 || n.Failed != 0 || res.ProduceErrors != 0 {
 		t.Errorf("%s, %d errors: %+v", res.Verdict, res.ProduceErrors, n)
@@ -106,7 +106,7 @@ func TestWhatAnInterruptedRunKnows(t *testing.T) {
 func TestInterruptedBeforeAllWasRead(t *testing.T) {
 	s := onPaper(t, "%CONSUMER%", "stalls: [{ at: 5s, for: 20s }]", "%EXPECT%", "safety: [all_read]")
 	for second, want := range map[time.Duration]reports.Verdict{20: reports.Inconclusive, 1000: reports.Pass} {
-		out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < scenarios.WarmUp+second*time.Second }})
+		out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < spec.WarmUp+second*time.Second }})
 		if err != nil || out.Result.Verdict != want {
 			t.Errorf("at %d s: %v\n%s", second, err, reports.Text(out.Result, false))
 		}
@@ -120,7 +120,7 @@ func TestWhatAnInterruptedRunHasDecided(t *testing.T) {
 		"%EXPECT%", `during_fault: { produce_unavailability: ["max<=29s", "max<=40s", "max>=40s"], produce_errors: ">=1" },
   thresholds: { e2e_latency: ["max<1s", "max>9s", "min>30m", "p50<2us"], consumer_lag: { total: ["max==1", "max==9"] }, recovery_time: max<1s },
   after_heal: { online_partitions: { reach: 100%, within: 1s } }`)
-	out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < scenarios.WarmUp+50*time.Second }})
+	out, err := Run(s, Options{Seed: 1, Progress: func(p Progress) bool { return p.Virtual < spec.WarmUp+50*time.Second }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/metric"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/sim/client"
 	"github.com/windtunnel/windtunnel/sim/invariant"
 )
@@ -25,7 +25,7 @@ import (
 
 // judgedWith carries a scenario out, plants a flaw when it is over, and returns the result with the reasons and
 // anomalies that speak against the run.
-func judgedWith(t *testing.T, s *scenarios.Scenario, plant func(*run)) (res *reports.Result, said string) {
+func judgedWith(t *testing.T, s *spec.Scenario, plant func(*run)) (res *reports.Result, said string) {
 	t.Helper()
 	r := prepare(t, s, 1)
 	r.drive()
@@ -39,7 +39,7 @@ func judgedWith(t *testing.T, s *scenarios.Scenario, plant func(*run)) (res *rep
 }
 
 // flawed holds a run with a flaw to what must be said of it; without one it must pass.
-func flawed(t *testing.T, s *scenarios.Scenario, plant func(*run), want string) *reports.Result {
+func flawed(t *testing.T, s *spec.Scenario, plant func(*run), want string) *reports.Result {
 	t.Helper()
 	res, said := judgedWith(t, s, plant)
 	if !strings.Contains(said, want) || (res.Verdict == reports.Pass) != (want == "") {
@@ -181,11 +181,11 @@ var flaws = []struct {
 	}, reports.Fail, "no controller is active"},
 	{"a state that does not last", "", func(r *run) {
 		r.sampler.Recoveries = append(r.sampler.Recoveries, metric.Recovery{
-			Want: scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Minute}, Reached: clock.Never, Lapsed: clock.Never})
+			Want: spec.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Minute}, Reached: clock.Never, Lapsed: clock.Never})
 	}, reports.Fail, "in_sync_replicas reaches 100% within 1m0s (after) was never"},
 	{"a state that comes too late", "", func(r *run) {
 		r.sampler.Recoveries = append(r.sampler.Recoveries, metric.Recovery{
-			Want:    scenarios.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Second},
+			Want:    spec.Recovery{Name: "in_sync_replicas", ReachText: "100%", Within: time.Second},
 			Reached: r.History.Faults.LastHeal().Add(2 * time.Second), Lapsed: clock.Never})
 	}, reports.Fail, "was after 2s"},
 	{"nothing was measured", `{ thresholds: { e2e_latency: ["p99<1h"] } }`, func(r *run) { r.History.EndToEnd = history.NewLatency() }, reports.Fail, "had nothing to measure"},

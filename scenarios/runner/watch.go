@@ -7,10 +7,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/metric"
+	"github.com/windtunnel/windtunnel/internal/explain/cause"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/history"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/metric"
-	"github.com/windtunnel/windtunnel/scenarios/internal/explain/cause"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // runWorkload runs one entry of producers on three topics, with a trace in load.csv, and wants a pass.
@@ -18,7 +18,7 @@ func runWorkload(t *testing.T, producer, trace, more string) *reports.Result {
 	if err := os.WriteFile(filepath.Join(dir, "load.csv"), []byte(trace), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load([]byte(`name: workload
+	s, err := spec.Load([]byte(`name: workload
 duration: 4s
 settle: 10s
 cluster: { behavior: windtunnel, zones: 3, controllers: 1, brokers: { count: 3, config: { offsets.topic.num.partitions: 1, min.insync.replicas: 2 } } }
@@ -105,7 +105,7 @@ func TestReplayExampleOfTheManual(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "orders.csv"), block("csv"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(block("yaml"), filepath.Join(dir, "replayed.yaml"))
+	s, err := spec.Load(block("yaml"), filepath.Join(dir, "replayed.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
 )
 
 // Addresses say where one of several clusters is. Its URL has all routes of the API, for that cluster alone.
@@ -50,7 +49,7 @@ func startSeveral(o Options, shared *marks) (*Server, error) {
 }
 
 // clusterOf returns a copy of a scenario with only one of its clusters, whose nodes have their plain names.
-func clusterOf(file *scenarios.Scenario, number int) (*scenarios.Scenario, error) {
+func clusterOf(file *spec.Scenario, number int) (*spec.Scenario, error) {
 	parts, err := spec.Parts(file)
 	if err != nil {
 		return nil, err

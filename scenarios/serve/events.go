@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 )
 
 type statusReply struct {

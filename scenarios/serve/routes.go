@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // route is one request of the API.

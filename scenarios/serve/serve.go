@@ -10,18 +10,17 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/plan"
-	"github.com/windtunnel/windtunnel/scenarios/internal/model/spec"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Options describe the cluster.
 type Options struct {
 	// Scenario, unless nil, has the cluster, its topics and expect.program.
-	Scenario *scenarios.Scenario
+	Scenario *spec.Scenario
 	// Brokers is their number without a scenario, in the zones a, b and c.
 	Brokers int
 	// Topics are created beside the scenario's.
@@ -46,7 +45,7 @@ type Topic struct {
 type Server struct {
 	http.Handler
 	cluster  *live.Cluster
-	defaults scenarios.ProgramExpect
+	defaults spec.ProgramExpect
 	unused   []string // the keys of the scenario that have no effect
 	log      func(text string)
 	name     string // of one of several clusters
@@ -117,7 +116,7 @@ func (s *Server) Close() {
 	}
 }
 
-func unusedKeys(s *scenarios.Scenario) (keys []string) {
+func unusedKeys(s *spec.Scenario) (keys []string) {
 	note := func(key string, given bool) {
 		if given {
 			keys = append(keys, key)
@@ -134,7 +133,7 @@ func unusedKeys(s *scenarios.Scenario) (keys []string) {
 }
 
 // compile puts the cluster and the topics of a scenario, if there is one, in the place of those of the settings.
-func compile(file *scenarios.Scenario, number int, settings live.Settings) (*plan.Cluster, error) {
+func compile(file *spec.Scenario, number int, settings live.Settings) (*plan.Cluster, error) {
 	if file == nil {
 		declared, err := settings.Scenario()
 		if err != nil {
@@ -168,7 +167,7 @@ func compile(file *scenarios.Scenario, number int, settings live.Settings) (*pla
 }
 
 // configure returns the cluster of a scenario with the settings' properties, and sets their number of brokers.
-func configure(file *scenarios.Scenario, number int, settings *live.Settings) (*scenarios.Scenario, error) {
+func configure(file *spec.Scenario, number int, settings *live.Settings) (*spec.Scenario, error) {
 	s, err := clusterOf(file, number)
 	if err != nil {
 		return nil, err
@@ -177,7 +176,7 @@ func configure(file *scenarios.Scenario, number int, settings *live.Settings) (*
 	if len(file.Clusters) > 0 {
 		path = "clusters." + file.Clusters[number].Name
 	}
-	s.Timeline, s.Program, s.Workload, s.Cluster.Brokers.Added = nil, nil, scenarios.Workload{}, nil
+	s.Timeline, s.Program, s.Workload, s.Cluster.Brokers.Added = nil, nil, spec.Workload{}, nil
 	s.Scale, s.Fast = 1, false
 	settings.Brokers = 0
 	for _, n := range s.Cluster.Nodes() {
@@ -197,22 +196,22 @@ func configure(file *scenarios.Scenario, number int, settings *live.Settings) (*
 		return nil, err
 	}
 	maps.Copy(defaults, overrides)
-	var changes []scenarios.Setting
+	var changes []yamltree.Setting
 	for _, name := range slices.Sorted(maps.Keys(defaults)) {
-		changes = append(changes, scenarios.Setting{Path: path + ".brokers.config." + name, Value: yamltree.Quote(defaults[name])})
+		changes = append(changes, yamltree.Setting{Path: path + ".brokers.config." + name, Value: yamltree.Quote(defaults[name])})
 	}
 	if settings.FastFailover {
-		changes = append(changes, scenarios.Setting{Path: path + ".brokers.start_time", Value: "0s"},
-			scenarios.Setting{Path: path + ".controllers.start_time", Value: "0s"})
+		changes = append(changes, yamltree.Setting{Path: path + ".brokers.start_time", Value: "0s"},
+			yamltree.Setting{Path: path + ".controllers.start_time", Value: "0s"})
 	}
 	if len(changes) == 0 {
 		return s, nil
 	}
-	text, err := scenarios.Apply(scenarios.Marshal(file), file.File, changes)
+	text, err := spec.Apply(spec.Marshal(file), file.File, changes)
 	if err != nil {
 		return nil, live.WithoutPosition(err)
 	}
-	changed, err := scenarios.Load(text, file.File)
+	changed, err := spec.Load(text, file.File)
 	if err != nil {
 		return nil, live.WithoutPosition(err)
 	}

@@ -14,10 +14,11 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/reports"
 )
 
 // api is a server whose handler a test calls directly.
@@ -278,7 +279,7 @@ func TestScenario(t *testing.T) {
 				if edit[0] != "" {
 					text = bytes.Replace(text, []byte("per_zone: 1"), []byte("per_zone: 4"), 1)
 				}
-				s, err := scenarios.Load(text, "cluster.yaml")
+				s, err := spec.Load(text, "cluster.yaml")
 				if err != nil {
 					t.Fatal(err)
 				}

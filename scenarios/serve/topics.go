@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 )
 
 type topicReply struct {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/check/program"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/live"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/internal/check/program"
-	"github.com/windtunnel/windtunnel/scenarios/internal/simulated/live"
 )
 
 // marksMax is how many of the newest marks are kept.

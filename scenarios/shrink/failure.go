@@ -3,9 +3,9 @@ package shrink
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Signature is what two runs have in common if they fail in the same way.
@@ -103,7 +103,7 @@ func (s Signature) Find(list []Failure) (Failure, bool) {
 // KeepsFailover reports whether a smaller scenario can still fail over where the original can. Without a second
 // replica or a second controller, any fault is an outage, and would reproduce the symptom for a trivial reason.
 // A scenario without a timeline has no failover to keep.
-func KeepsFailover(original, smaller *scenarios.Scenario) bool {
+func KeepsFailover(original, smaller *spec.Scenario) bool {
 	if len(smaller.Timeline) == 0 {
 		return true
 	}
@@ -118,11 +118,11 @@ func KeepsFailover(original, smaller *scenarios.Scenario) bool {
 }
 
 // spareReplicas is how many replicas of a topic can fail while it still accepts writes with acks=all.
-func spareReplicas(s *scenarios.Scenario, t *scenarios.Topic) int64 {
+func spareReplicas(s *spec.Scenario, t *spec.Topic) int64 {
 	return t.ReplicationFactor - int64(s.MinInsyncReplicas(t))
 }
 
-func controllers(s *scenarios.Scenario) (n int) {
+func controllers(s *spec.Scenario) (n int) {
 	for _, node := range s.Cluster.Nodes() {
 		if node.Controller {
 			n++
@@ -132,12 +132,12 @@ func controllers(s *scenarios.Scenario) (n int) {
 }
 
 // hitsControllers reports whether any event may hit a controller.
-func hitsControllers(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool {
-		kinds := []scenarios.TargetKind{scenarios.TargetActiveController, scenarios.TargetControllers, scenarios.TargetAll}
+func hitsControllers(s *spec.Scenario) bool {
+	return slices.ContainsFunc(s.Timeline, func(e spec.Event) bool {
+		kinds := []spec.TargetKind{spec.TargetActiveController, spec.TargetControllers, spec.TargetAll}
 		names := slices.Concat(e.Target.Nodes, e.Zones, slices.Concat(e.Between...), []string{e.Target.Zone})
 		return slices.Contains(kinds, e.Target.Kind) || e.Shape != "" && e.Shape != "isolate" ||
-			slices.ContainsFunc(s.Cluster.Nodes(), func(n scenarios.Node) bool {
+			slices.ContainsFunc(s.Cluster.Nodes(), func(n spec.Node) bool {
 				return n.Controller && (slices.Contains(names, n.Name) || slices.Contains(names, n.Zone))
 			})
 	})

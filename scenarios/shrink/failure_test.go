@@ -5,9 +5,10 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -51,7 +52,7 @@ func TestFailures(t *testing.T) {
 // fail with the same words.
 func TestPermittedLossIsAnotherFailure(t *testing.T) {
 	testtier.Long(t)
-	first := func(s *scenarios.Scenario) Failure {
+	first := func(s *spec.Scenario) Failure {
 		out, err := runner.Run(s, runner.Options{Seed: uint64(s.Seed)})
 		if err != nil || out.Result.Verdict != reports.Fail {
 			t.Fatalf("%v, %+v", err, out)
@@ -61,7 +62,7 @@ func TestPermittedLossIsAnotherFailure(t *testing.T) {
 	s := scenariotest.Open(t, "../museum/isr-shrink-optimistic.yaml")
 	violated := first(s)
 	s.Expect.Safety = nil
-	permitted := first(scenariotest.Parse(t, strings.ReplaceAll(string(scenarios.Marshal(s)), "min.insync.replicas: 2", "min.insync.replicas: 1")))
+	permitted := first(scenariotest.Parse(t, strings.ReplaceAll(string(spec.Marshal(s)), "min.insync.replicas: 2", "min.insync.replicas: 1")))
 	if violated.Reason != reports.RecordsLost || permitted.Reason != reports.RecordsLost || violated.Signature == permitted.Signature {
 		t.Errorf("violated: %+v\npermitted: %+v", violated, permitted)
 	}
@@ -69,7 +70,7 @@ func TestPermittedLossIsAnotherFailure(t *testing.T) {
 
 // Goal: a failover does not become the outage of a single broker or controller.
 func TestKeepsFailover(t *testing.T) {
-	parse := func(replicas, minISR, controllers, timeline string) *scenarios.Scenario {
+	parse := func(replicas, minISR, controllers, timeline string) *spec.Scenario {
 		return scenariotest.Parse(t, `
 name: failover
 duration: 20s
@@ -81,7 +82,7 @@ timeline: [`+timeline+`]`)
 	const leader, controller = "{ at: 1s, for: 5s, fault: kill, target: { leader_of: t/0 } }", "{ at: 1s, for: 5s, fault: kill, target: { node: controller-1 } }"
 	original := parse("3", "2", "3", leader+", "+controller)
 	for name, c := range map[string]struct {
-		smaller *scenarios.Scenario
+		smaller *spec.Scenario
 		want    bool
 	}{
 		"a single replica":                {parse("1", "1", "3", leader), false},

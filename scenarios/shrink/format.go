@@ -4,20 +4,20 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // commentWidth is where the lines of a comment are wrapped.
 const commentWidth = 118
 
 // Format writes a scenario for people to read, below a comment with one paragraph for each text that is not empty.
-func Format(s *scenarios.Scenario, comments ...string) []byte {
+func Format(s *spec.Scenario, comments ...string) []byte {
 	plain := *s
 	plain.Runs = 1 // only its own seed is known to fail
 	if plain.Expect.Minimums.Faults == faults(s) {
 		plain.Expect.Minimums.Faults = 0 // the loader's default
 	}
-	return append([]byte(Comment(comments...)), scenarios.Marshal(&plain)...)
+	return append([]byte(Comment(comments...)), spec.Marshal(&plain)...)
 }
 
 // Comment returns YAML comment lines, with one paragraph for each text that is not empty.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // AttemptsMax bounds how many candidates one call tries.
@@ -20,7 +20,7 @@ const AttemptsMax = 400
 // with the same seed. The caller should let stillFails hold only for the same
 // kind of failure. What it returns is as the loader reads it; if nothing smaller
 // fails, or s itself cannot be loaded again, it is s.
-func Shrink(s *scenarios.Scenario, seed uint64, stillFails func(s *scenarios.Scenario, seed uint64) bool) *scenarios.Scenario {
+func Shrink(s *spec.Scenario, seed uint64, stillFails func(s *spec.Scenario, seed uint64) bool) *spec.Scenario {
 	k := &shrinker{best: s, seed: seed, stillFails: stillFails, left: AttemptsMax}
 	for progress := true; progress && k.left > 0; {
 		progress = false
@@ -43,20 +43,20 @@ func Kind(reason string) string {
 }
 
 type shrinker struct {
-	best       *scenarios.Scenario
+	best       *spec.Scenario
 	seed       uint64
-	stillFails func(*scenarios.Scenario, uint64) bool
+	stillFails func(*spec.Scenario, uint64) bool
 	left       int // attempts
 }
 
 // try changes a copy of the best and keeps it if it still fails. A copy that the
 // loader refuses, or that is no different, costs nothing.
-func (k *shrinker) try(change func(*scenarios.Scenario)) bool {
+func (k *shrinker) try(change func(*spec.Scenario)) bool {
 	if k.left <= 0 {
 		return false
 	}
-	before := scenarios.Marshal(k.best)
-	candidate, err := scenarios.Load(before, k.best.File)
+	before := spec.Marshal(k.best)
+	candidate, err := spec.Load(before, k.best.File)
 	if err != nil {
 		return false
 	}
@@ -66,11 +66,11 @@ func (k *shrinker) try(change func(*scenarios.Scenario)) bool {
 	if len(candidate.Timeline) == 0 {
 		candidate.Expect.DuringFault, candidate.Expect.AfterHeal = nil, nil
 	}
-	after := scenarios.Marshal(candidate)
+	after := spec.Marshal(candidate)
 	if bytes.Equal(before, after) {
 		return false
 	}
-	if candidate, err = scenarios.Load(after, k.best.File); err != nil {
+	if candidate, err = spec.Load(after, k.best.File); err != nil {
 		return false
 	}
 	k.left--
@@ -83,22 +83,22 @@ func (k *shrinker) try(change func(*scenarios.Scenario)) bool {
 
 // stayHonest withdraws the expectation that everything is read once a consumer
 // may start behind what is there already: its failure would prove nothing.
-func stayHonest(s *scenarios.Scenario) {
+func stayHonest(s *spec.Scenario) {
 	for i := range s.Workload.Consumers {
 		if s.FromTheStart(&s.Workload.Consumers[i]) {
 			continue
 		}
 		s.Expect.Safety = slices.DeleteFunc(slices.Clone(s.Expect.Safety), func(claim string) bool { return claim == "all_read" })
 	}
-	s.Groups = slices.DeleteFunc(slices.Clone(s.Groups), func(g scenarios.Group) bool {
-		return !slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Group == g.Name })
+	s.Groups = slices.DeleteFunc(slices.Clone(s.Groups), func(g spec.Group) bool {
+		return !slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.Group == g.Name })
 	})
 	if len(s.Workload.Consumers) == 0 {
 		s.Expect.Safety = slices.DeleteFunc(slices.Clone(s.Expect.Safety), func(claim string) bool { return claim == "all_read" })
 	}
 }
 
-func faults(s *scenarios.Scenario) (n int64) {
+func faults(s *spec.Scenario) (n int64) {
 	for i := range s.Timeline {
 		if s.Timeline[i].Fault != "" {
 			n++
@@ -108,33 +108,33 @@ func faults(s *scenarios.Scenario) (n int64) {
 }
 
 // drop removes items of a list: halves first, then one by one from the end.
-func drop[T any](k *shrinker, list func(*scenarios.Scenario) *[]T, least int) (progress bool) {
+func drop[T any](k *shrinker, list func(*spec.Scenario) *[]T, least int) (progress bool) {
 	for size := len(*list(k.best)) / 2; size > 0; size /= 2 {
 		for at := len(*list(k.best)) - size; at >= 0; at -= size {
 			if n := len(*list(k.best)); at+size > n || n-size < least {
 				continue
 			}
-			cut := func(s *scenarios.Scenario) { l := list(s); *l = slices.Delete(slices.Clone(*l), at, at+size) }
+			cut := func(s *spec.Scenario) { l := list(s); *l = slices.Delete(slices.Clone(*l), at, at+size) }
 			progress = k.try(cut) || progress
 		}
 	}
 	if least == 0 && len(*list(k.best)) == 1 {
-		progress = k.try(func(s *scenarios.Scenario) { *list(s) = nil }) || progress
+		progress = k.try(func(s *spec.Scenario) { *list(s) = nil }) || progress
 	}
 	return progress
 }
 
 // lower brings a number down: to the least at once, or else by halves.
-func lower[N ~int64](k *shrinker, number func(*scenarios.Scenario) *N, least N) (progress bool) {
+func lower[N ~int64](k *shrinker, number func(*spec.Scenario) *N, least N) (progress bool) {
 	if *number(k.best) <= least {
 		return false
 	}
-	if k.try(func(s *scenarios.Scenario) { *number(s) = least }) {
+	if k.try(func(s *spec.Scenario) { *number(s) = least }) {
 		return true
 	}
 	for *number(k.best)-least > 1 {
 		half := least + (*number(k.best)-least)/2
-		if !k.try(func(s *scenarios.Scenario) { *number(s) = half }) {
+		if !k.try(func(s *spec.Scenario) { *number(s) = half }) {
 			break
 		}
 		progress = true
@@ -145,66 +145,66 @@ func lower[N ~int64](k *shrinker, number func(*scenarios.Scenario) *N, least N) 
 // expectations drops what the failure does not need: the loader refuses a load that is lighter
 // than what is expected of it.
 func (k *shrinker) expectations() bool {
-	progress := k.try(func(s *scenarios.Scenario) {
+	progress := k.try(func(s *spec.Scenario) {
 		least := &s.Expect.Minimums
-		*least = scenarios.Minimums{Acked: min(1, least.Acked), Faults: least.Faults}
+		*least = spec.Minimums{Acked: min(1, least.Acked), Faults: least.Faults}
 	})
-	for _, list := range []func(*scenarios.Scenario) *[]scenarios.Assertion{
-		func(s *scenarios.Scenario) *[]scenarios.Assertion { return &s.Expect.Thresholds },
-		func(s *scenarios.Scenario) *[]scenarios.Assertion { return &s.Expect.DuringFault },
+	for _, list := range []func(*spec.Scenario) *[]spec.Assertion{
+		func(s *spec.Scenario) *[]spec.Assertion { return &s.Expect.Thresholds },
+		func(s *spec.Scenario) *[]spec.Assertion { return &s.Expect.DuringFault },
 	} {
 		progress = drop(k, list, 0) || progress
 	}
-	progress = drop(k, func(s *scenarios.Scenario) *[]scenarios.Recovery { return &s.Expect.AfterHeal }, 0) || progress
-	return drop(k, func(s *scenarios.Scenario) *[]string { return &s.Expect.Safety }, 0) || progress
+	progress = drop(k, func(s *spec.Scenario) *[]spec.Recovery { return &s.Expect.AfterHeal }, 0) || progress
+	return drop(k, func(s *spec.Scenario) *[]string { return &s.Expect.Safety }, 0) || progress
 }
 
 // events drops events first as a whole, then narrows what is left.
 func (k *shrinker) events() bool {
-	progress := drop(k, func(s *scenarios.Scenario) *[]scenarios.Event { return &s.Timeline }, 0)
+	progress := drop(k, func(s *spec.Scenario) *[]spec.Event { return &s.Timeline }, 0)
 	for i := range k.best.Timeline {
-		progress = drop(k, func(s *scenarios.Scenario) *[]string { return &s.Timeline[i].Target.Nodes }, 1) || progress
-		for _, share := range []func(*scenarios.Event) *scenarios.PPM{
-			func(e *scenarios.Event) *scenarios.PPM { return &e.Loss }, func(e *scenarios.Event) *scenarios.PPM { return &e.Duplicate },
-			func(e *scenarios.Event) *scenarios.PPM { return &e.Reorder },
+		progress = drop(k, func(s *spec.Scenario) *[]string { return &s.Timeline[i].Target.Nodes }, 1) || progress
+		for _, share := range []func(*spec.Event) *spec.PPM{
+			func(e *spec.Event) *spec.PPM { return &e.Loss }, func(e *spec.Event) *spec.PPM { return &e.Duplicate },
+			func(e *spec.Event) *spec.PPM { return &e.Reorder },
 		} {
-			progress = lower(k, func(s *scenarios.Scenario) *scenarios.PPM { return share(&s.Timeline[i]) }, 0) || progress
+			progress = lower(k, func(s *spec.Scenario) *spec.PPM { return share(&s.Timeline[i]) }, 0) || progress
 		}
 	}
 	return progress
 }
 
 func (k *shrinker) clients() bool {
-	progress := drop(k, func(s *scenarios.Scenario) *[]scenarios.Consumer { return &s.Workload.Consumers }, 0)
-	progress = drop(k, func(s *scenarios.Scenario) *[]scenarios.Producer { return &s.Workload.Producers }, 1) || progress
+	progress := drop(k, func(s *spec.Scenario) *[]spec.Consumer { return &s.Workload.Consumers }, 0)
+	progress = drop(k, func(s *spec.Scenario) *[]spec.Producer { return &s.Workload.Producers }, 1) || progress
 	for i := range k.best.Workload.Producers {
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &s.Workload.Producers[i].Count }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &s.Workload.Producers[i].Count }, 1) || progress
 	}
 	for i := range k.best.Workload.Consumers {
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &s.Workload.Consumers[i].Count }, 1) || progress
-		progress = drop(k, func(s *scenarios.Scenario) *[]scenarios.Window { return &s.Workload.Consumers[i].Pauses }, 0) || progress
-		progress = drop(k, func(s *scenarios.Scenario) *[]scenarios.Window { return &s.Workload.Consumers[i].Stalls }, 0) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &s.Workload.Consumers[i].Count }, 1) || progress
+		progress = drop(k, func(s *spec.Scenario) *[]spec.Window { return &s.Workload.Consumers[i].Pauses }, 0) || progress
+		progress = drop(k, func(s *spec.Scenario) *[]spec.Window { return &s.Workload.Consumers[i].Stalls }, 0) || progress
 	}
 	return progress
 }
 
 func (k *shrinker) topics() bool {
-	progress := drop(k, func(s *scenarios.Scenario) *[]scenarios.Topic { return &s.Topics }, 1)
+	progress := drop(k, func(s *spec.Scenario) *[]spec.Topic { return &s.Topics }, 1)
 	for i := range k.best.Topics {
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &s.Topics[i].Partitions }, 1) || progress
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &s.Topics[i].ReplicationFactor }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &s.Topics[i].Partitions }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &s.Topics[i].ReplicationFactor }, 1) || progress
 	}
 	return progress
 }
 
 func (k *shrinker) nodes() bool {
-	progress := drop(k, func(s *scenarios.Scenario) *[]string { return &s.Cluster.Zones }, 1)
-	progress = drop(k, func(s *scenarios.Scenario) *[]string { return &s.Cluster.Controllers.Nodes }, 1) || progress
-	for _, count := range []func(c *scenarios.Cluster) *int64{
-		func(c *scenarios.Cluster) *int64 { return &c.Brokers.PerZone }, func(c *scenarios.Cluster) *int64 { return &c.Brokers.Count },
-		func(c *scenarios.Cluster) *int64 { return &c.Controllers.PerZone }, func(c *scenarios.Cluster) *int64 { return &c.Controllers.Count },
+	progress := drop(k, func(s *spec.Scenario) *[]string { return &s.Cluster.Zones }, 1)
+	progress = drop(k, func(s *spec.Scenario) *[]string { return &s.Cluster.Controllers.Nodes }, 1) || progress
+	for _, count := range []func(c *spec.Cluster) *int64{
+		func(c *spec.Cluster) *int64 { return &c.Brokers.PerZone }, func(c *spec.Cluster) *int64 { return &c.Brokers.Count },
+		func(c *spec.Cluster) *int64 { return &c.Controllers.PerZone }, func(c *spec.Cluster) *int64 { return &c.Controllers.Count },
 	} {
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return count(&s.Cluster) }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return count(&s.Cluster) }, 1) || progress
 	}
 	return progress
 }
@@ -212,18 +212,18 @@ func (k *shrinker) nodes() bool {
 // times shortens events and then the whole.
 func (k *shrinker) times() (progress bool) {
 	for i := range k.best.Timeline {
-		whole := func(s *scenarios.Scenario) *time.Duration { return &s.Timeline[i].For }
-		for *whole(k.best) > 200*time.Millisecond && k.try(func(s *scenarios.Scenario) { halve(&s.Timeline[i]) }) {
+		whole := func(s *spec.Scenario) *time.Duration { return &s.Timeline[i].For }
+		for *whole(k.best) > 200*time.Millisecond && k.try(func(s *spec.Scenario) { halve(&s.Timeline[i]) }) {
 			progress = true
 		}
-		for k.best.Timeline[i].At > time.Second && k.try(func(s *scenarios.Scenario) { s.Timeline[i].At = half(s.Timeline[i].At) }) {
+		for k.best.Timeline[i].At > time.Second && k.try(func(s *spec.Scenario) { s.Timeline[i].At = half(s.Timeline[i].At) }) {
 			progress = true
 		}
 	}
-	progress = k.try(func(s *scenarios.Scenario) {
+	progress = k.try(func(s *spec.Scenario) {
 		s.Duration = min(s.Duration, timelineEnd(s).Truncate(time.Second)+afterTimeline)
 	}) || progress
-	for k.best.Duration > 2*time.Second && k.try(func(s *scenarios.Scenario) { s.Duration = (s.Duration / 2).Round(time.Second) }) {
+	for k.best.Duration > 2*time.Second && k.try(func(s *spec.Scenario) { s.Duration = (s.Duration / 2).Round(time.Second) }) {
 		progress = true
 	}
 	return progress
@@ -232,7 +232,7 @@ func (k *shrinker) times() (progress bool) {
 // afterTimeline is how long a shortened scenario goes on after its last event.
 const afterTimeline = 2 * time.Second
 
-func timelineEnd(s *scenarios.Scenario) (end time.Duration) {
+func timelineEnd(s *spec.Scenario) (end time.Duration) {
 	for i := range s.Timeline {
 		end = max(end, s.Timeline[i].End())
 	}
@@ -248,7 +248,7 @@ func half(d time.Duration) time.Duration {
 }
 
 // halve shortens an event; both spellings of its length stay equal.
-func halve(e *scenarios.Event) {
+func halve(e *spec.Event) {
 	e.For = half(e.For)
 	if e.RestartAfter > 0 {
 		e.RestartAfter = e.For
@@ -257,31 +257,31 @@ func halve(e *scenarios.Event) {
 
 func (k *shrinker) loads() (progress bool) {
 	for i := range k.best.Workload.Producers {
-		p := func(s *scenarios.Scenario) *scenarios.Producer { return &s.Workload.Producers[i] }
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &p(s).Rate.Count }, 1) || progress
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &p(s).Records }, 1) || progress
-		progress = lower(k, func(s *scenarios.Scenario) *int64 { return &p(s).VUs }, 1) || progress
-		progress = lower(k, func(s *scenarios.Scenario) *scenarios.Size { return &p(s).MessageSize }, 32) || progress
-		progress = drop(k, func(s *scenarios.Scenario) *[]scenarios.Stage { return &p(s).Stages }, 1) || progress
+		p := func(s *spec.Scenario) *spec.Producer { return &s.Workload.Producers[i] }
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &p(s).Rate.Count }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &p(s).Records }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *int64 { return &p(s).VUs }, 1) || progress
+		progress = lower(k, func(s *spec.Scenario) *spec.Size { return &p(s).MessageSize }, 32) || progress
+		progress = drop(k, func(s *spec.Scenario) *[]spec.Stage { return &p(s).Stages }, 1) || progress
 	}
 	return progress
 }
 
 // settings drops Kafka properties: what is left is what the failure needs.
 func (k *shrinker) settings() bool {
-	type lists = func(*scenarios.Scenario) *[]scenarios.KV
-	all := []lists{func(s *scenarios.Scenario) *[]scenarios.KV { return &s.Cluster.Brokers.Config }}
+	type lists = func(*spec.Scenario) *[]spec.KV
+	all := []lists{func(s *spec.Scenario) *[]spec.KV { return &s.Cluster.Brokers.Config }}
 	for i := range k.best.Topics {
-		all = append(all, func(s *scenarios.Scenario) *[]scenarios.KV { return &s.Topics[i].Config })
+		all = append(all, func(s *spec.Scenario) *[]spec.KV { return &s.Topics[i].Config })
 	}
 	for i := range k.best.Workload.Producers {
-		all = append(all, func(s *scenarios.Scenario) *[]scenarios.KV { return &s.Workload.Producers[i].Config })
+		all = append(all, func(s *spec.Scenario) *[]spec.KV { return &s.Workload.Producers[i].Config })
 	}
 	for i := range k.best.Workload.Consumers {
-		all = append(all, func(s *scenarios.Scenario) *[]scenarios.KV { return &s.Workload.Consumers[i].Config })
+		all = append(all, func(s *spec.Scenario) *[]spec.KV { return &s.Workload.Consumers[i].Config })
 	}
 	for i := range k.best.Groups {
-		all = append(all, func(s *scenarios.Scenario) *[]scenarios.KV { return &s.Groups[i].Config })
+		all = append(all, func(s *spec.Scenario) *[]spec.KV { return &s.Groups[i].Config })
 	}
 	progress := false
 	for _, list := range all {

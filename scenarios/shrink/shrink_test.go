@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -39,7 +39,7 @@ expect: { safety: [all_read], after_heal: { in_sync_replicas: { reach: 100%, wit
 
 func TestShrink(t *testing.T) {
 	attempts := 0
-	needs := func(s *scenarios.Scenario, seed uint64) bool {
+	needs := func(s *spec.Scenario, seed uint64) bool {
 		attempts++
 		if seed != 7 {
 			t.Fatalf("tried with seed %d", seed)
@@ -50,7 +50,7 @@ func TestShrink(t *testing.T) {
 		}
 		return paused && s.Topics[0].Partitions >= 10 && s.Workload.Producers[0].Rate.Count >= 100
 	}
-	got := string(scenarios.Marshal(Shrink(scenariotest.Parse(t, large), 7, needs)))
+	got := string(spec.Marshal(Shrink(scenariotest.Parse(t, large), 7, needs)))
 	want := `name: large
 duration: 2s
 settle: 90s
@@ -87,7 +87,7 @@ expect:
 func TestShrinkFlaky(t *testing.T) {
 	testtier.Long(t)
 	s := scenariotest.Parse(t, large)
-	if got := Shrink(s, 7, func(*scenarios.Scenario, uint64) bool { return false }); got != s {
-		t.Errorf("a scenario that never failed was changed:\n%s", scenarios.Marshal(got))
+	if got := Shrink(s, 7, func(*spec.Scenario, uint64) bool { return false }); got != s {
+		t.Errorf("a scenario that never failed was changed:\n%s", spec.Marshal(got))
 	}
 }

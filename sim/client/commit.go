@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // commitState owns the consumer's dealings with committed offsets: one

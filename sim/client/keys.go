@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"math/rand/v2"
 
-	"github.com/windtunnel/windtunnel/internal/fixedpoint"
+	"github.com/windtunnel/windtunnel/internal/base/fixedpoint"
 )
 
 // keySource draws the keys of records.

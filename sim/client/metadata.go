@@ -5,11 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // broker is one of the brokers that metadata lists.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 

@@ -3,7 +3,7 @@ package client
 import (
 	"math"
 
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 

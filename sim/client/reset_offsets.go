@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/mark"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // offsetsReset is a ResetOffsets under way, as kafka-consumer-groups --reset-offsets --execute

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
-	"github.com/windtunnel/windtunnel/internal/table"
+	"github.com/windtunnel/windtunnel/internal/base/table"
 )
 
 // Kill ends the process that uses the disk. The page cache survives. Of each

@@ -18,7 +18,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/table"
+	"github.com/windtunnel/windtunnel/internal/base/table"
 )
 
 // Config says how big and how fast a disk is. Defaults gives a usual cloud disk.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/table"
+	"github.com/windtunnel/windtunnel/internal/base/table"
 )
 
 // opQueue is the FIFO of one edge.QueueID; its head is the running operation.

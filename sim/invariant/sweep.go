@@ -5,7 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/partition"
-	"github.com/windtunnel/windtunnel/internal/mark"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // Sweep looks at every replica of every running broker, touched or not, and

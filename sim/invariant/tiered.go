@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/partition"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // Objects is what the rules read of the object store; *sim.ObjectStore has it.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // CompareStore checks at the end of a run that the object store has every remote offset and no forgotten object. It reads the newest

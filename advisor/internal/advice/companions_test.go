@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
 )
 
 // Goal: a cure that needs no other change gets none.

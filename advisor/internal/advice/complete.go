@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // Complete adds the changes without which a client library would not start, or the loader would refuse the scenario.
-func Complete(s *scenarios.Scenario, changes []reports.Change) (all []reports.Change) {
+func Complete(s *spec.Scenario, changes []reports.Change) (all []reports.Change) {
 	var required []reports.Change
 	written := map[string]reports.Change{}
 	for _, c := range slices.Backward(changes) { // the first change of a path counts
@@ -33,7 +33,7 @@ func Complete(s *scenarios.Scenario, changes []reports.Change) (all []reports.Ch
 		if at == setting.Brokers.Config("offsets.topic.replication.factor") {
 			required = append(required, forRemoteMetadata(s, setting.Number(c.Value))...)
 		}
-		if at.Kind == scenarios.OfTopic && setting.Number(c.Value) > 0 {
+		if at.Kind == spec.OfTopic && setting.Number(c.Value) > 0 {
 			required = append(required, forRetention(s, s.Topic(at.Owner), property)...)
 		}
 	}
@@ -47,9 +47,9 @@ func Complete(s *scenarios.Scenario, changes []reports.Change) (all []reports.Ch
 }
 
 // forMinISR raises a written default.replication.factor that would leave new topics without a replica to spare.
-func forMinISR(s *scenarios.Scenario, minISR int) []reports.Change {
+func forMinISR(s *spec.Scenario, minISR int) []reports.Change {
 	const name = "default.replication.factor"
-	isTooLow := func(kv scenarios.KV) bool { return kv.Name == name && setting.Number(kv.Value) <= minISR }
+	isTooLow := func(kv spec.KV) bool { return kv.Name == name && setting.Number(kv.Value) <= minISR }
 	if len(setting.BrokerZones(s)) <= minISR || !slices.ContainsFunc(s.Cluster.Brokers.Config, isTooLow) {
 		return nil
 	}
@@ -57,16 +57,16 @@ func forMinISR(s *scenarios.Scenario, minISR int) []reports.Change {
 }
 
 // forRemoteMetadata lets __remote_log_metadata follow __consumer_offsets. No drill needs that while the input has no tiered topic.
-func forRemoteMetadata(s *scenarios.Scenario, replicas int) []reports.Change {
+func forRemoteMetadata(s *spec.Scenario, replicas int) []reports.Change {
 	if !s.Cluster.HasObjectStore() || s.HasTieredTopic() || s.Cluster.Brokers.Settings.Tiering.TopicReplicationFactor >= int64(replicas) {
 		return nil
 	}
 	return setting.Set(setting.Brokers.Config("rlmm.config.remote.log.metadata.topic.replication.factor"), fmt.Sprint(replicas))
 }
 
-func forProducer(p *scenarios.Producer, changed setting.Property) []reports.Change {
+func forProducer(p *spec.Producer, changed setting.Property) []reports.Change {
 	idempotence := setting.ClientProperty(setting.Producer(p), setting.Idempotence, false)
-	isWritten := slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool { return kv.Name == idempotence.Name })
+	isWritten := slices.ContainsFunc(p.Config, func(kv spec.KV) bool { return kv.Name == idempotence.Name })
 	isFranz := p.Settings.Library.Family == clientconfig.FranzGo
 	switch {
 	case changed.Name == setting.Idempotence && changed.Value == "true":
@@ -82,7 +82,7 @@ func forProducer(p *scenarios.Producer, changed setting.Property) []reports.Chan
 
 // keepOrder moves the other property of each pair that a library compares as it starts, if a change would put the two out of order.
 // all has the changes by their paths as the user's files spell them.
-func keepOrder(s *scenarios.Scenario, client setting.Client, all map[string]reports.Change, changed setting.Property) []reports.Change {
+func keepOrder(s *spec.Scenario, client setting.Client, all map[string]reports.Change, changed setting.Property) []reports.Change {
 	var more []reports.Change
 	value := func(name string) int64 {
 		if name == "" {
@@ -116,7 +116,7 @@ func keepOrder(s *scenarios.Scenario, client setting.Client, all map[string]repo
 	return more
 }
 
-func forIdempotence(p *scenarios.Producer) (changes []reports.Change) {
+func forIdempotence(p *spec.Producer) (changes []reports.Change) {
 	if p.Settings.Acks != clientconfig.AcksAll {
 		changes = setting.Acks(p).To("all")
 	}
@@ -124,7 +124,7 @@ func forIdempotence(p *scenarios.Producer) (changes []reports.Change) {
 		changes = append(changes, setting.Unset(setting.ClientProperty(setting.Producer(p), "retries", p.Settings.Retries).Address)...)
 	}
 	inFlight := setting.ClientProperty(setting.Producer(p), setting.InFlight, p.Settings.MaxInFlight)
-	isWritten := slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool { return kv.Name == inFlight.Name })
+	isWritten := slices.ContainsFunc(p.Config, func(kv spec.KV) bool { return kv.Name == inFlight.Name })
 	switch family := p.Settings.Library.Family; {
 	case family == clientconfig.Sarama && p.Settings.MaxInFlight > 1:
 		changes = append(changes, inFlight.To("1")...)

@@ -6,9 +6,10 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // clientCure is one property, with Java's name and value, for a client that has a config.
@@ -24,8 +25,8 @@ func (c clientCure) text() []byte {
 }
 
 // completed also returns the loader's error about the cured scenario.
-func (c clientCure) completed(t *testing.T) (*scenarios.Scenario, []reports.Change, error) {
-	s, err := scenarios.Load(c.text(), "s.yaml")
+func (c clientCure) completed(t *testing.T) (*spec.Scenario, []reports.Change, error) {
+	s, err := spec.Load(c.text(), "s.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,11 +35,11 @@ func (c clientCure) completed(t *testing.T) (*scenarios.Scenario, []reports.Chan
 		client = setting.Consumer(&s.Workload.Consumers[0])
 	}
 	changes := Complete(s, setting.ClientProperty(client, c.name, "").To(c.value))
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, change := range changes {
-		settings = append(settings, scenarios.Setting(change))
+		settings = append(settings, yamltree.Setting(change))
 	}
-	_, err = scenarios.Apply(c.text(), "s.yaml", settings)
+	_, err = spec.Apply(c.text(), "s.yaml", settings)
 	return s, changes, err
 }
 
@@ -88,7 +89,7 @@ func TestCuresAreComplete(t *testing.T) {
 func TestMinISRRaisesTheDefaultFactor(t *testing.T) {
 	for factor, want := range map[string]string{"1": "factor=3", "2": "factor=3", "3": "replicas=2"} {
 		s, _, _ := clientCure{"java", "producer", "", "acks", "all"}.completed(t)
-		s.Cluster.Brokers.Config = []scenarios.KV{{Name: "default.replication.factor", Value: factor}}
+		s.Cluster.Brokers.Config = []spec.KV{{Name: "default.replication.factor", Value: factor}}
 		changes := Complete(s, setting.Set(setting.Brokers.Config(setting.MinISR), "2"))
 		if !strings.HasSuffix(changes[len(changes)-1].String(), want) || !(&Guard{Ranges: tuning.Documented()}).permits(s, s, changes) {
 			t.Errorf("with a default of %s: %v", factor, changes)
@@ -99,7 +100,7 @@ func TestMinISRRaisesTheDefaultFactor(t *testing.T) {
 // Goal: a setting that the search changes twice is still described by the user's value.
 func TestSecondTreatmentKeepsTheUsersValue(t *testing.T) {
 	from := func(value string) Treatment {
-		return Treatment{Settings: []setting.Setting{setting.Plain(scenarios.Address{Key: "a.b"}, value)}}
+		return Treatment{Settings: []setting.Setting{setting.Plain(spec.Address{Key: "a.b"}, value)}}
 	}
 	if got := with([]Treatment{from("5")}, from("2")); len(got) != 1 || got[0].Settings[0].Value != "5" {
 		t.Errorf("%+v", got)

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

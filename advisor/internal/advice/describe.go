@@ -9,10 +9,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -100,15 +100,15 @@ func (p Plan) Weaknesses() string {
 
 // asWritten spells a client's value as its library does. A safeguard has the value that Java's property would have.
 func (p Plan) asWritten(t Treatment, s setting.Setting) string {
-	if n, err := strconv.ParseInt(s.Value, 10, 64); err == nil && t.remedy.find != nil && s.Kind == string(scenarios.OfProducer) {
+	if n, err := strconv.ParseInt(s.Value, 10, 64); err == nil && t.remedy.find != nil && s.Kind == string(spec.OfProducer) {
 		return setting.PropertyOf(p.Base.Scenario, reports.Change{Path: s.Path}).Spell(n)
 	}
 	if producer := p.Base.Scenario.Workload.ProducerAt(s.Address); producer != nil && t.Rule == "idempotence" && t.remedy.find != nil {
-		own, _ := producer.Settings.Library.Own(clientconfig.RoleProducer, scenarios.KV{Name: setting.Idempotence, Value: s.Value})
+		own, _ := producer.Settings.Library.Own(clientconfig.RoleProducer, spec.KV{Name: setting.Idempotence, Value: s.Value})
 		return own.Value
 	}
 	if c := p.Base.Scenario.Workload.ConsumerAt(s.Address); c != nil && t.Rule == "offset-reset" {
-		own, _ := c.Settings.Library.Own(clientconfig.RoleConsumer, scenarios.KV{Name: "auto.offset.reset", Value: s.Value})
+		own, _ := c.Settings.Library.Own(clientconfig.RoleConsumer, spec.KV{Name: "auto.offset.reset", Value: s.Value})
 		return own.Value
 	}
 	return s.Value
@@ -177,7 +177,7 @@ func (t Treatment) text(withPlaces bool) string {
 		if change.Value != "null" && !isHistory(at) {
 			name := at.Name()
 			kind, _ := setting.OwnerOf(at)
-			if at.Kind == scenarios.OfCluster && kind == "" && at.Property == "" {
+			if at.Kind == spec.OfCluster && kind == "" && at.Property == "" {
 				name = change.Path
 			}
 			text := cmp.Or(tuning.Documented().Describe("", name, change.Value).Change, name+"="+change.Value)
@@ -205,18 +205,18 @@ func (t Treatment) text(withPlaces bool) string {
 }
 
 // placeOf returns the words that follow a property to say where it goes, or "" for a key of the scenario.
-func placeOf(at scenarios.Address) string {
+func placeOf(at spec.Address) string {
 	kind, owner := setting.OwnerOf(at)
 	switch {
-	case at.Property == "" || at.Kind == scenarios.OfEvent:
+	case at.Property == "" || at.Kind == spec.OfEvent:
 		return ""
-	case at.Kind == scenarios.OfCluster && owner != "":
+	case at.Kind == spec.OfCluster && owner != "":
 		return " on the brokers of " + owner
 	}
 	return " on the " + cmp.Or(kind, "brokers")
 }
 
-func isHistory(at scenarios.Address) bool { return strings.HasPrefix(at.Key, "history.") }
+func isHistory(at spec.Address) bool { return strings.HasPrefix(at.Key, "history.") }
 
 // HistoryText is a sentence on the changes that only a scenario file needs, or "". The loader refuses a history beyond the retention.
 func (p Plan) HistoryText() string {

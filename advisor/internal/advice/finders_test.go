@@ -7,21 +7,22 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // variantOf loads the source with some changes.
-func variantOf(t *testing.T, changes string) *scenarios.Scenario {
+func variantOf(t *testing.T, changes string) *spec.Scenario {
 	t.Helper()
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, change := range changesOf(changes) {
-		settings = append(settings, scenarios.Setting(change))
+		settings = append(settings, yamltree.Setting(change))
 	}
-	text, err := scenarios.Apply([]byte(source), "shop.yaml", settings)
+	text, err := spec.Apply([]byte(source), "shop.yaml", settings)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "shop.yaml")
+	s, err := spec.Load(text, "shop.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func TestRetriesFollowTheLibrary(t *testing.T) {
 
 // Goal: the cure for an operator's action has the rule and the value of its own remedy.
 func TestRemedyNamed(t *testing.T) {
-	if r := remedyNamed("wait_for"); r.Rule != "wait_for" || r.Value != scenarios.WaitForInSync {
+	if r := remedyNamed("wait_for"); r.Rule != "wait_for" || r.Value != spec.WaitForInSync {
 		t.Errorf("%+v", r.Remedy)
 	}
 }

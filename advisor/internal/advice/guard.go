@@ -11,11 +11,11 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -68,7 +68,7 @@ type Review struct {
 }
 
 // permits refuses, without a run, a change that gives up a guarantee, leaves the documented range, or that the platform refuses.
-func (g *Guard) permits(base, variant *scenarios.Scenario, changes []reports.Change) bool {
+func (g *Guard) permits(base, variant *spec.Scenario, changes []reports.Change) bool {
 	return !lab.Weakens(base, variant) && !g.Limits.Refuses(changes) && !slices.ContainsFunc(changes, func(c reports.Change) bool {
 		p := setting.PropertyOf(variant, c)
 		value, err := strconv.ParseInt(p.Value, 10, 64)
@@ -273,7 +273,7 @@ func givesUpKeyOrder(plan Plan) bool {
 
 // givesUpFsync is no part of permits either: the run is the evidence that the fsync is the weakness.
 func givesUpFsync(plan Plan) bool {
-	return slices.ContainsFunc(plan.Base.Scenario.Topics, func(t scenarios.Topic) bool {
+	return slices.ContainsFunc(plan.Base.Scenario.Topics, func(t spec.Topic) bool {
 		return t.Settings.FlushMessages == 1 && plan.Variant.Scenario.Topic(t.Name).Settings.FlushMessages != 1
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -162,7 +162,7 @@ func TestAvoidableTrade(t *testing.T) {
 func TestRepairAddsIdempotence(t *testing.T) {
 	f := newFixture(t, "", "slow-disk")
 	var err error
-	f.base, err = f.Bench.Lab.Vary(setting.Set(scenarios.Address{Key: "workload.producers"}, `[
+	f.base, err = f.Bench.Lab.Vary(setting.Set(spec.Address{Key: "workload.producers"}, `[
 		{ name: shop, topic: orders, rate: 5/s, config: { acks: 0, enable.idempotence: false, request.timeout.ms: 1000 } },
 		{ name: logs, topic: orders, rate: 5/s, config: { acks: 0, enable.idempotence: false } }]`)...)
 	if err != nil {
@@ -266,7 +266,7 @@ func TestTimingDoesNotCureALoss(t *testing.T) {
 // Goal: the cures of a reassignment spread its replicas over the zones, and change its throttle in both directions.
 func TestOperatorTreatments(t *testing.T) {
 	f := newFixture(t, "cluster.brokers.count=6")
-	base, err := f.Bench.Lab.Extend(f.base, setting.Set(scenarios.Address{Key: "timeline"},
+	base, err := f.Bench.Lab.Extend(f.base, setting.Set(spec.Address{Key: "timeline"},
 		"[{ at: 5s, operator: reassign, partition: orders/0, throttle: 1MB, to: { nodes: [broker-1, broker-4, broker-2] } }]"))
 	if err != nil {
 		t.Fatal(err)

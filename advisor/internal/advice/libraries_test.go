@@ -14,12 +14,13 @@ import (
 	"testing"
 	"text/template"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/twmb/franz-go/pkg/kfake"
 )
 
 // start is one client that a program of testdata/libraries constructs. The program prints a line with "ok" or the error.
@@ -70,7 +71,7 @@ func curesOf(library string) (cures []clientCure) {
 }
 
 // printed returns the lines of a cure, after those of the settings that it leaves alone.
-func printed(s *scenarios.Scenario, cure []reports.Change) []string {
+func printed(s *spec.Scenario, cure []reports.Change) []string {
 	entry, _, _ := strings.Cut(cure[0].Path, ".config.")
 	var kept []reports.Change
 	for _, old := range s.Settings() {
@@ -124,7 +125,7 @@ func TestRealLibraries(t *testing.T) {
 			}
 			cmd := exec.CommandContext(t.Context(), "sh", "-c", program.command)
 			cmd.Dir = t.TempDir()
-			cmd.Env = append(cmd.Environ(), "ROOT="+root, "DRIVERS="+root+"/scenarios/internal/real/clientdriver")
+			cmd.Env = append(cmd.Environ(), "ROOT="+root, "DRIVERS="+root+"/internal/run/real/clientdriver")
 			cmd.Stderr = &log
 			if err := os.WriteFile(filepath.Join(cmd.Dir, program.file), []byte(source.String()), 0o600); err != nil {
 				t.Fatal(err)

@@ -7,24 +7,24 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // This file has the changes of how an operator does the work of a timeline, and of where the replicas are.
 
-func operatorTreatments(s *scenarios.Scenario) []Treatment {
+func operatorTreatments(s *spec.Scenario) []Treatment {
 	list := append([]Treatment{waitForSync(s), reassignAcrossZones(s), evenReplicas(s)}, throttles(s)...)
 	return lists.Filter(append(list, longerGaps(s)), func(t Treatment) bool { return len(t.Settings) > 0 && len(t.steps) > 0 })
 }
 
 // ofEvents returns a key of the events for which a function returns a value.
-func ofEvents(s *scenarios.Scenario, key string, value func(*scenarios.Event) string) (settings []setting.Setting) {
+func ofEvents(s *spec.Scenario, key string, value func(*spec.Event) string) (settings []setting.Setting) {
 	for i := range s.Timeline {
 		if was := value(&s.Timeline[i]); was != "" {
-			settings = append(settings, setting.Plain(scenarios.OfEvent.Numbered(i).At(key), was))
+			settings = append(settings, setting.Plain(spec.OfEvent.Numbered(i).At(key), was))
 		}
 	}
 	return settings
@@ -43,20 +43,20 @@ func (r *remedy) treat(settings []setting.Setting, values ...string) Treatment {
 	return t
 }
 
-func waitForSync(s *scenarios.Scenario) Treatment {
+func waitForSync(s *spec.Scenario) Treatment {
 	r := remedyNamed("wait_for")
-	return r.treat(ofEvents(s, r.Rule, func(e *scenarios.Event) string {
-		if e.WaitFor != scenarios.WaitForReady || e.Target.Kind == scenarios.TargetClients {
+	return r.treat(ofEvents(s, r.Rule, func(e *spec.Event) string {
+		if e.WaitFor != spec.WaitForReady || e.Target.Kind == spec.TargetClients {
 			return ""
 		}
 		return e.WaitFor
 	}), r.Value)
 }
 
-func longerGaps(s *scenarios.Scenario) Treatment {
+func longerGaps(s *spec.Scenario) Treatment {
 	r := remedyNamed("gap")
 	var longest time.Duration
-	settings := ofEvents(s, r.Rule, func(e *scenarios.Event) string {
+	settings := ofEvents(s, r.Rule, func(e *spec.Event) string {
 		if !e.Rolls() {
 			return ""
 		}
@@ -73,13 +73,13 @@ func longerGaps(s *scenarios.Scenario) Treatment {
 }
 
 // throttles lowers or raises the throttles of all reassignments together, since a broker has only one throttle.
-func throttles(s *scenarios.Scenario) []Treatment {
+func throttles(s *spec.Scenario) []Treatment {
 	const (
 		rateMin, rateMax = 100_000, 1_000_000_000
 		factorMax        = 20
 	)
 	var rate int64
-	settings := ofEvents(s, "throttle", func(e *scenarios.Event) string {
+	settings := ofEvents(s, "throttle", func(e *spec.Event) string {
 		switch {
 		case !e.Reassigns():
 			return ""
@@ -107,10 +107,10 @@ func throttles(s *scenarios.Scenario) []Treatment {
 }
 
 // reassignAcrossZones replaces each target of a reassignment that shares its zone with an earlier target, while a zone is free.
-func reassignAcrossZones(s *scenarios.Scenario) Treatment {
+func reassignAcrossZones(s *spec.Scenario) Treatment {
 	r := remedyNamed("to")
 	t := Treatment{Rule: r.Rule, remedy: r, steps: make([]reports.Step, 1)}
-	brokers := lists.Filter(s.Cluster.Nodes(), func(n scenarios.Node) bool { return !n.Controller })
+	brokers := lists.Filter(s.Cluster.Nodes(), func(n spec.Node) bool { return !n.Controller })
 	zoneOf := map[string]string{}
 	for _, n := range brokers {
 		zoneOf[n.Name] = n.Zone
@@ -119,7 +119,7 @@ func reassignAcrossZones(s *scenarios.Scenario) Treatment {
 		targets := slices.Clone(e.To.Nodes)
 		for at, name := range targets {
 			isShared := zoneOf[name] != "" && slices.ContainsFunc(targets[:at], func(other string) bool { return zoneOf[other] == zoneOf[name] })
-			free := slices.IndexFunc(brokers, func(n scenarios.Node) bool {
+			free := slices.IndexFunc(brokers, func(n spec.Node) bool {
 				return !slices.ContainsFunc(targets, func(other string) bool { return zoneOf[other] == n.Zone })
 			})
 			if isShared && free >= 0 {
@@ -127,7 +127,7 @@ func reassignAcrossZones(s *scenarios.Scenario) Treatment {
 			}
 		}
 		if e.MovesPartition() && !slices.Equal(targets, e.To.Nodes) {
-			found := setting.Plain(scenarios.OfEvent.Numbered(i).At("to"), strings.Join(e.To.Nodes, ", "))
+			found := setting.Plain(spec.OfEvent.Numbered(i).At("to"), strings.Join(e.To.Nodes, ", "))
 			t.Settings = append(t.Settings, found)
 			t.steps[0].Changes = append(t.steps[0].Changes, found.To("{ nodes: ["+strings.Join(targets, ", ")+"] }")...)
 			r.Cure = strings.TrimSpace(r.Cure + " Reassign " + e.Partition + " to " + strings.Join(targets, ", ") + ".")
@@ -137,9 +137,9 @@ func reassignAcrossZones(s *scenarios.Scenario) Treatment {
 }
 
 // evenReplicas gives each of two zones two replicas.
-func evenReplicas(s *scenarios.Scenario) Treatment {
+func evenReplicas(s *spec.Scenario) Treatment {
 	r := remedyNamed("two-zone-replication")
-	return r.treat(each(s.Topics, func(t *scenarios.Topic) (setting.Setting, bool) {
+	return r.treat(each(s.Topics, func(t *spec.Topic) (setting.Setting, bool) {
 		return setting.TopicFactor(t), t.ReplicationFactor == 3 && len(s.Cluster.BrokersByZone()) == 2
 	}), r.Value)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Reach says how far from the evidence a search looks. Each includes those before it.
@@ -95,8 +95,8 @@ func (s *search) mayChange(c *reports.Candidate, o *probe.Outcome) bool {
 		return false
 	}
 	at := s.Base.Scenario.ParseAddress(c.Steps[0].Changes[0].Path)
-	isProperty := at.Property != "" && at.Kind != scenarios.OfEvent
-	ofClient := at.Kind == scenarios.OfProducer || at.Kind == scenarios.OfConsumer || at.Kind == scenarios.OfMirror
+	isProperty := at.Property != "" && at.Kind != spec.OfEvent
+	ofClient := at.Kind == spec.OfProducer || at.Kind == spec.OfConsumer || at.Kind == spec.OfMirror
 	return o.Drill == nil || isProperty || ofClient
 }
 
@@ -129,7 +129,7 @@ func treatmentOf(c *reports.Candidate, n *node) Treatment {
 }
 
 // withEquals extends the changes of a client or a topic to those with equal settings that a drill has left out of its run.
-func withEquals(whole, run *scenarios.Scenario, changes []reports.Change) []reports.Change {
+func withEquals(whole, run *spec.Scenario, changes []reports.Change) []reports.Change {
 	all := slices.Clone(changes)
 	for _, c := range changes {
 		at := run.ParseAddress(c.Path)
@@ -142,11 +142,11 @@ func withEquals(whole, run *scenarios.Scenario, changes []reports.Change) []repo
 }
 
 // absentEquals names the clients that a run lacks, or its topics without load, that have the settings of an address's owner.
-func absentEquals(whole, run *scenarios.Scenario, at scenarios.Address) (names []string) {
+func absentEquals(whole, run *spec.Scenario, at spec.Address) (names []string) {
 	if p := whole.Workload.ProducerAt(at); p != nil {
 		for _, other := range whole.Workload.Producers {
 			isEqual := other.Client == p.Client && drill.HaveSameProperties(other.Config, p.Config)
-			if isEqual && run.Workload.ProducerAt(scenarios.OfProducer.Named(other.Name).At("")) == nil {
+			if isEqual && run.Workload.ProducerAt(spec.OfProducer.Named(other.Name).At("")) == nil {
 				names = append(names, other.Name)
 			}
 		}
@@ -154,14 +154,14 @@ func absentEquals(whole, run *scenarios.Scenario, at scenarios.Address) (names [
 	if c := whole.Workload.ConsumerAt(at); c != nil {
 		for _, other := range whole.Workload.Consumers {
 			isEqual := other.Client == c.Client && other.Cluster == c.Cluster && drill.HaveSameProperties(other.Config, c.Config)
-			if isEqual && run.Workload.ConsumerAt(scenarios.OfConsumer.Named(other.Name).At("")) == nil {
+			if isEqual && run.Workload.ConsumerAt(spec.OfConsumer.Named(other.Name).At("")) == nil {
 				names = append(names, other.Name)
 			}
 		}
 	}
-	if t := whole.Topic(at.Owner); t != nil && at.Kind == scenarios.OfTopic && at.Property != "" && len(whole.Clusters) == 0 {
+	if t := whole.Topic(at.Owner); t != nil && at.Kind == spec.OfTopic && at.Property != "" && len(whole.Clusters) == 0 {
 		for _, other := range whole.Topics {
-			writes := func(p scenarios.Producer) bool { return p.Writes(other.Name) }
+			writes := func(p spec.Producer) bool { return p.Writes(other.Name) }
 			isEqual := other.ReplicationFactor == t.ReplicationFactor && drill.HaveSameProperties(other.Config, t.Config)
 			if isEqual && !slices.ContainsFunc(run.Workload.Producers, writes) && slices.ContainsFunc(whole.Workload.Producers, writes) {
 				names = append(names, other.Name)
@@ -201,13 +201,13 @@ func (s *search) reverts(n *node) (list []Treatment) {
 }
 
 // differs reports whether two scenarios have different effective properties. Files often spell out a default.
-func differs(x, y *scenarios.Scenario) bool {
+func differs(x, y *spec.Scenario) bool {
 	return !reflect.DeepEqual(x.Cluster.Brokers.Settings, y.Cluster.Brokers.Settings) ||
-		!slices.EqualFunc(x.Topics, y.Topics, func(x, y scenarios.Topic) bool { return reflect.DeepEqual(x.Settings, y.Settings) }) ||
-		!slices.EqualFunc(x.Workload.Producers, y.Workload.Producers, func(x, y scenarios.Producer) bool {
+		!slices.EqualFunc(x.Topics, y.Topics, func(x, y spec.Topic) bool { return reflect.DeepEqual(x.Settings, y.Settings) }) ||
+		!slices.EqualFunc(x.Workload.Producers, y.Workload.Producers, func(x, y spec.Producer) bool {
 			return reflect.DeepEqual(x.Settings, y.Settings)
 		}) ||
-		!slices.EqualFunc(x.Workload.Consumers, y.Workload.Consumers, func(x, y scenarios.Consumer) bool {
+		!slices.EqualFunc(x.Workload.Consumers, y.Workload.Consumers, func(x, y spec.Consumer) bool {
 			return reflect.DeepEqual(x.Settings, y.Settings)
 		})
 }

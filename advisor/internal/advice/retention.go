@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // forRetention returns what a lower retention needs to take effect: Kafka deletes only whole segments, and only at each check.
 // It also trims the topic's history to the most that the topic would hold if it had always had these settings.
-func forRetention(s *scenarios.Scenario, t *scenarios.Topic, p setting.Property) (changes []reports.Change) {
+func forRetention(s *spec.Scenario, t *spec.Topic, p setting.Property) (changes []reports.Change) {
 	const segmentMin = 1 << 20
 	limit := int64(setting.Number(p.Value))
 	kept := limit // bytes of one partition
@@ -35,7 +35,7 @@ func forRetention(s *scenarios.Scenario, t *scenarios.Topic, p setting.Property)
 }
 
 // checkInterval shortens the time between two checks of the retention until a topic grows by at most some bytes in it.
-func checkInterval(s *scenarios.Scenario, t *scenarios.Topic, growthMax int64) (changes []reports.Change) {
+func checkInterval(s *spec.Scenario, t *spec.Topic, growthMax int64) (changes []reports.Change) {
 	const name = "log.retention.check.interval.ms"
 	var bytesPerMilli float64
 	for _, p := range s.Workload.Producers {

@@ -7,8 +7,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -20,7 +20,7 @@ type twoKnobs struct {
 	harms   [4]bool
 }
 
-func knobsOf(s *scenarios.Scenario) (a, b int64) {
+func knobsOf(s *spec.Scenario) (a, b int64) {
 	p := &s.Workload.Producers[0].Settings
 	return p.LingerMillis / 10, 9000 / p.RequestTimeoutMillis
 }
@@ -29,11 +29,11 @@ func (k twoKnobs) search(t *testing.T) Result {
 	toy := &labtest.Toy{Candidates: []reports.Candidate{
 		labtest.Candidate(reports.GroundsBlamed, linger, "10", "20", "30"), labtest.Candidate(reports.GroundsConsulted, timeout, "9000"),
 	}}
-	toy.Stall = func(s *scenarios.Scenario, _ uint64) float64 {
+	toy.Stall = func(s *spec.Scenario, _ uint64) float64 {
 		a, b := knobsOf(s)
 		return k.stalls[b][a]
 	}
-	toy.Amend = func(s *scenarios.Scenario, r *reports.Result) {
+	toy.Amend = func(s *spec.Scenario, r *reports.Result) {
 		a, b := knobsOf(s)
 		r.Unavailability = []reports.Unavailability{{LongestSeconds: k.outages[b][a]}}
 		if r.Verdict == reports.Fail {
@@ -44,7 +44,7 @@ func (k twoKnobs) search(t *testing.T) Result {
 	}
 	f := newFixture(t, "", "slow-disk")
 	f.Bench.Lab.Engine, f.Guard.Ranges = toy.Run, nil
-	f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+	f.Guard.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 		r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 1}
 		if a, _ := knobsOf(s); k.harms[a] {
 			r.Records.Lost = 1

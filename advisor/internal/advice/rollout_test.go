@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -60,22 +60,22 @@ func TestWhichHarmIsExcused(t *testing.T) {
 	const change = "workload.producers.shop.config.linger.ms=7"
 	for name, c := range map[string]struct {
 		drill           string
-		always, changed func(*scenarios.Scenario, *reports.Result)
+		always, changed func(*spec.Scenario, *reports.Result)
 		want            string
 	}{
 		"a few sends":    {"deploy", fails(0), fails(5), "trade"},
 		"many sends":     {"deploy", fails(0), fails(6), "harm"},
 		"sends in noise": {"noise-link", fails(0), fails(1), "harm"},
-		"sends and a loss": {"deploy", fails(0), func(_ *scenarios.Scenario, r *reports.Result) {
+		"sends and a loss": {"deploy", fails(0), func(_ *spec.Scenario, r *reports.Result) {
 			r.ProduceErrors, r.Records.Lost = 1, 1
 		}, "harm"},
-		"hopeless": {"deploy", func(_ *scenarios.Scenario, r *reports.Result) { r.Records.Lost = 1 }, fails(50), "none"},
-		"a curable loss": {"deploy", func(s *scenarios.Scenario, r *reports.Result) {
+		"hopeless": {"deploy", func(_ *spec.Scenario, r *reports.Result) { r.Records.Lost = 1 }, fails(50), "none"},
+		"a curable loss": {"deploy", func(s *spec.Scenario, r *reports.Result) {
 			r.Records.Lost = 3 - s.Topics[0].ReplicationFactor
 		}, fails(50), "harm"},
 	} {
 		f := newFixture(t, "topics.orders.replication.factor=2", c.drill)
-		f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+		f.Guard.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 			r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Offered: 100}}
 			if c.always(s, r); s.Workload.Producers[0].Settings.LingerMillis == 7 {
 				c.changed(s, r)
@@ -94,8 +94,8 @@ func TestWhichHarmIsExcused(t *testing.T) {
 	}
 }
 
-func fails(sends int64) func(*scenarios.Scenario, *reports.Result) {
-	return func(_ *scenarios.Scenario, r *reports.Result) { r.ProduceErrors = sends }
+func fails(sends int64) func(*spec.Scenario, *reports.Result) {
+	return func(_ *spec.Scenario, r *reports.Result) { r.ProduceErrors = sends }
 }
 
 // Goal: a producer's deploy runs the old settings beside the new ones. Only a trouble that neither side has alone needs a full stop.
@@ -109,7 +109,7 @@ func TestRolloutOfAProducer(t *testing.T) {
 		"new alone too": {func(lingers string) bool { return strings.Contains(lingers, "7") }, false},
 	} {
 		f := newFixture(t, shop+"config.linger.ms=3", "deploy")
-		f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+		f.Guard.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 			old, next, r := s.Workload.Producers[0], s.Workload.Producers[1], &reports.Result{Verdict: reports.Pass}
 			overlaps := 0 < next.StartAt && next.StartAt < old.For && old.For < s.Duration
 			if overlaps && c.fails(fmt.Sprint([]int64{old.Settings.LingerMillis, next.Settings.LingerMillis})) {
@@ -142,7 +142,7 @@ func TestJoinHelpers(t *testing.T) {
 	for _, losesIn := range []string{"nothing", "scenario", "drill"} {
 		f := newFixture(t, "", "deploy")
 		for name, l := range map[string]*lab.Lab{"scenario": f.Bench.Lab, "drill": f.Guard.Bench.Lab} {
-			l.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+			l.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 				r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Offered: 100}}
 				if p := s.Workload.Producers[0].Settings; name == losesIn && p.LingerMillis == 10 && p.RequestTimeoutMillis == 9000 {
 					r.Verdict, r.Records.Lost = reports.Fail, 1
@@ -166,7 +166,7 @@ func TestJoinHelpers(t *testing.T) {
 // Goal: a drill is hopeless only for a treatment, and only if it loses records with that treatment too.
 func TestHopelessNeedsALoss(t *testing.T) {
 	f := newFixture(t, "", "deploy")
-	f.Guard.Bench.Lab.Engine = func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+	f.Guard.Bench.Lab.Engine = func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Lost: 1}}}, nil
 	}
 	plan := f.plan(linger + "=7")
@@ -183,7 +183,7 @@ func TestHopelessNeedsALoss(t *testing.T) {
 // Goal: a makeshift is never offered as a trade, and a trade says if it cannot be rolled out.
 func TestWhatATradeNeeds(t *testing.T) {
 	f := newFixture(t, shop+"config.linger.ms=3", "deploy")
-	f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+	f.Guard.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 		r, p := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 9, Records: reports.Records{Offered: 100}}, s.Workload.Producers
 		if p[0].Settings.LingerMillis == 7 {
 			r.ProduceErrors = 1
@@ -207,7 +207,7 @@ func TestClientsOfARollout(t *testing.T) {
 	s := newFixture(t, billing+shop+`transaction={"every":"1s"} `+shop+"config.transactional.id=pay").base.Scenario
 	w := rollout(s, s)
 	if len(w.Workload.Producers) != 1 || w.Workload.Consumers[0].StopAt != rolloutEnds || w.Duration != rolloutDuration {
-		t.Errorf("%s", scenarios.Marshal(w))
+		t.Errorf("%s", spec.Marshal(w))
 	}
 }
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
-	"github.com/windtunnel/windtunnel/internal/tuning"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -24,7 +24,7 @@ type remedy struct {
 	milder []string
 }
 
-type finder func(*setting.Files, *scenarios.Scenario) []setting.Setting
+type finder func(*setting.Files, *spec.Scenario) []setting.Setting
 
 // remedies has those of all rows, by their order.
 var remedies = sync.OnceValue(func() (list []*remedy) {
@@ -61,38 +61,38 @@ func remedyNamed(id string) *remedy {
 
 // finders has the code of the safeguards, by their IDs.
 var finders = map[string]finder{
-	"brokers": where(setting.BrokerCount, func(s *scenarios.Scenario) bool { return len(setting.BrokerZones(s)) < setting.Usual }),
-	"one-zone": where(setting.ZoneCount, func(s *scenarios.Scenario) bool {
-		return !hasZones(s) && s.Cluster.ManagedBy != scenarios.ByCompose
+	"brokers": where(setting.BrokerCount, func(s *spec.Scenario) bool { return len(setting.BrokerZones(s)) < setting.Usual }),
+	"one-zone": where(setting.ZoneCount, func(s *spec.Scenario) bool {
+		return !hasZones(s) && s.Cluster.ManagedBy != spec.ByCompose
 	}),
-	"few-zones": where(setting.ZoneCount, func(s *scenarios.Scenario) bool {
+	"few-zones": where(setting.ZoneCount, func(s *spec.Scenario) bool {
 		return hasZones(s) && setting.Distinct(setting.BrokerZones(s)) < setting.Usual
 	}),
-	"controllers": where(setting.ControllerCount, func(s *scenarios.Scenario) bool {
+	"controllers": where(setting.ControllerCount, func(s *spec.Scenario) bool {
 		return hasSmallQuorum(s) && !s.Cluster.UsesZooKeeper()
 	}),
-	"zookeeper-servers": where(setting.ControllerCount, func(s *scenarios.Scenario) bool {
+	"zookeeper-servers": where(setting.ControllerCount, func(s *spec.Scenario) bool {
 		return hasSmallQuorum(s) && s.Cluster.UsesZooKeeper()
 	}),
-	"controller-zones": where(setting.ControllerZoneCount, func(s *scenarios.Scenario) bool {
+	"controller-zones": where(setting.ControllerZoneCount, func(s *spec.Scenario) bool {
 		return hasZones(s) && 2*setting.LargestZone(setting.ControllerZones(s)) >= len(setting.ControllerZones(s))
 	}),
-	"racks":             where(setting.Racks, func(s *scenarios.Scenario) bool { return hasZones(s) && !s.Cluster.HasRacks() }),
+	"racks":             where(setting.Racks, func(s *spec.Scenario) bool { return hasZones(s) && !s.Cluster.HasRacks() }),
 	"ephemeral-storage": ephemeralStorage,
-	"roll-waits-for-ready": func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+	"roll-waits-for-ready": func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 		if by := s.Cluster.ManagedBy; by == "statefulset" {
 			return []setting.Setting{setting.Plain(setting.Cluster.At("managed_by"), by)}
 		}
 		return nil
 	},
 
-	"replication-factor": eachTopic(func(t *scenarios.Topic) (setting.Setting, bool) {
+	"replication-factor": eachTopic(func(t *spec.Topic) (setting.Setting, bool) {
 		return setting.TopicFactor(t), t.ReplicationFactor < setting.Usual
 	}),
-	"offsets-replication-factor": func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+	"offsets-replication-factor": func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 		return below(setting.Usual, setting.OffsetsTopicFactor(s))
 	},
-	"unclean-election": eachTopic(func(t *scenarios.Topic) (setting.Setting, bool) {
+	"unclean-election": eachTopic(func(t *spec.Topic) (setting.Setting, bool) {
 		return setting.TopicProperty(t, setting.Unclean, true), t.Settings.UncleanLeaderElection
 	}),
 	"placement":        crowdedTopics,
@@ -101,35 +101,35 @@ var finders = map[string]finder{
 
 	"bootstrap-servers": singleBootstrapServers,
 	"new-clients":       clientMakers,
-	"acks": eachProducer(func(p *scenarios.Producer) (setting.Setting, bool) {
+	"acks": eachProducer(func(p *spec.Producer) (setting.Setting, bool) {
 		return setting.Acks(p), p.Settings.Acks != clientconfig.AcksAll
 	}),
-	"idempotence": eachProducer(func(p *scenarios.Producer) (setting.Setting, bool) {
+	"idempotence": eachProducer(func(p *spec.Producer) (setting.Setting, bool) {
 		return setting.ClientProperty(setting.Producer(p), setting.Idempotence, false), lacksIdempotence(p)
 	}),
-	"in-flight": eachProducer(func(p *scenarios.Producer) (setting.Setting, bool) {
+	"in-flight": eachProducer(func(p *spec.Producer) (setting.Setting, bool) {
 		return setting.ClientProperty(setting.Producer(p), setting.InFlight, p.Settings.MaxInFlight), needsOneRequest(p)
 	}),
-	"offset-reset": func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
-		return each(s.Workload.Consumers, func(c *scenarios.Consumer) (setting.Setting, bool) {
+	"offset-reset": func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
+		return each(s.Workload.Consumers, func(c *spec.Consumer) (setting.Setting, bool) {
 			return setting.ClientProperty(setting.Consumer(c), "auto.offset.reset", "latest"), drill.AsksForLatest(c)
 		})
 	},
-	"sync-group-offsets": func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
-		return each(s.Mirrors, func(m *scenarios.Mirror) (setting.Setting, bool) {
-			return setting.Plain(scenarios.OfMirror.Named(m.Name).Config(mirrorconfig.GroupSyncEnabled), false), !m.Settings.GroupSync.Enabled
+	"sync-group-offsets": func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
+		return each(s.Mirrors, func(m *spec.Mirror) (setting.Setting, bool) {
+			return setting.Plain(spec.OfMirror.Named(m.Name).Config(mirrorconfig.GroupSyncEnabled), false), !m.Settings.GroupSync.Enabled
 		})
 	},
 }
 
 // tooLow finds a whole-number property of the brokers, or of the topics, wherever it is below the remedy's value.
 func (r *remedy) tooLow(name string) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
-		if r.Raises == string(scenarios.OfCluster) {
+	return func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
+		if r.Raises == string(spec.OfCluster) {
 			value, _ := s.Cluster.Brokers.Settings.Number(name)
 			return below(setting.Number(r.Value), setting.Plain(setting.Brokers.Config(name), value))
 		}
-		return each(declaredTopics(s), func(t *scenarios.Topic) (setting.Setting, bool) {
+		return each(declaredTopics(s), func(t *spec.Topic) (setting.Setting, bool) {
 			value, _ := t.Settings.Number(name)
 			return setting.TopicProperty(t, name, value), int(value) < setting.Number(r.Value)
 		})
@@ -147,7 +147,7 @@ func (r *remedy) raiseRetries(row *tuning.Row) {
 			r.milder = append(r.milder, fmt.Sprint(value))
 		}
 	}
-	r.find = eachProducer(func(p *scenarios.Producer) (setting.Setting, bool) {
+	r.find = eachProducer(func(p *spec.Producer) (setting.Setting, bool) {
 		own := tuning.Documented().Find(tuning.Property{Name: "retries", Library: p.Settings.Library.Family.String()})
 		tooFew := own == row && p.Settings.Retries < min(fewRetries, row.Most)
 		return setting.ClientProperty(setting.Producer(p), "retries", p.Settings.Retries), tooFew
@@ -155,21 +155,21 @@ func (r *remedy) raiseRetries(row *tuning.Row) {
 }
 
 // lacksIdempotence leaves out the libraries in which no setting prevents duplicates.
-func lacksIdempotence(p *scenarios.Producer) bool {
+func lacksIdempotence(p *spec.Producer) bool {
 	return !p.Settings.EnableIdempotence && p.Settings.Library.HasIdempotence()
 }
 
 // needsOneRequest reports whether only a single request in flight keeps a producer's order. kafkajs can reorder even then.
-func needsOneRequest(p *scenarios.Producer) bool {
+func needsOneRequest(p *spec.Producer) bool {
 	isOrderedByOne := !p.Settings.Library.HasIdempotence() && p.Settings.Library.Family != clientconfig.KafkaJS
 	return isOrderedByOne && p.Settings.Retries > 0 && p.Settings.MaxInFlight > 1
 }
 
-func hasSmallQuorum(s *scenarios.Scenario) bool {
+func hasSmallQuorum(s *spec.Scenario) bool {
 	return len(setting.ControllerZones(s)) < setting.Usual
 }
 
-func hasZones(s *scenarios.Scenario) bool {
+func hasZones(s *spec.Scenario) bool {
 	return setting.Distinct(append(setting.BrokerZones(s), setting.ControllerZones(s)...)) > 1
 }
 
@@ -177,8 +177,8 @@ func below(least int, list ...setting.Setting) []setting.Setting {
 	return lists.Filter(list, func(s setting.Setting) bool { return setting.Number(s.Value) < least })
 }
 
-func where(find func(*setting.Files, *scenarios.Scenario) setting.Setting, isWeak func(*scenarios.Scenario) bool) finder {
-	return func(files *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func where(find func(*setting.Files, *spec.Scenario) setting.Setting, isWeak func(*spec.Scenario) bool) finder {
+	return func(files *setting.Files, s *spec.Scenario) []setting.Setting {
 		if !isWeak(s) {
 			return nil
 		}
@@ -195,18 +195,18 @@ func each[T any](items []T, weak func(*T) (setting.Setting, bool)) (list []setti
 	return list
 }
 
-func eachTopic(weak func(*scenarios.Topic) (setting.Setting, bool)) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting { return each(declaredTopics(s), weak) }
+func eachTopic(weak func(*spec.Topic) (setting.Setting, bool)) finder {
+	return func(_ *setting.Files, s *spec.Scenario) []setting.Setting { return each(declaredTopics(s), weak) }
 }
 
-func eachProducer(weak func(*scenarios.Producer) (setting.Setting, bool)) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func eachProducer(weak func(*spec.Producer) (setting.Setting, bool)) finder {
+	return func(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 		return each(s.Workload.Producers, weak)
 	}
 }
 
-func crowdedTopics(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
-	list := each(declaredTopics(s), func(t *scenarios.Topic) (setting.Setting, bool) {
+func crowdedTopics(_ *setting.Files, s *spec.Scenario) []setting.Setting {
+	list := each(declaredTopics(s), func(t *spec.Topic) (setting.Setting, bool) {
 		return setting.Plain(setting.Topic(t).At("replicas"), ""), setting.SharesZones(s, t.Replicas)
 	})
 	if setting.SharesZones(s, s.Cluster.OffsetsReplicas) {
@@ -215,9 +215,9 @@ func crowdedTopics(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
 	return list
 }
 
-func withoutSpareReplica(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func withoutSpareReplica(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 	brokers := &s.Cluster.Brokers.Settings
-	list := each(declaredTopics(s), func(t *scenarios.Topic) (setting.Setting, bool) {
+	list := each(declaredTopics(s), func(t *spec.Topic) (setting.Setting, bool) {
 		return setting.TopicProperty(t, setting.MinISR, t.Settings.MinInsyncReplicas), true
 	})
 	list = append(list, setting.Plain(setting.Brokers.Config(setting.MinISR), brokers.TopicDefaults.MinInsyncReplicas),
@@ -225,23 +225,23 @@ func withoutSpareReplica(_ *setting.Files, s *scenarios.Scenario) []setting.Sett
 	return lists.Filter(list, func(s setting.Setting) bool { return setting.Number(s.Value) > 2 })
 }
 
-func ephemeralStorage(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func ephemeralStorage(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 	return onlyTrue(setting.Plain(setting.Brokers.At("ephemeral"), s.Cluster.Brokers.Ephemeral),
 		setting.Plain(setting.Controllers.At("ephemeral"), s.Cluster.Controllers.Ephemeral))
 }
 
 // singleBootstrapServers gives producers and consumers one kind, so that a line which both share is one finding.
-func singleBootstrapServers(_ *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func singleBootstrapServers(_ *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 	for _, p := range s.Workload.Producers {
-		list = append(list, setting.Plain(scenarios.OfProducer.Named(p.Name).At("one_bootstrap"), p.OneBootstrap).Of("client", p.Name))
+		list = append(list, setting.Plain(spec.OfProducer.Named(p.Name).At("one_bootstrap"), p.OneBootstrap).Of("client", p.Name))
 	}
 	for _, c := range s.Workload.Consumers {
-		list = append(list, setting.Plain(scenarios.OfConsumer.Named(c.Name).At("one_bootstrap"), c.OneBootstrap).Of("client", c.Name))
+		list = append(list, setting.Plain(spec.OfConsumer.Named(c.Name).At("one_bootstrap"), c.OneBootstrap).Of("client", c.Name))
 	}
 	return onlyTrue(list...)
 }
 
-func clientMakers(_ *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func clientMakers(_ *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 	for _, m := range s.Workload.ClientMakers(s.Duration) {
 		list = append(list, setting.Plain(m.Address(), m.String()))
 	}
@@ -253,7 +253,7 @@ func onlyTrue(list ...setting.Setting) []setting.Setting {
 }
 
 // shortRetentions has the topics' own properties. The search finds a short retention of the brokers by trying its default.
-func shortRetentions(_ *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func shortRetentions(_ *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 	for _, name := range drill.ShortLivedTopics(s) {
 		t := s.Topic(name)
 		found := setting.TopicProperty(t, "retention.ms", t.Settings.RetentionMillis)
@@ -265,6 +265,6 @@ func shortRetentions(_ *setting.Files, s *scenarios.Scenario) (list []setting.Se
 }
 
 // declaredTopics leaves out the topics that a mirror creates, which have no entry that a cure could change.
-func declaredTopics(s *scenarios.Scenario) []scenarios.Topic {
-	return lists.Filter(s.Topics, func(t scenarios.Topic) bool { return !t.Implied || len(s.Clusters) == 0 })
+func declaredTopics(s *spec.Scenario) []spec.Topic {
+	return lists.Filter(s.Topics, func(t spec.Topic) bool { return !t.Implied || len(s.Clusters) == 0 })
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -24,7 +24,7 @@ const (
 func searchToy(t *testing.T, stall func(p *clientconfig.Producer, seed uint64) float64, candidates ...reports.Candidate) Result {
 	t.Helper()
 	toy := &labtest.Toy{Candidates: candidates}
-	toy.Stall = func(s *scenarios.Scenario, seed uint64) float64 {
+	toy.Stall = func(s *spec.Scenario, seed uint64) float64 {
 		return stall(&s.Workload.Producers[0].Settings, seed)
 	}
 	bench := probe.NewBench(toy.Lab(1))
@@ -131,7 +131,7 @@ func TestBadness(t *testing.T) {
 func TestGuardComparesWithControls(t *testing.T) {
 	for baseSeed, harms := range map[uint64]bool{controlSeeds: false, controlSeeds + 1: true} {
 		f := newFixture(t, "", "slow-disk")
-		f.Guard.Bench.Lab.Engine = func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+		f.Guard.Bench.Lab.Engine = func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 			r := &reports.Result{Verdict: reports.Pass, VirtualSeconds: 1}
 			if s.Workload.Producers[0].Settings.LingerMillis == 50 || o.Seed == baseSeed {
 				r.Records.Lost = 1
@@ -168,7 +168,7 @@ func TestWhereTheSearchExpectsAnOutage(t *testing.T) {
 		want   bool
 	}{{outage, 1, true}, {outage, 2, false}, {[]probe.Symptom{{Kind: probe.Loss}}, 1, false}} {
 		f := newFixture(t, "", "broker-crash")
-		f.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+		f.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 			stall := reports.Unavailability{FromSeconds: s.Timeline[0].At.Seconds(), LongestSeconds: 60} // the fault lasts 30 s
 			return &runner.Outcome{Result: &reports.Result{
 				Verdict: reports.Pass, VirtualSeconds: 200, Unavailability: []reports.Unavailability{stall},

@@ -8,9 +8,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -83,7 +83,7 @@ func (w *way) partsOf(changes []reports.Change) (parts [][]reports.Change) {
 	for _, c := range changes {
 		at := w.today.Scenario.ParseAddress(c.Path)
 		name := string(at.Kind)
-		if at.Kind == scenarios.OfCluster || at.Kind == scenarios.OfTopic {
+		if at.Kind == spec.OfCluster || at.Kind == spec.OfTopic {
 			name = at.Name()
 		}
 		if names = lists.AppendNew(names, name); len(names) > len(parts) {
@@ -116,14 +116,14 @@ func (w *way) harmOf(changes []reports.Change, cases []probe.Case) string {
 }
 
 // LostSpare returns a sentence if some of the cures leave writes without a spare replica, unlike none and all of them; or "".
-func LostSpare(today, partlyCured, cured *scenarios.Scenario) string {
+func LostSpare(today, partlyCured, cured *spec.Scenario) string {
 	excused := slices.Concat(withoutSpare(today), withoutSpare(cured))
 	return lists.First(withoutSpare(partlyCured), func(sentence string) bool { return !slices.Contains(excused, sentence) })
 }
 
 // withoutSpare returns a sentence for each topic, and for each producer of such a topic, whose writes need every replica.
 // Recent releases of Kafka cap min.insync.replicas at the number of replicas, but a reassignment lifts that cap when it begins.
-func withoutSpare(s *scenarios.Scenario) (sentences []string) {
+func withoutSpare(s *spec.Scenario) (sentences []string) {
 	check := func(topic string, minISR, replicas int64) bool {
 		lacksSpare := minISR > 1 && minISR >= replicas
 		if lacksSpare {

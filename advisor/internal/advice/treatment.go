@@ -7,9 +7,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Treatment changes one decision, such as the request timeout of some producers.
@@ -32,7 +32,7 @@ type Treatment struct {
 	isPinned bool
 	// changes is what it changed in the scenario that it was last applied to.
 	changes  []reports.Change
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	// fittedBrokers is the number of brokers that the platform has required of it there, or 0.
 	fittedBrokers int
 }
@@ -74,7 +74,7 @@ func (t Treatment) Part(settings []setting.Setting) Treatment {
 // Changes returns what the treatment has changed in its Plan, with every setting that must change too.
 func (t Treatment) Changes() []reports.Change { return t.changes }
 
-func (t Treatment) changesIn(files *setting.Files, s *scenarios.Scenario) (changes []reports.Change) {
+func (t Treatment) changesIn(files *setting.Files, s *spec.Scenario) (changes []reports.Change) {
 	if len(t.steps) > 0 {
 		return Complete(s, t.steps[t.level].Changes)
 	}
@@ -119,7 +119,7 @@ func (p Plan) ByCause() (joined []Treatment) {
 	return joined
 }
 
-func (p Plan) addressOf(path string) scenarios.Address { return p.Base.Scenario.ParseAddress(path) }
+func (p Plan) addressOf(path string) spec.Address { return p.Base.Scenario.ParseAddress(path) }
 
 // changesOwnerOf reports whether the plan changes the topic or the client that has a setting.
 func (p Plan) changesOwnerOf(s setting.Setting) bool {

@@ -10,8 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // Options say how to assess a cluster.
@@ -40,7 +40,7 @@ type Options struct {
 	// one, what its retention keeps of the load.
 	Retained map[string]int64
 	// Timeline may have the reassignments of the drill Reassign, if the scenario has lost its own timeline.
-	Timeline []scenarios.Event
+	Timeline []spec.Event
 	// MoveThrottle replaces the throttle of those reassignments, in bytes a second, unless it is 0.
 	MoveThrottle int64
 	// Today is the day from which a disk's date counts. It may be zero.
@@ -61,7 +61,7 @@ const (
 )
 
 // Applies returns why the drills cannot run on a scenario, or nil.
-func Applies(s *scenarios.Scenario) error {
+func Applies(s *spec.Scenario) error {
 	if slices.Contains(s.Guessed, importer.SubjectLoad) {
 		return errors.New("the load is unknown")
 	}
@@ -79,7 +79,7 @@ func Applies(s *scenarios.Scenario) error {
 
 // Assess runs the drills on the first cluster of a scenario, at the peak of its load. It ignores the scenario's scale, and
 // of its timeline all but the reassignments. Of the lab it uses only the options and the memory of runs. Its error is that of [Applies].
-func Assess(l *lab.Lab, s *scenarios.Scenario, o Options) (*Assessment, error) {
+func Assess(l *lab.Lab, s *spec.Scenario, o Options) (*Assessment, error) {
 	if err := Applies(s); err != nil {
 		return nil, err
 	}
@@ -105,9 +105,9 @@ type assessor struct {
 	Options
 	lab *lab.Lab
 	// stated is the scenario with its own load and history. No drill changes it.
-	stated *scenarios.Scenario
+	stated *spec.Scenario
 	// moves has the events of the drill Reassign.
-	moves []scenarios.Event
+	moves []spec.Event
 	// crossZone is written by the drill Peak alone.
 	crossZone *CrossZone
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // BackfillAge is how far back the group of the drill Backfill begins, unless its topics hold less.
@@ -82,7 +82,7 @@ func (g group) unreadBytes(x *run, second int) float64 {
 
 // boundByDisks keeps a projected backfill or upload within what the disks can read, and returns false if that work then never ends.
 // A short run finds the newest records in the page cache. Over hours they leave the cache, and the group reads them from the disks too.
-func boundByDisks(r *Result, s *scenarios.Scenario) (ends bool) {
+func boundByDisks(r *Result, s *spec.Scenario) (ends bool) {
 	uncached, gain := float64(r.Bytes), -LoadOf(s).Stored-r.inflow
 	for _, broker := range brokersOf(s) {
 		disks := s.Cluster.Machine(broker).Disks
@@ -107,7 +107,7 @@ func boundByDisks(r *Result, s *scenarios.Scenario) (ends bool) {
 
 // backfillGain estimates how many old bytes a group reads in a second. All its members read at once, from all brokers. A run with
 // too little data would end within seconds, before any disk is busy.
-func backfillGain(s *scenarios.Scenario, g group) float64 {
+func backfillGain(s *spec.Scenario, g group) float64 {
 	const usualShare = 0.5
 	var members, partitions int64
 	for _, c := range s.Workload.Consumers {
@@ -124,7 +124,7 @@ func backfillGain(s *scenarios.Scenario, g group) float64 {
 }
 
 // rewindGroup lets a group start just before the work, and so many bytes back in each of its topics.
-func (a *assessor) rewindGroup(s *scenarios.Scenario, g group, bytes func(topic string) float64) {
+func (a *assessor) rewindGroup(s *spec.Scenario, g group, bytes func(topic string) float64) {
 	for _, name := range g.topics {
 		rewind(s, g.name, s.Topic(name), bytes(name))
 		if storeOf(a.stated, a.stated.Topic(name)).hasRemotePart() {
@@ -139,7 +139,7 @@ func (a *assessor) rewindGroup(s *scenarios.Scenario, g group, bytes func(topic 
 }
 
 // rewind gives a topic so many bytes of history, and lets a group begin at their start.
-func rewind(s *scenarios.Scenario, group string, t *scenarios.Topic, bytes float64) {
+func rewind(s *spec.Scenario, group string, t *spec.Topic, bytes float64) {
 	const recordOverheadMax = 80 // see the key lag
 	written := s.WrittenTo(t.Name)
 	if written.Records == 0 {
@@ -147,26 +147,26 @@ func rewind(s *scenarios.Scenario, group string, t *scenarios.Topic, bytes float
 	}
 	recordBytes := written.Bytes / written.Records
 	records := int64(bytes / recordBytes / float64(t.Partitions))
-	setHistory(s, t, float64((records+1)*t.Partitions)*(recordBytes+recordOverheadMax), scenarios.History{})
-	isReader := func(c scenarios.Consumer) bool { return c.Group == group && slices.Contains(c.Topics, t.Name) }
+	setHistory(s, t, float64((records+1)*t.Partitions)*(recordBytes+recordOverheadMax), spec.History{})
+	isReader := func(c spec.Consumer) bool { return c.Group == group && slices.Contains(c.Topics, t.Name) }
 	at := slices.IndexFunc(s.Workload.Consumers, isReader)
 	if t.History.Size == 0 {
 		return
 	}
 	for partition := range t.Partitions {
 		c := &s.Workload.Consumers[at]
-		c.Lag = append(c.Lag, scenarios.Lag{Topic: t.Name, Partition: partition, Records: records})
+		c.Lag = append(c.Lag, spec.Lag{Topic: t.Name, Partition: partition, Records: records})
 	}
 }
 
 // removeSpaceLimit keeps a backfill's history from filling the disks. That history is larger than the topic's own records, and so
 // young that retention leaves it until the group has read it. Reading takes no space, and the drill DiskSpace judges the disks.
-func removeSpaceLimit(s *scenarios.Scenario) {
+func removeSpaceLimit(s *spec.Scenario) {
 	s.Cluster.Disks.Capacity = 0
 	s.Cluster.Brokers.Overrides = slices.Clone(s.Cluster.Brokers.Overrides)
 	for i := range s.Cluster.Brokers.Overrides {
 		if disks := &s.Cluster.Brokers.Overrides[i].Disks; disks.Capacity != nil {
-			disks.Capacity = new(scenarios.Size)
+			disks.Capacity = new(spec.Size)
 		}
 	}
 }

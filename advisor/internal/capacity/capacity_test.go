@@ -10,8 +10,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -28,25 +29,25 @@ workload:
   consumers: [{ name: billing, group: billing, count: 3, topic: orders }]
 `
 
-func load(t *testing.T, text string, settings ...string) *scenarios.Scenario {
+func load(t *testing.T, text string, settings ...string) *spec.Scenario {
 	t.Helper()
-	var parsed []scenarios.Setting
+	var parsed []yamltree.Setting
 	for _, setting := range settings {
 		path, value, _ := strings.Cut(setting, "=")
-		parsed = append(parsed, scenarios.Setting{Path: path, Value: value})
+		parsed = append(parsed, yamltree.Setting{Path: path, Value: value})
 	}
-	data, err := scenarios.Apply([]byte(text), "test.yaml", parsed)
+	data, err := spec.Apply([]byte(text), "test.yaml", parsed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(data, "test.yaml")
+	s, err := spec.Load(data, "test.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-func assess(t *testing.T, engine pool.Engine, s *scenarios.Scenario, o Options) *Assessment {
+func assess(t *testing.T, engine pool.Engine, s *spec.Scenario, o Options) *Assessment {
 	t.Helper()
 	a, err := Assess(lab.New(lab.Options{Engine: engine, File: "test.yaml", Stopped: func() bool { return false }}), s, o)
 	if err != nil {
@@ -57,12 +58,12 @@ func assess(t *testing.T, engine pool.Engine, s *scenarios.Scenario, o Options) 
 
 // formula is a cluster whose samples follow from the second, so that a test knows what there is to find.
 type formula struct {
-	sample     func(s *scenarios.Scenario, second int) runner.Sample
+	sample     func(s *spec.Scenario, second int) runner.Sample
 	disk       int // percent
-	startsUpTo scenarios.Scale
+	startsUpTo spec.Scale
 }
 
-func (f formula) run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func (f formula) run(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	out := &runner.Outcome{Result: &reports.Result{VirtualSeconds: 1, Partial: true}, Watched: &runner.Watched{}}
 	if f.startsUpTo > 0 && s.Scale > f.startsUpTo {
 		out.Result.AddReason(reports.Reason{Kind: reports.NotStarted})
@@ -81,8 +82,8 @@ func (f formula) run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, 
 
 func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
 
-func delayed(delay func(second float64) float64) func(*scenarios.Scenario, int) runner.Sample {
-	return func(_ *scenarios.Scenario, second int) runner.Sample {
+func delayed(delay func(second float64) float64) func(*spec.Scenario, int) runner.Sample {
+	return func(_ *spec.Scenario, second int) runner.Sample {
 		return runner.Sample{ProducerDelay: seconds(max(0, delay(float64(second))))}
 	}
 }
@@ -91,7 +92,7 @@ var calm = delayed(func(float64) float64 { return 0.05 })
 
 // Goal: a state passes only if it can last, however small its backlog still is when the run ends.
 func TestWhatLasts(t *testing.T) {
-	perSecond := func(s *scenarios.Scenario, second int, amount float64) int64 {
+	perSecond := func(s *spec.Scenario, second int, amount float64) int64 {
 		return int64(amount * float64(second) / float64(max(s.Scale, 1)))
 	}
 	for name, c := range map[string]struct {
@@ -106,17 +107,17 @@ func TestWhatLasts(t *testing.T) {
 		"a large steady delay":  {formula{sample: delayed(func(float64) float64 { return 20 })}, FallsBehind, "Producers fall 20 s behind"},
 		"1 % too slow":          {formula{sample: delayed(func(s float64) float64 { return s / 100 })}, FallsBehind, "by 1 s every minute"},
 		"no progress":           {formula{sample: delayed(func(s float64) float64 { return s })}, FallsBehind, "by 60 s"},
-		"no leader": {formula{sample: func(_ *scenarios.Scenario, second int) runner.Sample {
+		"no leader": {formula{sample: func(_ *spec.Scenario, second int) runner.Sample {
 			return runner.Sample{ProducerDelay: seconds(float64(second)), Unavailable: 1}
 		}}, Stops, "no leader"},
 		"the cache hides a disk": {formula{sample: calm, disk: 101}, DiskBehind, "broker-2 gets 101%"},
-		"failed sends hide the backlog": {formula{sample: func(_ *scenarios.Scenario, second int) runner.Sample {
+		"failed sends hide the backlog": {formula{sample: func(_ *spec.Scenario, second int) runner.Sample {
 			return runner.Sample{Failed: 10 * int64(second)}
 		}}, FallsBehind, "give up 1.0%"},
-		"a slow group": {formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+		"a slow group": {formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 			return runner.Sample{Unread: map[string]int64{"billing": perSecond(s, second, 4950)}}
 		}}, FallsBehind, "Group billing falls behind by 30 s"},
-		"slow followers": {formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+		"slow followers": {formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 			return runner.Sample{FollowerBytes: perSecond(s, second, 2.95e6)}
 		}}, FallsBehind, "Followers fall behind by 6 s"},
 	} {
@@ -129,7 +130,7 @@ func TestWhatLasts(t *testing.T) {
 
 // copying is a broker that starts empty in second 32, and gains so many bytes a second on the load.
 func copying(gain float64, delay func(elapsed float64) float64) formula {
-	return formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	return formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 		elapsed := max(0, float64(second-32))
 		missing := max(0, float64(s.Topics[0].History.Size)+2*10e6-gain*elapsed) / float64(max(s.Scale, 1))
 		return runner.Sample{MissingBytes: int64(missing), ProducerDelay: seconds(delay(elapsed))}
@@ -163,7 +164,7 @@ func TestRebuildIsProjected(t *testing.T) {
 // Goal: a model that does not start gives way to a larger one, a close call is confirmed at full size, and so is a p99 near its limit.
 func TestChoiceOfModel(t *testing.T) {
 	s := load(t, shop, "workload.producers.app.rate=50000/s")
-	lingering := func(s *scenarios.Scenario, _ int) runner.Sample {
+	lingering := func(s *spec.Scenario, _ int) runner.Sample {
 		return runner.Sample{Latencies: map[int64]int64{10_000: 98, 10_000 + 10_000*int64(s.Scale): 1, 900_000: 1}}
 	}
 	for name, c := range map[string]struct {
@@ -194,7 +195,7 @@ func TestChoiceOfModel(t *testing.T) {
 // Goal: the headroom multiplies the load, the room to grow is that of the stated load, and an assessment can end at its first failure.
 func TestOptions(t *testing.T) {
 	var rates []float64
-	f := formula{disk: 50, sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	f := formula{disk: 50, sample: func(s *spec.Scenario, second int) runner.Sample {
 		if second == 0 {
 			rates = append(rates, math.Round(s.WrittenTo("orders").Records))
 		}
@@ -279,7 +280,7 @@ func TestThrottlesEndTheRebuildInTime(t *testing.T) {
 // Goal: a caller can put off the repeat of a narrow pass, unless the p99 depends on that repeat.
 func TestRepeatCanBePutOff(t *testing.T) {
 	s := load(t, shop, "workload.producers.app.rate=50000/s")
-	narrow := formula{disk: 70, sample: func(s *scenarios.Scenario, _ int) runner.Sample {
+	narrow := formula{disk: 70, sample: func(s *spec.Scenario, _ int) runner.Sample {
 		return runner.Sample{Latencies: map[int64]int64{100_000 * int64(s.Scale): 1}}
 	}}
 	for want, o := range map[string]Options{
@@ -296,16 +297,16 @@ func TestRepeatCanBePutOff(t *testing.T) {
 // Goal: work is repeated with other data only if that is needed and cheaper than to go on, and a burst does not decide its rate.
 func TestAttemptsOfWork(t *testing.T) {
 	none := func(float64) float64 { return 0 }
-	slowsDown := formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	slowsDown := formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 		return copying(100e6, none).sample(s, min(second, 57)+max(0, second-57)/10)
 	}}
-	bursts := formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	bursts := formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 		if s.Topics[0].History.Size < 200e6 {
 			return copying(50e6, none).sample(s, second)
 		}
 		return copying(1e6+float64(s.Topics[0].History.Size)/200, none).sample(s, second)
 	}}
-	alwaysShort := formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	alwaysShort := formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 		return copying(min(200e6, float64(s.Topics[0].History.Size)/10), none).sample(s, second)
 	}}
 	for name, c := range map[string]struct {
@@ -321,7 +322,7 @@ func TestAttemptsOfWork(t *testing.T) {
 		"three too short": {alwaysShort, 10e6, 4, Passed},
 	} {
 		runs := 0
-		counting := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+		counting := func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 			runs++
 			return c.run(s, o)
 		}
@@ -363,7 +364,7 @@ func TestPlantedLimits(t *testing.T) {
 func TestReassignmentIsProjected(t *testing.T) {
 	const begins = 12
 	moving := func(gain float64) formula {
-		return formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+		return formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 			missing := 0.5*(float64(s.Topics[0].History.Size)+2*10e6) - gain*max(0, float64(second-begins))
 			return runner.Sample{MissingBytes: int64(max(0, missing) / float64(max(s.Scale, 1)))}
 		}}
@@ -420,7 +421,7 @@ func TestDiskHoldsWhatIsOverdue(t *testing.T) {
 func TestWholeReplicasOfSeveralTopics(t *testing.T) {
 	const single = "={ partitions: 1, replication.factor: 3"
 	s := load(t, shop, "cluster.brokers=6", "topics.a"+single+" }", "topics.b"+single+" }", "topics.c"+single+", replicas: [[6, 2, 1]] }")
-	held := heldBy(withWholeReplicas(s), func(t *scenarios.Topic) float64 { return map[string]float64{"a": 1, "b": 1, "c": 10}[t.Name] })
+	held := heldBy(withWholeReplicas(s), func(t *spec.Topic) float64 { return map[string]float64{"a": 1, "b": 1, "c": 10}[t.Name] })
 	if want := []float64{11, 11, 1, 1, 1, 11}; !slices.Equal(held, want) {
 		t.Errorf("the brokers hold %v, want %v", held, want)
 	}
@@ -435,7 +436,7 @@ func TestQuotaOutlivesAZone(t *testing.T) {
 		"{ controllers: 1, zones: [a], brokers: { count: 4 } }":          4e6,
 		"{ controllers: 1, zones: [a], brokers: { count: 1 } }":          12e6,
 	} {
-		s, err := scenarios.Load([]byte("name: x\nduration: 1m\ntopics: { t: { partitions: 1, replication.factor: 1 } }\ncluster: "+cluster), "x")
+		s, err := spec.Load([]byte("name: x\nduration: 1m\ntopics: { t: { partitions: 1, replication.factor: 1 } }\ncluster: "+cluster), "x")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Cure is some changes that may let a failed drill pass. None has been tested.
@@ -28,14 +28,14 @@ const (
 )
 
 // Cures returns the cures to try for a failed drill, the mildest first. It returns none if only other machines can help.
-func Cures(s *scenarios.Scenario, r *Result) []Cure {
+func Cures(s *spec.Scenario, r *Result) []Cure {
 	if isOnMSK(s) {
 		return slices.DeleteFunc(curesOfKafka(s, r), Cure.tunesTiering)
 	}
 	return curesOfKafka(s, r)
 }
 
-func curesOfKafka(s *scenarios.Scenario, r *Result) []Cure {
+func curesOfKafka(s *spec.Scenario, r *Result) []Cure {
 	if r.Status != Failed || r.Failure == Stops || r.Failure == DiskBehind {
 		return nil
 	}
@@ -72,7 +72,7 @@ func curesOfKafka(s *scenarios.Scenario, r *Result) []Cure {
 const WideFetchers, WideBufferBytes = 4, 1 << 20
 
 // widerPaths lifts the limits of threads and connections: those of the threads that have run out, or else those of replication.
-func widerPaths(s *scenarios.Scenario, r *Result) (cures []Cure) {
+func widerPaths(s *spec.Scenario, r *Result) (cures []Cure) {
 	const threadsMax = 32
 	b := &s.Cluster.Brokers.Settings
 	raise := func(name string, value int64) []reports.Change {
@@ -126,7 +126,7 @@ func rebuildRates(r *Result) []int64 {
 
 // backfillRates leave the group, or the copiers, enough to keep up without a zone.
 // The quota may stay, and it counts on each broker that is left.
-func backfillRates(s *scenarios.Scenario, r *Result) []int64 {
+func backfillRates(s *spec.Scenario, r *Result) []int64 {
 	const spare = 1.2 // the brokers that are left take over uneven shares
 	brokers, lost := len(brokersOf(s)), 1
 	if zones := len(s.Cluster.BrokersByZone()); zones > 1 {
@@ -142,7 +142,7 @@ func roundRate(bytes float64) int64 {
 	return int64(max(math.Ceil(bytes/unit)*unit, 1<<20))
 }
 
-func throttles(s *scenarios.Scenario, r *Result) (cures []Cure) {
+func throttles(s *spec.Scenario, r *Result) (cures []Cure) {
 	var replicas []reports.Change
 	for i := range s.Topics {
 		if t := &s.Topics[i]; !t.Implied && t.ReplicationFactor > 1 {
@@ -157,8 +157,8 @@ func throttles(s *scenarios.Scenario, r *Result) (cures []Cure) {
 }
 
 // quotas slow down the group of a backfill. A quota counts on each broker, for all consumers with one client.id together.
-func quotas(s *scenarios.Scenario, r *Result) (cures []Cure) {
-	at := slices.IndexFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Group == r.Group })
+func quotas(s *spec.Scenario, r *Result) (cures []Cure) {
+	at := slices.IndexFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.Group == r.Group })
 	if at < 0 || len(s.Quotas) > 0 {
 		return nil
 	}
@@ -169,7 +169,7 @@ func quotas(s *scenarios.Scenario, r *Result) (cures []Cure) {
 	return cures
 }
 
-func largerDisks(s *scenarios.Scenario, needed float64) []reports.Change {
+func largerDisks(s *spec.Scenario, needed float64) []reports.Change {
 	const spare, stepGiB = 1.25, 10 // volumes are sold by the GiB
 	each := spare * needed / float64(s.Cluster.Machine(brokersOf(s)[0]).Disks.Count)
 	size := fmt.Sprintf("%.0fGiB", math.Ceil(each/(1<<30)/stepGiB)*stepGiB)

@@ -3,7 +3,7 @@ package capacity
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // retentionMax is the longest retention that counts as one. Users write a longer retention to mean "for ever".
@@ -26,12 +26,12 @@ func (st store) fillTime() time.Duration {
 func (st store) filled() float64 { return st.after(st.fillTime(), 1) }
 
 // GrowsForEver reports whether [Kept] or [TierOf] count only the records of [Horizon] for a topic.
-func GrowsForEver(s *scenarios.Scenario, t *scenarios.Topic) bool {
+func GrowsForEver(s *spec.Scenario, t *spec.Topic) bool {
 	return storeOf(s, t).whole().growsForEver()
 }
 
 // Kept returns the most bytes that one copy of each topic holds on the brokers' disks, if the load does not grow.
-func Kept(s *scenarios.Scenario) map[string]int64 {
+func Kept(s *spec.Scenario) map[string]int64 {
 	kept := map[string]int64{}
 	for i := range s.Topics {
 		kept[s.Topics[i].Name] = int64(storeOf(s, &s.Topics[i]).filled())
@@ -50,7 +50,7 @@ type Tier struct {
 }
 
 // TierOf returns the zero Tier for a topic that uploads nothing.
-func TierOf(s *scenarios.Scenario, t *scenarios.Topic) Tier {
+func TierOf(s *spec.Scenario, t *spec.Topic) Tier {
 	if !t.Settings.Uploads() {
 		return Tier{}
 	}

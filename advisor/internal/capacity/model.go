@@ -11,9 +11,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // A run's cost follows the bytes that its brokers move, and its events. A model divides the bytes until the events cost more.
@@ -29,13 +29,13 @@ const (
 )
 
 // atPeak returns the scenario without history, with its load multiplied by a factor and the headroom.
-func (a *assessor) atPeak(factor float64) *scenarios.Scenario {
+func (a *assessor) atPeak(factor float64) *spec.Scenario {
 	s := drill.Steady(a.stated)
 	s.Fast, s.Scale = false, 0
 	factor *= a.Headroom
 	uploadOften(s)
 	for i := range s.Topics {
-		s.Topics[i].History = scenarios.History{}
+		s.Topics[i].History = spec.History{}
 	}
 	for i := range s.Workload.Consumers {
 		s.Workload.Consumers[i].Lag = nil
@@ -43,10 +43,10 @@ func (a *assessor) atPeak(factor float64) *scenarios.Scenario {
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
 		if p.Compressibility == nil && s.Compresses(p) { // such values would shrink to almost nothing, and pass on any machine
-			p.Compressibility = new(scenarios.PPM)
+			p.Compressibility = new(spec.PPM)
 		}
 		if p.Trace != "" {
-			p.Speed = scenarios.Hundredths(math.Ceil(float64(cmp.Or(p.Speed, 100)) * factor))
+			p.Speed = spec.Hundredths(math.Ceil(float64(cmp.Or(p.Speed, 100)) * factor))
 		} else if factor != 1 {
 			perMinute := float64(p.Rate.Count) * factor * float64(time.Minute) / float64(p.Rate.Per)
 			p.Rate = RateOf(perMinute)
@@ -56,11 +56,11 @@ func (a *assessor) atPeak(factor float64) *scenarios.Scenario {
 }
 
 // RateOf rounds some records a minute up to a rate that a scenario can state.
-func RateOf(perMinute float64) scenarios.Rate {
+func RateOf(perMinute float64) spec.Rate {
 	if perMinute > quantity.RateCountMax {
-		return scenarios.Rate{Count: int64(math.Ceil(perMinute / 60)), Per: time.Second}
+		return spec.Rate{Count: int64(math.Ceil(perMinute / 60)), Per: time.Second}
 	}
-	return scenarios.Rate{Count: int64(math.Ceil(perMinute)), Per: time.Minute}
+	return spec.Rate{Count: int64(math.Ceil(perMinute)), Per: time.Minute}
 }
 
 // Load is the arithmetic of a scenario's peak, in bytes a second after compression.
@@ -70,7 +70,7 @@ type Load struct {
 }
 
 // LoadOf returns the load on the first cluster of a scenario.
-func LoadOf(s *scenarios.Scenario) (load Load) {
+func LoadOf(s *spec.Scenario) (load Load) {
 	s = drill.InProduction(s)
 	for i := range s.Topics {
 		written := s.WrittenTo(s.Topics[i].Name).Bytes
@@ -84,7 +84,7 @@ func LoadOf(s *scenarios.Scenario) (load Load) {
 }
 
 // MovedBytes stands for the cost of a run. Each record is made and checked, so a tiny record costs as much as recordBytesMin.
-func MovedBytes(s *scenarios.Scenario) float64 {
+func MovedBytes(s *spec.Scenario) float64 {
 	const recordBytesMin = 800
 	load, records := LoadOf(s), 0.0
 	for i := range s.Topics {
@@ -97,10 +97,10 @@ func MovedBytes(s *scenarios.Scenario) float64 {
 type group struct {
 	name   string
 	topics []string
-	scenarios.Throughput
+	spec.Throughput
 }
 
-func groupsOf(s *scenarios.Scenario) (groups []group) {
+func groupsOf(s *spec.Scenario) (groups []group) {
 	for _, c := range s.Workload.Consumers {
 		at := slices.IndexFunc(groups, func(g group) bool { return g.name == c.Group })
 		if at < 0 {
@@ -119,9 +119,9 @@ func groupsOf(s *scenarios.Scenario) (groups []group) {
 }
 
 // scaleFor returns the N of the model of a scenario whose brokers move so many times the budget.
-func scaleFor(s *scenarios.Scenario, times float64) scenarios.Scale {
+func scaleFor(s *spec.Scenario, times float64) spec.Scale {
 	model := *s
-	for model.Scale = scenarios.Scale(min(times, scaleMax)); model.Scale > 1; model.Scale-- {
+	for model.Scale = spec.Scale(min(times, scaleMax)); model.Scale > 1; model.Scale-- {
 		if model.Divisible() && !model.SplitsRecords(model.Scale) {
 			return model.Scale
 		}
@@ -132,8 +132,8 @@ func scaleFor(s *scenarios.Scenario, times float64) scenarios.Scale {
 // setup is one run of a drill.
 type setup struct {
 	// scenario has the drill's timeline and duration.
-	scenario *scenarios.Scenario
-	scale    scenarios.Scale
+	scenario *spec.Scenario
+	scale    spec.Scale
 	// loadFrom is the second in which the producers start. The groups have formed by then.
 	loadFrom int
 	// except is the group whose lag is the drill's work.
@@ -144,7 +144,7 @@ type setup struct {
 }
 
 // withTimeline returns a scenario with the events of a drill, which may have the placeholders of the standard drills.
-func withTimeline(s *scenarios.Scenario, d Drill, seconds int, events ...string) (*scenarios.Scenario, error) {
+func withTimeline(s *spec.Scenario, d Drill, seconds int, events ...string) (*spec.Scenario, error) {
 	if len(events) == 0 {
 		timed := drill.Steady(s)
 		timed.Name, timed.Duration = string(d), time.Duration(seconds)*time.Second
@@ -159,7 +159,7 @@ func withTimeline(s *scenarios.Scenario, d Drill, seconds int, events ...string)
 // simulate runs a setup, and fills in how it ran. A model that does not start is replaced by a larger one.
 func (a *assessor) simulate(r *Result, u setup) (*run, error) {
 	s := u.scenario
-	s.Seed, s.Scale = scenarios.Seed(a.Seed), u.scale
+	s.Seed, s.Scale = spec.Seed(a.Seed), u.scale
 	for i := range s.Workload.Producers {
 		s.Workload.Producers[i].StartAt = time.Duration(u.loadFrom) * time.Second
 	}
@@ -170,7 +170,7 @@ func (a *assessor) simulate(r *Result, u setup) (*run, error) {
 		u.scale /= 2
 		return a.simulate(r, u)
 	}
-	r.Scale, r.Scenario = int64(u.scale), string(scenarios.Marshal(s))
+	r.Scale, r.Scenario = int64(u.scale), string(spec.Marshal(s))
 	switch {
 	case trial == nil:
 		return nil, errors.New("the drill was interrupted")

@@ -7,21 +7,22 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // movesOf returns the reassignments of a timeline with the events that add brokers, or nil if nothing is reassigned.
 // A throttle above 0 replaces their own.
-func movesOf(timeline []scenarios.Event, throttle int64) []scenarios.Event {
-	if !slices.ContainsFunc(timeline, func(e scenarios.Event) bool { return e.Reassigns() }) {
+func movesOf(timeline []spec.Event, throttle int64) []spec.Event {
+	if !slices.ContainsFunc(timeline, func(e spec.Event) bool { return e.Reassigns() }) {
 		return nil
 	}
-	moves := lists.Filter(timeline, func(e scenarios.Event) bool { return e.Reassigns() || e.AddsBrokers() })
+	moves := lists.Filter(timeline, func(e spec.Event) bool { return e.Reassigns() || e.AddsBrokers() })
 	for i := range moves {
 		if moves[i].Reassigns() && throttle > 0 {
-			moves[i].Throttle = scenarios.Size(throttle)
+			moves[i].Throttle = spec.Size(throttle)
 		}
 	}
 	return moves
@@ -62,7 +63,7 @@ func (a *assessor) runReassign(r *Result, budget float64) error {
 	w.prepare = func(share, gain float64, seconds int) (setup, error) {
 		s := drill.Steady(base)
 		s.Name, s.Duration = string(Reassign), time.Duration(w.from+seconds+2)*time.Second
-		s.Cluster.Brokers.StartTime = &scenarios.Range{}
+		s.Cluster.Brokers.StartTime = &spec.Range{}
 		for i, t := range a.stated.Topics {
 			if !t.Implied {
 				setHistory(s, &s.Topics[i], share*retained[t.Name], t.History)
@@ -70,8 +71,8 @@ func (a *assessor) runReassign(r *Result, budget float64) error {
 		}
 		shrinkCaches(s, share, 2*w.inflow+gain)
 		s.Timeline = startingAt(a.moves, w.from)
-		s, err := scenarios.Load(scenarios.Marshal(s), base.File)
-		if refusal := new(scenarios.Error); errors.As(err, &refusal) {
+		s, err := spec.Load(spec.Marshal(s), base.File)
+		if refusal := new(yamltree.Error); errors.As(err, &refusal) {
 			err = errors.New("the reassignments cannot run together: " + drill.Reason(refusal))
 		}
 		return setup{scenario: s, loadFrom: brokersReady}, err
@@ -89,7 +90,7 @@ func (a *assessor) runReassign(r *Result, budget float64) error {
 }
 
 // startingAt adds the brokers at the start, and begins the reassignments so late that little is copied before some second.
-func startingAt(moves []scenarios.Event, second int) []scenarios.Event {
+func startingAt(moves []spec.Event, second int) []spec.Event {
 	const lead = 300 * time.Millisecond
 	events := slices.Clone(moves)
 	for i := range events {
@@ -97,12 +98,12 @@ func startingAt(moves []scenarios.Event, second int) []scenarios.Event {
 			events[i].At = time.Duration(second)*time.Second - lead
 		}
 	}
-	slices.SortStableFunc(events, func(a, b scenarios.Event) int { return int(a.At - b.At) })
+	slices.SortStableFunc(events, func(a, b spec.Event) int { return int(a.At - b.At) })
 	return events
 }
 
 // throttleOf returns the throttle of some reassignments, or 0. The last throttle replaces the others.
-func throttleOf(moves []scenarios.Event) (rate float64) {
+func throttleOf(moves []spec.Event) (rate float64) {
 	for _, e := range moves {
 		if e.Reassigns() && e.Throttle > 0 {
 			rate = float64(e.Throttle)

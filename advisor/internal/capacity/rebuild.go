@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // RebuildMax is the longest time for which a cluster may have a replica too few.
@@ -32,7 +32,7 @@ func (a *assessor) runRebuild(r *Result, budget float64) error {
 		return err
 	}
 	ofCopied := func(amount func(name string) float64) []float64 {
-		return heldBy(base, func(t *scenarios.Topic) float64 {
+		return heldBy(base, func(t *spec.Topic) float64 {
 			if t.ReplicationFactor == 1 {
 				return 0
 			}
@@ -56,7 +56,7 @@ func (a *assessor) runRebuild(r *Result, budget float64) error {
 	w.left = missingBytes
 	w.prepare = func(share, gain float64, seconds int) (setup, error) {
 		s := drill.Steady(base)
-		s.Cluster.Brokers.StartTime = &scenarios.Range{}
+		s.Cluster.Brokers.StartTime = &spec.Range{}
 		for i, t := range base.Topics {
 			if t.ReplicationFactor > 1 {
 				a.addHistory(s, i, share*retained[t.Name])
@@ -88,7 +88,7 @@ func missingBytes(x *run, second int) float64 {
 }
 
 // addHistory gives the topic at some index its data. If the topic's readers rule out a history, an idle twin gets the data.
-func (a *assessor) addHistory(s *scenarios.Scenario, index int, bytes float64) {
+func (a *assessor) addHistory(s *spec.Scenario, index int, bytes float64) {
 	stated := a.stated.Topics[index]
 	if !s.AllowsHistory(&s.Topics[index]) || stated.Implied {
 		twin := s.Topics[index]

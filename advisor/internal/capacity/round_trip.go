@@ -8,13 +8,13 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // RoundTripNote says so if the verdict of a drill turns on a round trip that the scenario does not state, and else returns "".
 // r is a result of [Assess] with the same scenario and options. If the round trip could matter, the drill runs once more: a failure
 // with the shortest round trip that was measured in a cloud, and a pass with the longest.
-func RoundTripNote(l *lab.Lab, s *scenarios.Scenario, o Options, r *Result) string {
+func RoundTripNote(l *lab.Lab, s *spec.Scenario, o Options, r *Result) string {
 	varied := drill.InProduction(s)
 	link := assumedLinkOf(varied)
 	if link == nil || r.Drill == DiskSpace || r.LacksSpace() || r.Failure == UploadsBehind {
@@ -47,14 +47,14 @@ func roundTripText(latency time.Duration) string {
 
 // assumedLink is a link of a scenario whose latency is a default.
 type assumedLink struct {
-	*scenarios.Link
+	*spec.Link
 	key, where string
-	measured   scenarios.LatencyRange
+	measured   spec.LatencyRange
 }
 
 // assumedLinkOf returns the longest link of the cluster, or nil if the scenario states its delay.
-func assumedLinkOf(s *scenarios.Scenario) *assumedLink {
-	sameZone, crossZone := scenarios.CloudLatencies()
+func assumedLinkOf(s *spec.Scenario) *assumedLink {
+	sameZone, crossZone := spec.CloudLatencies()
 	link := assumedLink{Link: &s.Cluster.Network.SameZone, key: "same_zone", where: "within a zone", measured: sameZone}
 	if len(s.Cluster.Zones) > 1 {
 		link = assumedLink{Link: &s.Cluster.Network.CrossZone, key: "cross_zone", where: "between zones", measured: crossZone}
@@ -69,7 +69,7 @@ func assumedLinkOf(s *scenarios.Scenario) *assumedLink {
 func mayPassIfNearer(r *Result) bool { return r.Failure != Stops && r.Failure != DiskBehind }
 
 // mayFailIfFarther is generous, because it only decides whether a repeat is worth its time.
-func (link *assumedLink) mayFailIfFarther(s *scenarios.Scenario, o Options, r *Result) bool {
+func (link *assumedLink) mayFailIfFarther(s *spec.Scenario, o Options, r *Result) bool {
 	slowdown := float64(link.measured.Most) / float64(link.Latency)
 	if slowdown <= 1 {
 		return false
@@ -88,7 +88,7 @@ func (link *assumedLink) mayFailIfFarther(s *scenarios.Scenario, o Options, r *R
 
 // roundTripsNeeded estimates how many round trips the busiest connection needs for one second of the load.
 // A round trip moves one window, and at most one batch of a producer for each partition.
-func roundTripsNeeded(s *scenarios.Scenario) float64 {
+func roundTripsNeeded(s *spec.Scenario) float64 {
 	b, brokers, load := &s.Cluster.Brokers.Settings, int64(len(brokersOf(s))), LoadOf(s)
 	followerWindow := windowOf(b.SocketSendBufferBytes, b.ReplicaSocketReceiveBufferBytes)
 	fetchers := max(brokers*(brokers-1)*b.ReplicaFetchers, 1)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -46,8 +46,8 @@ func TestRoundTripNote(t *testing.T) {
 		"undecided":             {settings: busy, result: Result{Status: Undecided}},
 	} {
 		s, repeats := load(t, shop, strings.Fields(c.settings)...), false
-		before := string(scenarios.Marshal(s))
-		cluster := formula{sample: func(run *scenarios.Scenario, second int) runner.Sample {
+		before := string(spec.Marshal(s))
+		cluster := formula{sample: func(run *spec.Scenario, second int) runner.Sample {
 			if assumedLinkOf(run) != nil || run.Seed != 7 {
 				t.Fatalf("%s: the repeat has the seed %d and the network %+v", name, run.Seed, run.Cluster.Network)
 			}
@@ -62,7 +62,7 @@ func TestRoundTripNote(t *testing.T) {
 		if repeats != c.repeats || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: repeated: %v, with the note %q", name, repeats, got)
 		}
-		if string(scenarios.Marshal(s)) != before {
+		if string(spec.Marshal(s)) != before {
 			t.Errorf("%s: the scenario has changed", name)
 		}
 	}
@@ -94,7 +94,7 @@ func TestRoundTripOfAReassignment(t *testing.T) {
 	const move = "timeline: [{ at: 1s, operator: reassign, partition: orders/0, to: { nodes: [broker-1, broker-2, broker-3, broker-4] } }]"
 	s := load(t, shop+move, "cluster.brokers=4")
 	hasRun := false
-	cluster := formula{sample: func(*scenarios.Scenario, int) runner.Sample {
+	cluster := formula{sample: func(*spec.Scenario, int) runner.Sample {
 		hasRun = true
 		return runner.Sample{}
 	}}

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/keepup"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -34,7 +34,7 @@ type span struct{ from, to int }
 
 func (s span) seconds() float64 { return float64(s.to - s.from) }
 
-func newRun(s *scenarios.Scenario, u setup) *run {
+func newRun(s *spec.Scenario, u setup) *run {
 	x := &run{scale: float64(u.scale), loadFrom: u.loadFrom, stored: LoadOf(s).Stored}
 	x.groups = slices.DeleteFunc(groupsOf(s), func(g group) bool { return g.name == u.except || g.Records == 0 })
 	x.calmDelay = keepup.CalmDelay(s, x.scale)

@@ -5,14 +5,14 @@ import (
 	"math"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // Goal: in a model, the slowest group and the followers are as many seconds behind as at full size.
 func TestDelaysOfAModel(t *testing.T) {
-	rate := scenarios.Throughput{Records: 100}
+	rate := spec.Throughput{Records: 100}
 	x := &run{scale: 10, stored: 1e6, groups: []group{{name: "slow", Throughput: rate}, {name: "fast", Throughput: rate}}}
 	x.samples = []runner.Sample{{Unread: map[string]int64{"slow": 75, "fast": 15}, FollowerBytes: 350_000}}
 	if _, groups, followers, slowest := x.delays(0); groups != 7 || followers != 3 || slowest != "slow" {
@@ -27,7 +27,7 @@ func TestAppliesOnlyToAKnownLoad(t *testing.T) {
 			t.Errorf("the drills apply with %s", setting)
 		}
 	}
-	if Applies(&scenarios.Scenario{}) == nil {
+	if Applies(&spec.Scenario{}) == nil {
 		t.Error("the drills apply without a producer")
 	}
 }
@@ -43,9 +43,9 @@ func TestCostOfTinyRecords(t *testing.T) {
 // Goal: in a drill, compression removes only the bytes that the scenario says it does.
 func TestUnknownCompressibilityIsNone(t *testing.T) {
 	const app = "workload.producers.app."
-	for setting, want := range map[string]scenarios.PPM{"name=unknown": 0, app + "compressibility=50%": 500_000} {
+	for setting, want := range map[string]spec.PPM{"name=unknown": 0, app + "compressibility=50%": 500_000} {
 		a := &assessor{Options: Options{Headroom: 1}, stated: load(t, shop, app+"config.compression.type=lz4", setting)}
-		s := load(t, string(scenarios.Marshal(a.atPeak(1))))
+		s := load(t, string(spec.Marshal(a.atPeak(1))))
 		if got := s.Workload.Producers[0].Compressibility; got == nil || *got != want {
 			t.Errorf("%s: %v", setting, got)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/keepup"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The drills of this file ask whether a state can last. Their times are in seconds.
@@ -37,7 +37,7 @@ const (
 )
 
 // grownBy returns the factor by which the load has grown after some time.
-func grownBy(s *scenarios.Scenario, after time.Duration) float64 {
+func grownBy(s *spec.Scenario, after time.Duration) float64 {
 	if s.Workload.Growth == nil {
 		return 1
 	}
@@ -77,7 +77,7 @@ func (a *assessor) runGrowth(r *Result, budget float64) error {
 	return err
 }
 
-func (a *assessor) runHealthy(r *Result, s *scenarios.Scenario, budget float64) (*run, span, error) {
+func (a *assessor) runHealthy(r *Result, s *spec.Scenario, budget float64) (*run, span, error) {
 	const from = groupsReady + loadReady
 	s, err := withTimeline(s, r.Drill, from+watchSeconds+1)
 	if err != nil {
@@ -90,7 +90,7 @@ func (a *assessor) runZoneLost(r *Result, budget float64) error {
 	const lostAt = groupsReady + loadReady
 	s, target := a.atPeak(1), "$zone_nodes"
 	r.Title = "a zone is lost at the peak"
-	if len(s.Cluster.BrokersByZone()) == 1 || s.Cluster.ManagedBy == scenarios.ByCompose {
+	if len(s.Cluster.BrokersByZone()) == 1 || s.Cluster.ManagedBy == spec.ByCompose {
 		r.Title, target = "a broker is lost at the peak", "$broker"
 	}
 	if len(brokersOf(s)) == 1 {
@@ -115,11 +115,11 @@ func (a *assessor) runZoneLost(r *Result, budget float64) error {
 }
 
 // fencingSeconds is how long the controller takes to move the partitions of a broker that has died.
-func fencingSeconds(s *scenarios.Scenario) int {
+func fencingSeconds(s *spec.Scenario) int {
 	return int(min(s.Cluster.Brokers.Settings.SessionTimeoutMillis, 120_000)/1000) + 1
 }
 
-func brokersOf(s *scenarios.Scenario) (brokers []scenarios.Node) {
+func brokersOf(s *spec.Scenario) (brokers []spec.Node) {
 	for _, n := range s.Cluster.Nodes() {
 		if !n.Controller {
 			brokers = append(brokers, n)
@@ -129,7 +129,7 @@ func brokersOf(s *scenarios.Scenario) (brokers []scenarios.Node) {
 }
 
 // runUntilSteady watches the clients from a second on, and returns the span that has decided the drill.
-func (a *assessor) runUntilSteady(r *Result, s *scenarios.Scenario, from int, budget float64) (*run, span, error) {
+func (a *assessor) runUntilSteady(r *Result, s *spec.Scenario, from int, budget float64) (*run, span, error) {
 	u := setup{scenario: s, scale: scaleFor(s, MovedBytes(s)/budget), loadFrom: groupsReady, purpose: fmt.Sprint("steady from ", from)}
 	u.proceed = func(x *run) bool { return !x.isSteady(from) }
 	x, err := a.simulate(r, u)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // StoreOutageMin is the outage of the object store that the disks must outlast. It is simrun's choice: S3 in us-east-1 took no uploads
@@ -114,7 +114,7 @@ func (a *assessor) projectOutage() (first *Disk) {
 
 // backlogOfUploads is the work after an outage. A run cannot wait for that backlog, so each topic begins with the backlog as its history,
 // and becomes tiered while the store is down.
-func (a *assessor) backlogOfUploads(base *scenarios.Scenario, inflow float64) *work {
+func (a *assessor) backlogOfUploads(base *spec.Scenario, inflow float64) *work {
 	const secondsInFlight, segmentsMin = 3, 2
 	brokers := brokersOf(base)
 	w := &work{inflow: inflow, from: groupsReady + loadReady}
@@ -147,10 +147,10 @@ func (a *assessor) backlogOfUploads(base *scenarios.Scenario, inflow float64) *w
 }
 
 // tierLater switches the tiering of each topic with a history off, and returns the events that switch it on again.
-func tierLater(s *scenarios.Scenario) (events []string) {
+func tierLater(s *spec.Scenario) (events []string) {
 	for i := range s.Topics {
 		if t := &s.Topics[i]; t.History.Size > 0 {
-			configure(t, scenarios.KV{Name: config.RemoteStorageProperty, Value: "false"})
+			configure(t, spec.KV{Name: config.RemoteStorageProperty, Value: "false"})
 			const event = "{ at: 1s, operator: alter_config, topic: %q, config: { %s: true } }"
 			events = append(events, fmt.Sprintf(event, t.Name, config.RemoteStorageProperty))
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -17,7 +17,7 @@ const (
 )
 
 // tieredShop keeps one hour of its 30 days on the brokers. Each broker receives 36 GB in an hour.
-func tieredShop(t *testing.T, settings ...string) *scenarios.Scenario {
+func tieredShop(t *testing.T, settings ...string) *spec.Scenario {
 	t.Helper()
 	return load(t, shop, append([]string{
 		ofBrokers + TieringSwitch + "=true", "topics.orders.history=null", ofOrders + "remote.storage.enable=true",
@@ -27,7 +27,7 @@ func tieredShop(t *testing.T, settings ...string) *scenarios.Scenario {
 
 // uploading is a cluster whose uploads gain so many bytes a second once the store is back.
 func uploading(gain float64) formula {
-	return formula{sample: func(s *scenarios.Scenario, second int) runner.Sample {
+	return formula{sample: func(s *spec.Scenario, second int) runner.Sample {
 		left := float64(s.Topics[0].History.Size) - gain*float64(max(0, second-groupsReady-loadReady))
 		return runner.Sample{PendingUploadBytes: int64(max(0, left)) / int64(max(s.Scale, 1))}
 	}}
@@ -35,7 +35,7 @@ func uploading(gain float64) formula {
 
 func isAbout(got, want float64) bool { return math.Abs(got-want) <= 0.03*want }
 
-func curesText(s *scenarios.Scenario, r *Result) (text string) {
+func curesText(s *spec.Scenario, r *Result) (text string) {
 	for _, cure := range Cures(s, r) {
 		text += strings.NewReplacer(ofBrokers, "", ofOrders, "").Replace(fmt.Sprint(cure.Changes))
 	}
@@ -190,11 +190,11 @@ func TestPartitionsRollTogether(t *testing.T) {
 func TestDrillUploadsOften(t *testing.T) {
 	s := tieredShop(t, ofBrokers+"follower.fetch.last.tiered.offset.enable=true")
 	uploadOften(s)
-	reloaded, err := scenarios.Load(scenarios.Marshal(s), "drill.yaml")
+	reloaded, err := spec.Load(spec.Marshal(s), "drill.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range []*scenarios.Scenario{s, reloaded} {
+	for _, s := range []*spec.Scenario{s, reloaded} {
 		if tiering := s.Cluster.Brokers.Settings.Tiering; tiering.FollowerSkipsUploaded || tiering.TaskIntervalMillis != 1000 {
 			t.Errorf("%+v", tiering)
 		}

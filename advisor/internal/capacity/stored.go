@@ -10,16 +10,16 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // This file has the arithmetic of the bytes on disk. All of them are those of one copy of a topic.
 
 // store is a topic with what it holds today, and what it receives in a second.
 type store struct {
-	*scenarios.Topic
+	*spec.Topic
 	today, rate, peak float64
 	// limits is the retention of the brokers' disks, or that of the whole log.
 	limits config.AgeAndSize
@@ -31,13 +31,13 @@ type store struct {
 }
 
 // wholeOf has only the retention of a topic's whole log, with the part in the object store.
-func wholeOf(t *scenarios.Topic) store {
+func wholeOf(t *spec.Topic) store {
 	return store{Topic: t, limits: config.AgeAndSize{Millis: t.Settings.RetentionMillis, Bytes: t.Settings.RetentionBytes}}
 }
 
 // storeOf is the part of a topic that is on the brokers' disks. It prefers a mean to the rate of the load, which is a peak:
 // that of a history that fills the retention, or workload.average.
-func storeOf(s *scenarios.Scenario, t *scenarios.Topic) store {
+func storeOf(s *spec.Scenario, t *spec.Topic) store {
 	brokers, peak := &s.Cluster.Brokers.Settings, s.WrittenTo(t.Name).Bytes
 	st := store{Topic: t, today: float64(t.LocalHistoryBytes()), rate: peak, peak: peak, limits: t.Settings.LocalRetention()}
 	unchecked := max(brokers.LogRetentionCheckIntervalMillis, brokers.LogInitialTaskDelayMillis)
@@ -152,7 +152,7 @@ func (a *assessor) retained() (bytes map[string]float64, assumed bool) {
 		}
 	}
 	fullest := 1.0
-	for b, held := range heldBy(s, func(t *scenarios.Topic) float64 { return bytes[t.Name] }) {
+	for b, held := range heldBy(s, func(t *spec.Topic) float64 { return bytes[t.Name] }) {
 		if capacity := capacityOf(s, brokersOf(s)[b]); capacity > 0 {
 			fullest = max(fullest, held/capacity)
 		}
@@ -165,7 +165,7 @@ func (a *assessor) retained() (bytes map[string]float64, assumed bool) {
 
 // withWholeReplicas places each topic whose partitions the brokers cannot share equally. Otherwise a broker would seem to hold a
 // part of a replica, and a run could give it more data than its projection assumes.
-func withWholeReplicas(s *scenarios.Scenario) *scenarios.Scenario {
+func withWholeReplicas(s *spec.Scenario) *spec.Scenario {
 	placed, replicas := *s, 0
 	placed.Topics = slices.Clone(s.Topics)
 	for i := range placed.Topics {
@@ -178,7 +178,7 @@ func withWholeReplicas(s *scenarios.Scenario) *scenarios.Scenario {
 }
 
 // heldBy spreads an amount of each topic over its replicas, and returns the sum of each broker.
-func heldBy(s *scenarios.Scenario, amount func(*scenarios.Topic) float64) []float64 {
+func heldBy(s *spec.Scenario, amount func(*spec.Topic) float64) []float64 {
 	held := make([]float64, len(brokersOf(s)))
 	for i := range s.Topics {
 		each := amount(&s.Topics[i])
@@ -189,20 +189,20 @@ func heldBy(s *scenarios.Scenario, amount func(*scenarios.Topic) float64) []floa
 	return held
 }
 
-func capacityOf(s *scenarios.Scenario, broker scenarios.Node) float64 {
+func capacityOf(s *spec.Scenario, broker spec.Node) float64 {
 	disks := s.Cluster.Machine(broker).Disks
 	return float64(disks.Capacity) * float64(disks.Count)
 }
 
 // future is the disks of a cluster over time.
 type future struct {
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	stores   []store
 	shares   [][]float64 // by topic and broker
 	grows    bool
 }
 
-func futureOf(s *scenarios.Scenario) future {
+func futureOf(s *spec.Scenario) future {
 	growing := future{scenario: s, grows: true}
 	for i := range s.Topics {
 		growing.stores = append(growing.stores, storeOf(s, &s.Topics[i]))

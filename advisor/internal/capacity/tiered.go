@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // This file prepares tiered topics for the short runs of the drills.
@@ -30,8 +30,8 @@ const (
 )
 
 // HasUploads reports whether any topic uploads its segments.
-func HasUploads(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Topics, func(t scenarios.Topic) bool { return t.Settings.Uploads() })
+func HasUploads(s *spec.Scenario) bool {
+	return slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return t.Settings.Uploads() })
 }
 
 // retainedLocally is retained, unless some of those bytes would follow from a retention that may be mostly remote.
@@ -63,13 +63,13 @@ const segmentMin = 1 << 20
 
 // uploadOften lets the leaders upload small segments without a wait, so that a few seconds have the mean traffic to the store.
 // Each history is then local, and an empty follower copies all of it: the drill has chosen that amount.
-func uploadOften(s *scenarios.Scenario) {
+func uploadOften(s *spec.Scenario) {
 	if !HasUploads(s) {
 		return
 	}
 	b := &s.Cluster.Brokers
 	b.Config = withProperties(b.Config,
-		property("remote.log.manager.task.interval.ms", 1000), scenarios.KV{Name: "follower.fetch.last.tiered.offset.enable", Value: "false"})
+		property("remote.log.manager.task.interval.ms", 1000), spec.KV{Name: "follower.fetch.last.tiered.offset.enable", Value: "false"})
 	b.Settings.Tiering.TaskIntervalMillis, b.Settings.Tiering.FollowerSkipsUploaded = 1000, false
 	segment := min(scaleMax*segmentMin, b.Settings.Tiering.CopyQuota.BytesPerSecond)
 	for i := range s.Topics {
@@ -83,7 +83,7 @@ func uploadOften(s *scenarios.Scenario) {
 
 // staggerSegments gives each tiered partition a history of more than one segment. The seed then decides how full each active segment is,
 // so segments close one after another from the first second on.
-func (a *assessor) staggerSegments(s *scenarios.Scenario) {
+func (a *assessor) staggerSegments(s *spec.Scenario) {
 	const segments = 1.25
 	for i := range a.stated.Topics {
 		t := s.Topic(a.stated.Topics[i].Name)
@@ -92,42 +92,42 @@ func (a *assessor) staggerSegments(s *scenarios.Scenario) {
 		}
 		if t.History.Size == 0 {
 			st := storeOf(a.stated, &a.stated.Topics[i])
-			setHistory(s, t, min(segments*segmentOfEach(t), st.kept(st.rate)), scenarios.History{})
+			setHistory(s, t, min(segments*segmentOfEach(t), st.kept(st.rate)), spec.History{})
 		}
 		limitSegments(t, int64(float64(t.History.Size)/float64(t.Partitions)/segments))
 	}
 }
 
-func limitSegments(t *scenarios.Topic, bytes int64) {
+func limitSegments(t *spec.Topic, bytes int64) {
 	configure(t, property("segment.bytes", min(t.Settings.SegmentBytes, max(bytes, segmentMin, 2*t.Settings.MaxMessageBytes))))
 }
 
 // segmentOfEach is the bytes of one full segment in each partition.
-func segmentOfEach(t *scenarios.Topic) float64 {
+func segmentOfEach(t *spec.Topic) float64 {
 	return float64(t.Partitions) * float64(t.Settings.SegmentBytes)
 }
 
 // moveHistoryToStore leaves only the newest hundredth of a history on the brokers, in whole segments.
-func moveHistoryToStore(t *scenarios.Topic) {
+func moveHistoryToStore(t *spec.Topic) {
 	if t.History.Size > 0 {
 		t.History.Age = max(time.Duration(min(wholeOf(t).retention()/2, 3600)), 1) * time.Second
 		configure(t, property("local.retention.ms", t.History.Age.Milliseconds()/100))
 	}
 }
 
-func property(name string, value int64) scenarios.KV {
-	return scenarios.KV{Name: name, Value: fmt.Sprint(value)}
+func property(name string, value int64) spec.KV {
+	return spec.KV{Name: name, Value: fmt.Sprint(value)}
 }
 
-func withProperties(old []scenarios.KV, changed ...scenarios.KV) []scenarios.KV {
-	kept := lists.Filter(old, func(kv scenarios.KV) bool {
-		return !slices.ContainsFunc(changed, func(other scenarios.KV) bool { return other.Name == kv.Name })
+func withProperties(old []spec.KV, changed ...spec.KV) []spec.KV {
+	kept := lists.Filter(old, func(kv spec.KV) bool {
+		return !slices.ContainsFunc(changed, func(other spec.KV) bool { return other.Name == kv.Name })
 	})
 	return append(kept, changed...)
 }
 
 // configure sets valid properties of a topic.
-func configure(t *scenarios.Topic, properties ...scenarios.KV) {
+func configure(t *spec.Topic, properties ...spec.KV) {
 	settings, err := config.ParseTopic(properties, t.Settings)
 	if err != nil {
 		panic(err)

@@ -10,9 +10,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // LocalRetentionUsual is what simrun gives a topic that it tiers, as the example in MSK's developer guide does.
@@ -20,7 +20,7 @@ const LocalRetentionUsual = 12 * time.Hour
 
 // moreSpace cures disks that fill. A shorter local retention loses no record, and larger volumes never shrink, so that comes first.
 // The disks of a tiered cluster also get room for an outage of the store.
-func moreSpace(s *scenarios.Scenario, r *Result) []Cure {
+func moreSpace(s *spec.Scenario, r *Result) []Cure {
 	if !HasUploads(s) {
 		return []Cure{{Changes: largerDisks(s, float64(r.Disk.NeededBytes))}}
 	}
@@ -42,7 +42,7 @@ func moreSpace(s *scenarios.Scenario, r *Result) []Cure {
 }
 
 // shortenLocalRetention changes the tiered topics that keep their whole retention on the disks too.
-func shortenLocalRetention(s *scenarios.Scenario) (changes []reports.Change) {
+func shortenLocalRetention(s *spec.Scenario) (changes []reports.Change) {
 	local := property("local.retention.ms", LocalRetentionUsual.Milliseconds())
 	for i := range s.Topics {
 		st := storeOf(s, &s.Topics[i])
@@ -64,7 +64,7 @@ func raised(name string, now, wanted int64) []reports.Change {
 }
 
 // fasterUploads gives the busiest leader twice and four times its load. The first is enough without a zone.
-func fasterUploads(s *scenarios.Scenario, r *Result) (cures []Cure) {
+func fasterUploads(s *spec.Scenario, r *Result) (cures []Cure) {
 	settings := &s.Cluster.Brokers.Settings.Tiering
 	copiersNow, copiersProperty := s.Cluster.Brokers.Settings.Copiers()
 	for _, factor := range []float64{2, 4} {
@@ -80,7 +80,7 @@ func fasterUploads(s *scenarios.Scenario, r *Result) (cures []Cure) {
 }
 
 // fasterRemoteReads lifts the quota of remote reads, and then adds readers.
-func fasterRemoteReads(s *scenarios.Scenario, r *Result) (cures []Cure) {
+func fasterRemoteReads(s *spec.Scenario, r *Result) (cures []Cure) {
 	const factor = 4
 	settings := &s.Cluster.Brokers.Settings.Tiering
 	quota := raised(fetchQuota, settings.FetchQuota.BytesPerSecond, roundRate(factor*r.inflow/float64(len(brokersOf(s)))))
@@ -91,7 +91,7 @@ func fasterRemoteReads(s *scenarios.Scenario, r *Result) (cures []Cure) {
 }
 
 // copyQuotas slow down uploads that starve the clients (KIP-956).
-func copyQuotas(s *scenarios.Scenario, r *Result) (cures []Cure) {
+func copyQuotas(s *spec.Scenario, r *Result) (cures []Cure) {
 	for _, rate := range backfillRates(s, r) {
 		cures = append(cures, Cure{Changes: setting.Set(setting.Brokers.Config(CopyQuota), fmt.Sprint(rate)), IsDynamic: true})
 	}
@@ -107,7 +107,7 @@ func (c Cure) tunesTiering() bool {
 }
 
 // isOnMSK goes by the machine if there is one, because simrun size also gives plain machines the managed quorum of MSK.
-func isOnMSK(s *scenarios.Scenario) bool {
+func isOnMSK(s *spec.Scenario) bool {
 	machine := s.Cluster.Brokers.Machine
-	return mskrules.IsStandard(machine) || machine == "" && s.Cluster.ManagedBy == scenarios.ByMSK
+	return mskrules.IsStandard(machine) || machine == "" && s.Cluster.ManagedBy == spec.ByMSK
 }

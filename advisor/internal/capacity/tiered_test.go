@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: the total retention of a tiered cluster neither fails nor passes a drill, and leads to no cure.
@@ -42,7 +42,7 @@ func TestOlderFollowerCopiesTheLocalLog(t *testing.T) {
 
 // Goal: without a selection, only a tiered cluster gets the drill of the store.
 func TestOnlyTieredClustersLoseTheirStore(t *testing.T) {
-	for s, want := range map[*scenarios.Scenario]bool{load(t, shop): false, load(t, shop, "cluster.tiered=true"): true, tieredShop(t): true} {
+	for s, want := range map[*spec.Scenario]bool{load(t, shop): false, load(t, shop, "cluster.tiered=true"): true, tieredShop(t): true} {
 		if a := assess(t, formula{sample: calm}.run, s, Options{}); (a.Of(StoreOutage) != nil) != want || a.Of(Reassign) != nil {
 			t.Errorf("want the drill: %t, got %+v", want, a.Results)
 		}

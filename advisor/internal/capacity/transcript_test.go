@@ -10,15 +10,15 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // scripted is a cluster that behaves as the arguments of a transcript's command say, and writes down each run that it gets.
 type scripted struct {
 	*datadriven.TestData
-	base *scenarios.Scenario
+	base *spec.Scenario
 	log  strings.Builder
 }
 
@@ -47,7 +47,7 @@ func (c *scripted) curve(key string, second int) (value float64) {
 	return value
 }
 
-func (c *scripted) sample(s *scenarios.Scenario, second int) runner.Sample {
+func (c *scripted) sample(s *spec.Scenario, second int) runner.Sample {
 	scale, written := float64(max(s.Scale, 1)), s.WrittenTo("orders")
 	sample := runner.Sample{
 		ProducerDelay: seconds(c.curve("producers", second)), Acked: 1000 * int64(second), Failed: int64(c.curve("failed", second)),
@@ -75,7 +75,7 @@ func (c *scripted) sample(s *scenarios.Scenario, second int) runner.Sample {
 	return sample
 }
 
-func (c *scripted) run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func (c *scripted) run(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	w := &runner.Watched{}
 	for second := 0; !w.Ended && second <= int(s.Duration.Seconds()); second++ {
 		w.Samples = append(w.Samples, c.sample(s, second))

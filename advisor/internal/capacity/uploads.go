@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // uploads is the arithmetic of the copiers. It finds the one broker or partition that falls behind, which the sum of a run would hide.
@@ -23,7 +23,7 @@ type uploadLimit struct {
 	why  string
 }
 
-func uploadsOf(s *scenarios.Scenario) uploads {
+func uploadsOf(s *spec.Scenario) uploads {
 	brokers := brokersOf(s)
 	u, led := uploads{room: math.Inf(1)}, make([]float64, len(brokers))
 	ofPartition := uploadLimit{float64(s.Cluster.ObjectStore.Bandwidth), "one segment at a time (cluster.object_store.bandwidth)"}
@@ -46,7 +46,7 @@ func uploadsOf(s *scenarios.Scenario) uploads {
 }
 
 // leaderShares returns the share of a topic's partitions that each broker leads.
-func leaderShares(t *scenarios.Topic, brokers int) []float64 {
+func leaderShares(t *spec.Topic, brokers int) []float64 {
 	shares := make([]float64, brokers)
 	for p := range int(t.Partitions) {
 		leader := p % brokers
@@ -58,7 +58,7 @@ func leaderShares(t *scenarios.Topic, brokers int) []float64 {
 	return shares
 }
 
-func uploadLimitOf(s *scenarios.Scenario, broker scenarios.Node) uploadLimit {
+func uploadLimitOf(s *spec.Scenario, broker spec.Node) uploadLimit {
 	machine := s.Cluster.Machine(broker)
 	settings := machine.Settings.TieringInEffect()
 	copiers, copiersProperty := machine.Settings.Copiers()

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/keepup"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Work such as a rebuild takes hours. Its time is in proportion to its data, so a run does all of the work on a small part of the data,
@@ -245,12 +245,12 @@ func (x *run) risesSteadily(whole span) bool {
 const oneFetcher = 200e6
 
 // gainMaxOf is the most that one broker can copy in a second.
-func gainMaxOf(s *scenarios.Scenario, broker scenarios.Node) float64 {
+func gainMaxOf(s *spec.Scenario, broker spec.Node) float64 {
 	return min(oneFetcher, bandwidthOf(s, broker))
 }
 
 // bandwidthOf is the most bytes a second that both the disks and the network of a broker move.
-func bandwidthOf(s *scenarios.Scenario, broker scenarios.Node) float64 {
+func bandwidthOf(s *spec.Scenario, broker spec.Node) float64 {
 	m := s.Cluster.Machine(broker)
 	limits := []float64{math.Inf(1), float64(m.Interface) / 8, float64(m.Disks.Bandwidth) * float64(m.Disks.Count)}
 	limits = append(limits, float64(s.Cluster.Network.CrossZone.Bandwidth)/4)
@@ -258,7 +258,7 @@ func bandwidthOf(s *scenarios.Scenario, broker scenarios.Node) float64 {
 }
 
 // setHistory gives a topic so many bytes of records like those of its load. It leaves out a history that a model could not divide.
-func setHistory(s *scenarios.Scenario, t *scenarios.Topic, bytes float64, stated scenarios.History) {
+func setHistory(s *spec.Scenario, t *spec.Topic, bytes float64, stated spec.History) {
 	const recordMin, recordUsual, recordMax = 32, 1 << 10, 256 << 10
 	size := float64(cmp.Or(stated.MessageSize, recordUsual))
 	if written := s.WrittenTo(t.Name); written.Records > 0 {
@@ -270,18 +270,18 @@ func setHistory(s *scenarios.Scenario, t *scenarios.Topic, bytes float64, stated
 	}
 	age := min(time.Minute, time.Duration(min(wholeOf(t).retention(), 3600)*float64(time.Second))/2)
 	if age >= time.Second {
-		t.History = scenarios.History{Size: scenarios.Size(bytes), MessageSize: scenarios.Size(size), Age: age}
+		t.History = spec.History{Size: spec.Size(bytes), MessageSize: spec.Size(size), Age: age}
 	}
 }
 
 // shrinkCaches keeps a share of the page cache and of the dirty limit. The cache still holds the newest seconds of a broker's traffic,
 // from which the clients that keep up read, and the dirty limit a few fetches.
-func shrinkCaches(s *scenarios.Scenario, share, traffic float64) {
+func shrinkCaches(s *spec.Scenario, share, traffic float64) {
 	const cacheSeconds, dirtySeconds, cachePerReplica, dirtyMin = 5, 0.5, 1 << 20, 64 << 20
 	if share == 1 {
 		return
 	}
-	replicas := slices.Max(heldBy(s, func(t *scenarios.Topic) float64 { return float64(t.Partitions) }))
+	replicas := slices.Max(heldBy(s, func(t *spec.Topic) float64 { return float64(t.Partitions) }))
 	cache, dirty := math.Inf(1), math.Inf(1)
 	for _, n := range brokersOf(s) {
 		disks := s.Cluster.Machine(n).Disks
@@ -289,7 +289,7 @@ func shrinkCaches(s *scenarios.Scenario, share, traffic float64) {
 	}
 	cache = min(cache, max(share*cache, cacheSeconds*traffic+cachePerReplica*replicas, 2*dirtyMin))
 	dirty = min(dirty, cache, max(share*dirty, dirtySeconds*traffic, dirtyMin))
-	s.Cluster.Disks.PageCache, s.Cluster.Disks.DirtyLimit = scenarios.Size(cache), scenarios.Size(dirty)
+	s.Cluster.Disks.PageCache, s.Cluster.Disks.DirtyLimit = spec.Size(cache), spec.Size(dirty)
 	s.Cluster.Brokers.Overrides = slices.Clone(s.Cluster.Brokers.Overrides)
 	for i := range s.Cluster.Brokers.Overrides {
 		disks := &s.Cluster.Brokers.Overrides[i].Disks

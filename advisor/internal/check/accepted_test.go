@@ -10,12 +10,12 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-func accepting(s *scenarios.Scenario, o Options, names string) *Check {
+func accepting(s *spec.Scenario, o Options, names string) *Check {
 	o.Entries = entriesOf("accept: [{ reason: r, risk: [" + names + "] }]")
 	c := findRisks(s, o)
 	c.AcceptRisks()
@@ -24,7 +24,7 @@ func accepting(s *scenarios.Scenario, o Options, names string) *Check {
 
 // Goal: the name of a risk has its topic or its client's file, and the weak value. A risk with a cure needs no name for its symptom.
 func TestNamesOfRisks(t *testing.T) {
-	for want, s := range map[string]*scenarios.Scenario{
+	for want, s := range map[string]*spec.Scenario{
 		"[replication-factor:orders=1]": from(small(ordersRF+"=1"), ordersRF, stated),
 		"[acks:a.py=1]":                 from(small(acksOne), shopAcks, stated),
 	} {
@@ -37,7 +37,7 @@ func TestNamesOfRisks(t *testing.T) {
 
 // Goal: the cure of an accepted risk hides no other setting that it replaces. Idempotence needs retries.
 func TestAcceptedRiskCoversNoSettingThatItsCureReplaces(t *testing.T) {
-	duplicates := func(s *scenarios.Scenario, r *reports.Result) {
+	duplicates := func(s *spec.Scenario, r *reports.Result) {
 		if !s.Workload.Producers[0].Settings.EnableIdempotence {
 			r.Records.Duplicated = 1
 		}
@@ -85,7 +85,7 @@ func TestAcceptanceOfOneAmongTwo(t *testing.T) {
 	if wantReport(t, c, reports.Fail, "replication-factor:orders"); strings.Contains(c.Report.Findings[0].Weakness, "a part of") {
 		t.Error(c.Report.Findings[0].Weakness)
 	}
-	twoPlaces := from(small(acksOne), shopAcks, stated, scenarios.Origin{File: "a.py", Line: 9})
+	twoPlaces := from(small(acksOne), shopAcks, stated, spec.Origin{File: "a.py", Line: 9})
 	c = accepting(twoPlaces, faked(stuckIfWeak, "broker-crash"), "acks:a.py=1")
 	if got := c.Report.Findings[0].Weakness; !strings.Contains(got, "accepts a part of this risk, but not acks:a.py=1#2") {
 		t.Error(got)
@@ -154,7 +154,7 @@ func TestAnswerLeavesStatedValues(t *testing.T) {
 	if len(after.Origins) != 2 || state(s, ordersRF) != "3?" {
 		t.Errorf("%+v, and before %+v", after.Origins, s.Origins)
 	}
-	for origin, offersReplacement := range map[*scenarios.Origin]bool{&stated: false, &fallback: true} {
+	for origin, offersReplacement := range map[*spec.Origin]bool{&stated: false, &fallback: true} {
 		note := withFacts(from(small(acksOne), shopAcks, *origin), "{ client: a.py, acks: all }").Notes[0]
 		if strings.Contains(note.Text, `write "all instead of 1"`) != offersReplacement {
 			t.Error(note.Text)
@@ -174,9 +174,9 @@ func TestFactOfAClientIsNoFactOfTheCluster(t *testing.T) {
 
 // Goal: an accepted gap settles neither another gap of its line, nor a value that has a doubt of its own at that place.
 func TestAcceptedGapHasOneText(t *testing.T) {
-	own := scenarios.Origin{File: "b.py", Line: 1, Assumed: "a.j2:4 has a default.", Subject: "open"}
+	own := spec.Origin{File: "b.py", Line: 1, Assumed: "a.j2:4 has a default.", Subject: "open"}
 	s := from(small(acksOne), shopAcks, own)
-	s.Notes = []scenarios.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "one"}, {Severity: "gap", File: "a.j2", Line: 4, Text: "two"}}
+	s.Notes = []spec.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "one"}, {Severity: "gap", File: "a.j2", Line: 4, Text: "two"}}
 	s = withAcceptedGaps(s, entriesOf("accept: [{ gap: "+entriesOf("").GapName("a.j2", 4, "one")+", reason: known }]"))
 	if !strings.HasSuffix(s.Notes[0].Text, ": known") || s.Notes[1].Severity != "gap" || !strings.Contains(state(s, shopAcks), "?") {
 		t.Errorf("%+v, %+v", s.Notes, s.Origins)
@@ -202,7 +202,7 @@ func TestQuestionsAboutGaps(t *testing.T) {
 // Goal: a check asks about a gap unless a flag has waived it, and not about the safe values that only this gap has put in doubt.
 func TestGapIsOneQuestion(t *testing.T) {
 	s := from(small(shopConfig+"={ acks: all }"), shopAcks, besideGap)
-	s.Notes = []scenarios.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "unread", Affects: "all"}}
+	s.Notes = []spec.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "unread", Affects: "all"}}
 	o := faked(stuckIfWeak, "broker-crash")
 	if got := drafted(findRisks(s, o)); len(got) != 1 || !strings.HasPrefix(got[0], "{ gap: ") {
 		t.Errorf("%q", got)
@@ -248,7 +248,7 @@ func TestWeakerOfTwoLikelyValues(t *testing.T) {
 func TestAcceptedGapLeavesAnotherClient(t *testing.T) {
 	s := from(small(), ordersRF, computed)
 	s.Origins[0].Of = append(s.Origins[0].Of, shopConfig)
-	s.Notes = []scenarios.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "one"}}
+	s.Notes = []spec.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "one"}}
 	s = withAcceptedGaps(s, entriesOf("accept: [{ gap: "+entriesOf("").GapName("a.j2", 4, "one")+", reason: known }]"))
 	if s.Notes[0].Severity != "info" || !strings.Contains(state(s, ordersRF), "?") {
 		t.Errorf("%+v, %+v", s.Notes, s.Origins)
@@ -270,7 +270,7 @@ func TestOwnPropertyOfATopic(t *testing.T) {
 	const own, partitions = "topics.orders.config." + setting.MinISR, "topics.orders.partitions"
 	find := unknowns[slices.IndexFunc(unknowns, func(u unknown) bool { return u.key == setting.MinISR })].find
 	for name, c := range map[string]struct {
-		s    *scenarios.Scenario
+		s    *spec.Scenario
 		want bool
 	}{
 		"stated":               {small(), false},
@@ -294,7 +294,7 @@ func TestFactAboutComputedValueOfCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	nameFor := func(origin scenarios.Origin) string {
+	nameFor := func(origin spec.Origin) string {
 		c := findRisks(from(small(), minISR, origin), faked(losesIfWeak, "lone-leader"))
 		u := lists.First(unknowns, func(u unknown) bool { return u.key == setting.MinISR })
 		return c.doubtOf(&u, u.assumed(c.Files, c.Source)[0], repofile.Scope{Key: "cluster", Names: []string{"bus"}}).scope.Names[0]
@@ -304,7 +304,7 @@ func TestFactAboutComputedValueOfCluster(t *testing.T) {
 	unreadable.Unknown = true
 	nowhere := invented
 	nowhere.Unknown = true
-	for _, origin := range []scenarios.Origin{fallback, invented, unreadable, nowhere} {
+	for _, origin := range []spec.Origin{fallback, invented, unreadable, nowhere} {
 		if name := nameFor(origin); name != "bus" {
 			t.Errorf("%+v: the fact is about %s", origin, name)
 		}

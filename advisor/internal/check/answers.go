@@ -10,9 +10,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -52,7 +53,7 @@ type answering struct {
 }
 
 // withGiven applies the values of --given.
-func withGiven(s *scenarios.Scenario, given map[string]string) (_ *scenarios.Scenario, unused []string, err error) {
+func withGiven(s *spec.Scenario, given map[string]string) (_ *spec.Scenario, unused []string, err error) {
 	var answers []answer
 	for _, u := range unknowns {
 		if given[u.key] == "" {
@@ -69,7 +70,7 @@ func withGiven(s *scenarios.Scenario, given map[string]string) (_ *scenarios.Sce
 }
 
 // WithEntries applies a cluster's facts and accepted gaps. It leaves out the keys that --given has, because a flag wins.
-func WithEntries(s *scenarios.Scenario, entries *repofile.Entries, given map[string]string) (*scenarios.Scenario, error) {
+func WithEntries(s *spec.Scenario, entries *repofile.Entries, given map[string]string) (*spec.Scenario, error) {
 	var answers []answer
 	for _, fact := range entries.OwnFacts {
 		for _, p := range fact.Values {
@@ -104,15 +105,15 @@ func (a *answering) applyAll(answers []answer) error {
 			return errors.New("--given " + text)
 		}
 		s := *a.Source
-		gap := scenarios.Note{Severity: string(reports.NoteGap), Text: own[0].place + ": " + text + ". Correct that fact.", Affects: "all"}
-		s.Notes = append([]scenarios.Note{gap}, s.Notes...)
+		gap := spec.Note{Severity: string(reports.NoteGap), Text: own[0].place + ": " + text + ". Correct that fact.", Affects: "all"}
+		s.Notes = append([]spec.Note{gap}, s.Notes...)
 		a.Files = &setting.Files{Source: &s}
 	}
 	return nil
 }
 
 // withFewerReplicas lowers each replication factor that a number of brokers rules out, as the import does for a stated number.
-func withFewerReplicas(s *scenarios.Scenario, brokers string) []reports.Change {
+func withFewerReplicas(s *spec.Scenario, brokers string) []reports.Change {
 	settings := &s.Cluster.Brokers.Settings
 	list := append(factors(nil, s),
 		setting.Plain(setting.Brokers.Config("transaction.state.log.replication.factor"), settings.TransactionStateReplicationFactor),
@@ -123,7 +124,7 @@ func withFewerReplicas(s *scenarios.Scenario, brokers string) []reports.Change {
 
 // ofProperty finds a property in the brokers, in each topic and in each client. Its value is empty where the scenario leaves it unset.
 func ofProperty(name string) finder {
-	return func(_ *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+	return func(_ *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 		if _, isOfBrokers := config.LookupBroker(name); isOfBrokers {
 			list = append(list, setting.Plain(setting.Brokers.Config(name), ""))
 		}
@@ -222,7 +223,7 @@ func (a *answering) answerFor(u *unknown, one setting.Setting, answers []answer)
 		}
 		matches := len(candidate.fact.Client)+len(candidate.fact.Topic) == 0 && owner.isCluster() && a.isCurrent(candidate.fact, u)
 		for _, w := range candidate.fact.Topic {
-			if one.Address.Kind == scenarios.OfTopic && a.namesTopic(w, one.Address.Owner) {
+			if one.Address.Kind == spec.OfTopic && a.namesTopic(w, one.Address.Owner) {
 				w.IsUsed, candidate.IsUsed = true, true
 				return candidate, true
 			}
@@ -265,7 +266,7 @@ func (a *answering) namesTopic(w *repofile.Word, topic string) bool {
 }
 
 func nameOfTopic(files *setting.Files, file *repofile.File, topic string) string {
-	return file.TopicName(topic, files.PlaceOf(setting.Topic(&scenarios.Topic{Name: topic}).At(factorKey).String()).File)
+	return file.TopicName(topic, files.PlaceOf(setting.Topic(&spec.Topic{Name: topic}).At(factorKey).String()).File)
 }
 
 // owner is what a fact must name to concern a setting: a topic, the files of a client, or else only the cluster.
@@ -285,7 +286,7 @@ func ownerOf(files *setting.Files, one setting.Setting) (o owner) {
 		}
 	}
 	isInherited := place == files.PlaceOf(setting.Brokers.Config("default."+factorKey).String())
-	if one.Address.Kind == scenarios.OfTopic && place.File != "" && !isInherited {
+	if one.Address.Kind == spec.OfTopic && place.File != "" && !isInherited {
 		o.topic = one.Address.Owner
 	}
 	return o
@@ -302,7 +303,7 @@ func showsValue(files *setting.Files, one setting.Setting) bool {
 // inheritsKnownValue reports whether a topic has the brokers' value, unless its unread properties replace that value.
 // A fact about the topic would otherwise hide a later change of the brokers.
 func inheritsKnownValue(files *setting.Files, one setting.Setting) bool {
-	if one.Address.Kind != scenarios.OfTopic || one.Address.Property == "" || setting.ValueIn(files.Source, one.Address) != "" {
+	if one.Address.Kind != spec.OfTopic || one.Address.Property == "" || setting.ValueIn(files.Source, one.Address) != "" {
 		return false
 	}
 	ofBrokers := setting.Brokers.Config(one.Address.Property).String()
@@ -324,7 +325,7 @@ func (a *answering) mayReplace(u *unknown, one setting.Setting, with answer) boo
 		return false
 	}
 	isUnset := one.Address.Property != "" && setting.ValueIn(a.Source, one.Address) == ""
-	return isUnset || !slices.ContainsFunc(origins, func(o scenarios.Origin) bool { return o.FollowsFromGap() })
+	return isUnset || !slices.ContainsFunc(origins, func(o spec.Origin) bool { return o.FollowsFromGap() })
 }
 
 // isAbout is false for the stated replicas of __consumer_offsets. An answer about replication.factor only fills in for that property.
@@ -333,7 +334,7 @@ func (a *answering) isAbout(one setting.Setting) bool {
 }
 
 // contradiction returns a warning with both places, or nothing for a value of simrun's own clients.
-func (a *answering) contradiction(one setting.Setting, with answer) []scenarios.Note {
+func (a *answering) contradiction(one setting.Setting, with answer) []spec.Note {
 	place, origins := a.PlaceOf(one.Path), a.OriginsOf(one.Path)
 	where := "here"
 	if len(origins) > 0 && origins[0].Measured != "" {
@@ -347,33 +348,33 @@ func (a *answering) contradiction(one setting.Setting, with answer) []scenarios.
 	if a.IsAssumed(one.Path) {
 		text += fmt.Sprintf(" If your deployment replaces the value, write %q.", value+repofile.InsteadOf+one.Value)
 	}
-	return []scenarios.Note{{Severity: string(reports.NoteWarning), File: place.File, Line: place.Line, Text: text, Affects: "all"}}
+	return []spec.Note{{Severity: string(reports.NoteWarning), File: place.File, Line: place.Line, Text: text, Affects: "all"}}
 }
 
 // settle gives the value at a path origins without a subject, which are no assumptions for a check. They keep their places.
-func settle(s *scenarios.Scenario, path string, origins []scenarios.Origin, why string) {
+func settle(s *spec.Scenario, path string, origins []spec.Origin, why string) {
 	for i, o := range s.Origins {
 		if slices.Contains(o.Of, path) {
 			s.Origins[i].Of = lists.Without(o.Of, []string{path})
 		}
 	}
-	s.Origins = slices.DeleteFunc(s.Origins, func(o scenarios.Origin) bool { return len(o.Of) == 0 })
+	s.Origins = slices.DeleteFunc(s.Origins, func(o spec.Origin) bool { return len(o.Of) == 0 })
 	for _, o := range origins {
-		s.Origins = append(s.Origins, scenarios.Origin{Of: []string{path}, File: o.File, Line: o.Line, Column: o.Column, Assumed: why})
+		s.Origins = append(s.Origins, spec.Origin{Of: []string{path}, File: o.File, Line: o.Line, Column: o.Column, Assumed: why})
 	}
 }
 
-func withChanges(s *scenarios.Scenario, changes []reports.Change) (*scenarios.Scenario, error) {
+func withChanges(s *spec.Scenario, changes []reports.Change) (*spec.Scenario, error) {
 	if len(changes) == 0 {
 		return s, nil
 	}
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, c := range changes {
-		settings = append(settings, scenarios.Setting(c))
+		settings = append(settings, yamltree.Setting(c))
 	}
-	text, err := scenarios.Apply(scenarios.Marshal(s), s.File, settings)
+	text, err := spec.Apply(spec.Marshal(s), s.File, settings)
 	if err != nil {
 		return nil, err
 	}
-	return scenarios.Load(text, s.File)
+	return spec.Load(text, s.File)
 }

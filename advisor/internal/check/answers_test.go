@@ -10,8 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const (
@@ -28,15 +28,15 @@ func entriesOf(text string) *repofile.Entries {
 
 // The origins of a value that a file states, shows as a default, computes, states beside a gap, and leaves out.
 var (
-	stated    = scenarios.Origin{File: "a.py", Line: 3}
-	fallback  = scenarios.Origin{File: "a.py", Line: 3, Assumed: "a default.", Subject: "open"}
-	computed  = scenarios.Origin{File: "a.py", Line: 3, Assumed: "computed.", Subject: "open", Unknown: true}
-	besideGap = scenarios.Origin{File: "a.py", Line: 3, Assumed: gapReason, Subject: "open"}
-	invented  = scenarios.Origin{Assumed: "no file.", Subject: "open"}
+	stated    = spec.Origin{File: "a.py", Line: 3}
+	fallback  = spec.Origin{File: "a.py", Line: 3, Assumed: "a default.", Subject: "open"}
+	computed  = spec.Origin{File: "a.py", Line: 3, Assumed: "computed.", Subject: "open", Unknown: true}
+	besideGap = spec.Origin{File: "a.py", Line: 3, Assumed: gapReason, Subject: "open"}
+	invented  = spec.Origin{Assumed: "no file.", Subject: "open"}
 )
 
 // from gives the value at a path some origins.
-func from(s *scenarios.Scenario, path string, origins ...scenarios.Origin) *scenarios.Scenario {
+func from(s *spec.Scenario, path string, origins ...spec.Origin) *spec.Scenario {
 	s.Guessed = []string{"open"}
 	for _, o := range origins {
 		o.Of = []string{path}
@@ -46,7 +46,7 @@ func from(s *scenarios.Scenario, path string, origins ...scenarios.Origin) *scen
 }
 
 // state is a value, with a question mark while it is assumed, and an exclamation mark for each note.
-func state(s *scenarios.Scenario, path string) string {
+func state(s *spec.Scenario, path string) string {
 	text := setting.ValueIn(s, s.ParseAddress(path))
 	if path == ordersRF {
 		text = fmt.Sprint(s.Topics[0].ReplicationFactor)
@@ -62,7 +62,7 @@ func TestWhatAnAnswerReplaces(t *testing.T) {
 	const linger, ownMinISR = shopConfig + ".linger.ms", "topics.orders.config.min.insync.replicas"
 	for _, c := range []struct {
 		path, value  string
-		origin       scenarios.Origin
+		origin       spec.Origin
 		answer, want string
 	}{
 		{shopAcks, "1", stated, "client: a.py, acks: all", "1!"},
@@ -90,10 +90,10 @@ func TestWhatAnAnswerReplaces(t *testing.T) {
 		{ordersRF, "2", computed, "topic: orders, replication.factor: 99", "2?!"},
 		{ordersRF, "2", invented, "topic: other, replication.factor: 3", "2?"},
 		{ordersRF, "2", besideGap, "replication.factor=3", "2!"},
-		{ordersRF, "3", scenarios.Origin{Default: "the standard cluster"}, "replication.factor: 2", "2"},
-		{ordersRF, "2", scenarios.Origin{Measured: "the running cluster"}, "replication.factor: 3", "2!"},
-		{ordersRF, "2", scenarios.Origin{File: "a.py", Default: "Kafka"}, "topic: orders, replication.factor: 3", "2!"},
-		{ordersRF, "3", scenarios.Origin{Default: "the standard cluster"}, "replication.factor=2", "3"},
+		{ordersRF, "3", spec.Origin{Default: "the standard cluster"}, "replication.factor: 2", "2"},
+		{ordersRF, "2", spec.Origin{Measured: "the running cluster"}, "replication.factor: 3", "2!"},
+		{ordersRF, "2", spec.Origin{File: "a.py", Default: "Kafka"}, "topic: orders, replication.factor: 3", "2!"},
+		{ordersRF, "3", spec.Origin{Default: "the standard cluster"}, "replication.factor=2", "3"},
 		{ordersRF, "2", invented, "replication.factor: 3", "3"},
 		{shopConfig + ".compression.type", "gzip", computed, "topic: shop, compression.type: lz4", "gzip?"},
 		{offsetsRF, "3", stated, "replication.factor: 2", "3"},
@@ -154,7 +154,7 @@ func TestChangesThatComeWithAnAnswer(t *testing.T) {
 // Goal: an accepted gap settles the values that it has put in doubt, and no other gap.
 func TestAcceptedGap(t *testing.T) {
 	s := from(from(small(shopConfig+"={ acks: 1, retries: 3 }"), shopAcks, besideGap), shopConfig+".retries", fallback)
-	s.Notes = []scenarios.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "unread"}, {Severity: "gap", File: "b.j2", Text: "other"}}
+	s.Notes = []spec.Note{{Severity: "gap", File: "a.j2", Line: 4, Text: "unread"}, {Severity: "gap", File: "b.j2", Text: "other"}}
 	for _, gap := range gapsOf(s.ImportNotes()) {
 		name := entriesOf("").GapName(gap.File, gap.Line, gap.Text)
 		after := must(WithEntries(s, entriesOf("accept: [{ gap: "+name+", reason: r }]"), nil))
@@ -167,7 +167,7 @@ func TestAcceptedGap(t *testing.T) {
 }
 
 // stuckIfWeak is an engine's result that has a risk for acks=1 and for a single replica.
-func stuckIfWeak(s *scenarios.Scenario, r *reports.Result) {
+func stuckIfWeak(s *spec.Scenario, r *reports.Result) {
 	if s.Workload.Producers[0].Settings.Acks.String() != "all" || s.Topics[0].ReplicationFactor == 1 {
 		r.Stuck = []reports.Stuck{{}}
 	}
@@ -188,7 +188,7 @@ func drafted(c *Check) (entries []string) {
 func TestQuestions(t *testing.T) {
 	for _, c := range []struct {
 		path, value string
-		origin      scenarios.Origin
+		origin      spec.Origin
 		findings    int
 		want        string
 	}{
@@ -211,12 +211,12 @@ func TestQuestions(t *testing.T) {
 
 // Goal: a check passes only if every place of every risk is accepted, with its value.
 func TestAcceptRisks(t *testing.T) {
-	second := scenarios.Origin{File: "a.py", Line: 9}
-	alwaysStuck := func(_ *scenarios.Scenario, r *reports.Result) { r.Stuck = []reports.Stuck{{}} }
-	weak := func(more ...string) *scenarios.Scenario { return small(append(more, shopConfig+"={ acks: 1 }")...) }
+	second := spec.Origin{File: "a.py", Line: 9}
+	alwaysStuck := func(_ *spec.Scenario, r *reports.Result) { r.Stuck = []reports.Stuck{{}} }
+	weak := func(more ...string) *spec.Scenario { return small(append(more, shopConfig+"={ acks: 1 }")...) }
 	for i, c := range []struct {
-		s      *scenarios.Scenario
-		engine func(*scenarios.Scenario, *reports.Result)
+		s      *spec.Scenario
+		engine func(*spec.Scenario, *reports.Result)
 		names  string
 		want   reports.Verdict
 	}{
@@ -252,14 +252,14 @@ func TestEveryKeyIsAnUnknown(t *testing.T) {
 func TestFactAboutAnInheritedValue(t *testing.T) {
 	const ofBrokers, ofTopic = "cluster.brokers.config." + setting.Unclean, "topics.orders.config." + setting.Unclean
 	for _, c := range []struct {
-		brokers           scenarios.Origin
+		brokers           spec.Origin
 		own, answer, want string
 	}{
 		{stated, "{}", "false", "!"},
 		{stated, "{}", "false instead of true", "false"},
 		{stated, "{ " + setting.Unclean + ": true }", "false", "false"},
 		{fallback, "{}", "false", "false"},
-		{scenarios.Origin{Default: "the standard cluster"}, "{}", "false", "false"},
+		{spec.Origin{Default: "the standard cluster"}, "{}", "false", "false"},
 	} {
 		s := from(from(small(ofBrokers+"=true", "topics.orders.config="+c.own), ofBrokers, c.brokers), ofTopic, computed)
 		s = must(WithEntries(s, entriesOf("facts: [{ topic: orders, "+setting.Unclean+": "+c.answer+" }]"), nil))

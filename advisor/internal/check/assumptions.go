@@ -10,10 +10,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // assume returns the base with other values for some assumptions.
@@ -30,7 +30,7 @@ func (c *Check) assume(values map[string]string) (v *lab.Variant, err error) {
 }
 
 // changesTo gives some settings a value. A client also gets the settings without which its library would not start.
-func changesTo(s *scenarios.Scenario, list []setting.Setting, value string) (changes []reports.Change) {
+func changesTo(s *spec.Scenario, list []setting.Setting, value string) (changes []reports.Change) {
 	for _, one := range list {
 		_, isOfClient := setting.ClientAt(s, one.Address)
 		switch {
@@ -45,7 +45,7 @@ func changesTo(s *scenarios.Scenario, list []setting.Setting, value string) (cha
 }
 
 // withoutIdempotence returns the change that a producer needs to start with fewer acks.
-func withoutIdempotence(s *scenarios.Scenario, one setting.Setting, value string) []reports.Change {
+func withoutIdempotence(s *spec.Scenario, one setting.Setting, value string) []reports.Change {
 	p := s.Workload.ProducerAt(one.Address)
 	if p == nil || one.Path != setting.Acks(p).Path || value == "all" || !asksForIdempotence(p) {
 		return nil
@@ -57,7 +57,7 @@ func withoutIdempotence(s *scenarios.Scenario, one setting.Setting, value string
 func (c *Check) replaceUnknowns() {
 	for _, u := range unknowns {
 		s := c.base.Scenario
-		hasFewReplicas := slices.ContainsFunc(s.Topics, func(t scenarios.Topic) bool { return t.ReplicationFactor < setting.Usual })
+		hasFewReplicas := slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return t.ReplicationFactor < setting.Usual })
 		if u.key == setting.MinISR && hasFewReplicas { // a higher minimum would stop writes
 			continue
 		}
@@ -137,15 +137,15 @@ func (c *Check) scopeOf(list []setting.Setting) string {
 			topics = append(topics, "__consumer_offsets")
 		}
 	}
-	if slices.ContainsFunc(c.OriginsOf(list[0].Path), func(o scenarios.Origin) bool { return o.FollowsFromGap() }) {
+	if slices.ContainsFunc(c.OriginsOf(list[0].Path), func(o spec.Origin) bool { return o.FollowsFromGap() }) {
 		ending = ", unless a file that was not read sets another value."
 	}
-	writers := lists.Filter(s.Workload.Producers, func(p scenarios.Producer) bool { return owners["producer "+p.Name] })
+	writers := lists.Filter(s.Workload.Producers, func(p spec.Producer) bool { return owners["producer "+p.Name] })
 	for _, t := range s.Topics {
 		inherits := owners[" "] && slices.ContainsFunc(list, func(one setting.Setting) bool {
 			return (one.Name == setting.MinISR || one.Name == setting.Unclean) && one.Path == setting.TopicProperty(&t, one.Name, true).Path
 		})
-		if inherits || owners["topic "+t.Name] || slices.ContainsFunc(writers, func(p scenarios.Producer) bool { return p.Writes(t.Name) }) {
+		if inherits || owners["topic "+t.Name] || slices.ContainsFunc(writers, func(p spec.Producer) bool { return p.Writes(t.Name) }) {
 			topics = append(topics, t.Name)
 		}
 	}

@@ -6,21 +6,21 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // assuming marks the values at some paths as assumptions of an import.
-func assuming(s *scenarios.Scenario, paths ...string) *scenarios.Scenario {
+func assuming(s *spec.Scenario, paths ...string) *spec.Scenario {
 	s.Guessed = []string{"open"}
-	s.Origins = []scenarios.Origin{{Of: paths, Assumed: "no file", Subject: "open"}}
+	s.Origins = []spec.Origin{{Of: paths, Assumed: "no file", Subject: "open"}}
 	return s
 }
 
 // Goal: an assumed value is varied, unless the provider of a managed service or a stated default of the brokers decides it.
 func TestWhichValuesAreVaried(t *testing.T) {
 	for name, c := range map[string]struct {
-		s    *scenarios.Scenario
+		s    *spec.Scenario
 		want []string
 	}{
 		"the user's controllers":     {assuming(small(), "cluster.controllers"), []string{"controllers", "controller-zones"}},
@@ -44,7 +44,7 @@ func TestWhichValuesAreVaried(t *testing.T) {
 // Goal: only the weak replication factor is tried with an equal min.insync.replicas, which leaves no replica to spare.
 func TestOnlyTheWeakFactorLacksASpareReplica(t *testing.T) {
 	const factor, minISR = "topics.orders.replication.factor", "cluster.brokers.config.min.insync.replicas"
-	stuckWithoutSpare := func(s *scenarios.Scenario, r *reports.Result) {
+	stuckWithoutSpare := func(s *spec.Scenario, r *reports.Result) {
 		if topic := &s.Topics[0]; topic.Settings.MinInsyncReplicas >= topic.ReplicationFactor {
 			r.Stuck = []reports.Stuck{{}}
 		}
@@ -62,8 +62,8 @@ func TestOnlyTheWeakFactorLacksASpareReplica(t *testing.T) {
 func TestKindsOfGaps(t *testing.T) {
 	s := assuming(small(), "workload.producers.shop.config.enable.idempotence")
 	s.Origins[0].File = "application.yml"
-	s.NotRead = []scenarios.Unread{{What: "a.j2: not read"}, {What: "b.j2: not read"}}
-	s.Notes = []scenarios.Note{{Severity: string(reports.NoteWarning), Text: "a warning"}}
+	s.NotRead = []spec.Unread{{What: "a.j2: not read"}, {What: "b.j2: not read"}}
+	s.Notes = []spec.Note{{Severity: string(reports.NoteWarning), Text: "a warning"}}
 	check := &Check{Files: &setting.Files{Source: s}, options: Options{Drills: []*drill.Drill{{Name: "crash"}}}}
 	check.Report.Rows = []Row{{Drill: "crash", Status: OK}}
 	check.describeImport()

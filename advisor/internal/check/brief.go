@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: the first screen says each thing once, and leaves out no risk or gap of a further cluster.
@@ -37,9 +37,9 @@ func TestScreenShowsWarningsOfMetrics(t *testing.T) {
 	const warnings = 12
 	for measured, want := range map[string]int{"": gapsListedMax, "Prometheus": warnings} {
 		c := must(New(small(), optionsFor(1, "noise-disk")))
-		c.Source.Origins = []scenarios.Origin{{Measured: measured}}
+		c.Source.Origins = []spec.Origin{{Measured: measured}}
 		for i := range warnings {
-			c.Source.Notes = append(c.Source.Notes, scenarios.Note{Severity: "warning", Text: "uneven" + strings.Repeat(".", i)})
+			c.Source.Notes = append(c.Source.Notes, spec.Note{Severity: "warning", Text: "uneven" + strings.Repeat(".", i)})
 		}
 		c.describeImport()
 		screen, details := NewScreen(Terminal{}).Rest(&c.Report), Terminal{}.Findings(&c.Report)

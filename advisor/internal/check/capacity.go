@@ -12,10 +12,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // assess runs some capacity drills on a variant whose load is known, and keeps the worst seed of each.
@@ -406,7 +406,7 @@ func describeCure(plan advice.Plan, cure capacity.Cure, result *capacity.Result)
 		switch {
 		case is.Name == capacity.ThrottledReplicas:
 			values = lists.AppendNew(values, is.Name+"="+strings.Trim(change.Value, `"`)+" on every topic")
-		case is.Address.Property == "", is.Address.Kind == scenarios.OfTopic:
+		case is.Address.Property == "", is.Address.Kind == spec.OfTopic:
 			values = append(values, change.Path+"="+change.Value)
 		default:
 			values = append(values, is.Name+"="+change.Value)

@@ -11,15 +11,15 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // withCapacity checks a cluster that simulates nothing. With the second seed, its producers fall behind without a zone unless it has more
 // fetchers, and isHarmful says whether those then lose a record in a crash.
-func withCapacity(s *scenarios.Scenario, isHarmful bool, drills ...capacity.Drill) *Check {
-	return withBehaviour(s, isHarmful, func(s *scenarios.Scenario) behaviour {
+func withCapacity(s *spec.Scenario, isHarmful bool, drills ...capacity.Drill) *Check {
+	return withBehaviour(s, isHarmful, func(s *spec.Scenario) behaviour {
 		return behaviour{fallsBehind: s.Name == string(capacity.ZoneLost) && s.Cluster.Brokers.Settings.ReplicaFetchers == 1 && s.Seed == 1}
 	}, drills...)
 }
@@ -33,7 +33,7 @@ type behaviour struct {
 	percent int
 }
 
-func (b behaviour) sample(s *scenarios.Scenario, second time.Duration) (sample runner.Sample) {
+func (b behaviour) sample(s *spec.Scenario, second time.Duration) (sample runner.Sample) {
 	if b.fallsBehind || b.stops {
 		sample.ProducerDelay = second / 4
 	}
@@ -46,15 +46,15 @@ func (b behaviour) sample(s *scenarios.Scenario, second time.Duration) (sample r
 	return sample
 }
 
-func withBehaviour(s *scenarios.Scenario, isHarmful bool, behave func(*scenarios.Scenario) behaviour, drills ...capacity.Drill) *Check {
+func withBehaviour(s *spec.Scenario, isHarmful bool, behave func(*spec.Scenario) behaviour, drills ...capacity.Drill) *Check {
 	c := must(New(s, capacityOptions(isHarmful, behave, drills...)))
 	c.RunDrills()
 	c.FindRisks()
 	return c
 }
 
-func capacityOptions(isHarmful bool, behave func(*scenarios.Scenario) behaviour, drills ...capacity.Drill) Options {
-	engine := func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func capacityOptions(isHarmful bool, behave func(*spec.Scenario) behaviour, drills ...capacity.Drill) Options {
+	engine := func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		out := &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}}
 		hasFetchers := s.Cluster.Brokers.Settings.ReplicaFetchers > 1
 		if o.Watch == nil {
@@ -130,26 +130,26 @@ func TestReassignmentOfTheTimeline(t *testing.T) {
 	}
 }
 
-func loaded(settings ...string) *scenarios.Scenario {
+func loaded(settings ...string) *spec.Scenario {
 	return small(append(settings, "workload.producers.shop.rate=1000/s", "topics.orders.history=100GB")...)
 }
 
 // Goal: long work is not blamed for an overload that the plain peak has too, and gets no throttle for it.
 func TestPeakFailsFirst(t *testing.T) {
-	c := withBehaviour(loaded(), false, func(s *scenarios.Scenario) behaviour {
+	c := withBehaviour(loaded(), false, func(s *spec.Scenario) behaviour {
 		return behaviour{fallsBehind: !isThrottled(s, 1e9), gain: 100e6}
 	}, capacity.Rebuild)
 	wantText(t, c, "The plain peak already fails, so this drill is not the cause. At the peak: Producers fall behind", "simrun size finds")
 }
 
-func isThrottled(s *scenarios.Scenario, to int64) bool {
+func isThrottled(s *spec.Scenario, to int64) bool {
 	rate := s.Cluster.Brokers.Settings.FollowerThrottledRate
 	return rate > 0 && rate <= to
 }
 
 // Goal: a rebuild that gains nothing with one fetcher, and starves the clients with four, gets the fetchers and a throttle.
 func TestThrottleOnTopOfWiderPaths(t *testing.T) {
-	c := withBehaviour(loaded(), false, func(s *scenarios.Scenario) behaviour {
+	c := withBehaviour(loaded(), false, func(s *spec.Scenario) behaviour {
 		if s.Cluster.Brokers.Settings.ReplicaFetchers == 1 {
 			return behaviour{}
 		}
@@ -166,11 +166,11 @@ func TestThrottleOnTopOfWiderPaths(t *testing.T) {
 func TestThrottleOfAReassignment(t *testing.T) {
 	s := loaded("timeline=[{ at: 1s, operator: add_brokers, zones: [a] }, " +
 		"{ at: 20s, operator: reassign, topic: orders, to: brokers, throttle: 10MB/s }]")
-	for needed, want := range map[scenarios.Size]string{
+	for needed, want := range map[spec.Size]string{
 		30e6: "Cure Set the reassignment's throttle to 40.0 MB/s (kafka-reassign-partitions --throttle 40000000)",
 		50e6: "No setting or throttle that the check tried removes this risk; move fewer partitions",
 	} {
-		wantText(t, withBehaviour(s, false, func(s *scenarios.Scenario) behaviour {
+		wantText(t, withBehaviour(s, false, func(s *spec.Scenario) behaviour {
 			if s.Name == string(capacity.Reassign) && s.Timeline[1].Throttle >= needed {
 				return behaviour{gain: 100e6}
 			}
@@ -181,7 +181,7 @@ func TestThrottleOfAReassignment(t *testing.T) {
 
 // Goal: a change with which another capacity drill starts to fail is no cure.
 func TestCureMustNotFailAnotherCapacityDrill(t *testing.T) {
-	c := withBehaviour(small(), false, func(s *scenarios.Scenario) behaviour {
+	c := withBehaviour(small(), false, func(s *spec.Scenario) behaviour {
 		failing := map[bool]capacity.Drill{false: capacity.ZoneLost, true: capacity.Growth}[s.Cluster.Brokers.Settings.ReplicaFetchers > 1]
 		return behaviour{fallsBehind: s.Name == string(failing)}
 	}, capacity.ZoneLost)
@@ -192,8 +192,8 @@ func TestCureMustNotFailAnotherCapacityDrill(t *testing.T) {
 
 // Goal: of seeds that all pass, the slowest rebuild and the least room are shown.
 func TestWorstSeedIsShown(t *testing.T) {
-	for _, worst := range []scenarios.Seed{0, 1} {
-		c := withBehaviour(loaded(), false, func(s *scenarios.Scenario) behaviour {
+	for _, worst := range []spec.Seed{0, 1} {
+		c := withBehaviour(loaded(), false, func(s *spec.Scenario) behaviour {
 			if s.Seed == worst {
 				return behaviour{gain: 100e6, percent: 50}
 			}
@@ -206,7 +206,7 @@ func TestWorstSeedIsShown(t *testing.T) {
 
 // Goal: a seed that passes, however slowly, never replaces one that has failed.
 func TestFailedSeedStays(t *testing.T) {
-	c := withBehaviour(loaded(), false, func(s *scenarios.Scenario) behaviour {
+	c := withBehaviour(loaded(), false, func(s *spec.Scenario) behaviour {
 		if s.Seed == 0 && s.Name == string(capacity.Rebuild) {
 			return behaviour{}
 		}
@@ -218,7 +218,7 @@ func TestFailedSeedStays(t *testing.T) {
 // Goal: --exact runs the capacity drills at full size, unless the scenario itself allows an approximation.
 func TestExactCapacity(t *testing.T) {
 	for setting, isExact := range map[string]bool{"scale=1/1": true, "scale=1/2": false, "fast=true": false} {
-		o := capacityOptions(false, func(*scenarios.Scenario) behaviour { return behaviour{percent: 10} }, capacity.ZoneLost)
+		o := capacityOptions(false, func(*spec.Scenario) behaviour { return behaviour{percent: 10} }, capacity.ZoneLost)
 		o.Exact = true
 		c := must(New(small(setting, "workload.producers.shop.rate=50000/s"), o))
 		if scale := c.assess(c.base, capacity.ZoneLost).Results[0].Scale; (scale == 1) != isExact {
@@ -291,7 +291,7 @@ func TestOutageThatOtherCuresRemove(t *testing.T) {
 		fetchers string
 		want     []string
 	}{{capacity.Stops, "3", []string{"cured"}}, {capacity.Stops, "2", nil}, {capacity.FallsBehind, "3", nil}} {
-		check := must(New(small(), capacityOptions(false, func(s *scenarios.Scenario) behaviour {
+		check := must(New(small(), capacityOptions(false, func(s *spec.Scenario) behaviour {
 			return behaviour{stops: s.Cluster.Brokers.Settings.ReplicaFetchers < 3}
 		})))
 		check.cured = must(check.bench.Lab.Vary(reports.Change{Path: "cluster.brokers.config.num.replica.fetchers", Value: c.fetchers}))
@@ -305,14 +305,14 @@ func TestOutageThatOtherCuresRemove(t *testing.T) {
 
 // Goal: a cure whose review was interrupted is not recommended, and no later risk counts as cured by it.
 func TestUnreviewedCureIsWithdrawn(t *testing.T) {
-	o := capacityOptions(false, func(s *scenarios.Scenario) behaviour {
+	o := capacityOptions(false, func(s *spec.Scenario) behaviour {
 		return behaviour{fallsBehind: s.Name != string(capacity.Peak) && s.Cluster.Brokers.Settings.ReplicaFetchers == 1, gain: 100e6}
 	}, capacity.ZoneLost, capacity.Growth)
 	for _, isInterrupted := range []bool{false, true} {
 		o, isStopped := o, false
 		engine := o.Lab.Engine
 		o.Lab.Stopped = func() bool { return isStopped }
-		o.Lab.Engine = func(s *scenarios.Scenario, options runner.Options) (*runner.Outcome, error) {
+		o.Lab.Engine = func(s *spec.Scenario, options runner.Options) (*runner.Outcome, error) {
 			if isStopped = isInterrupted && options.Watch == nil; isStopped {
 				options.Progress(runner.Progress{})
 			}
@@ -332,7 +332,7 @@ func TestUnreviewedCureIsWithdrawn(t *testing.T) {
 // Goal: an overload at the plain peak is one risk, and only that overload gives the faults a light load, which the report names.
 func TestOverloadIsOneRisk(t *testing.T) {
 	for _, failsAtPeak := range []bool{true, false} {
-		o := capacityOptions(false, func(s *scenarios.Scenario) behaviour {
+		o := capacityOptions(false, func(s *spec.Scenario) behaviour {
 			return behaviour{fallsBehind: failsAtPeak || s.Name != string(capacity.Peak)}
 		}, capacity.Peak, capacity.ZoneLost, capacity.Growth)
 		o.Drills, o.GuardDrills = o.GuardDrills, nil
@@ -353,7 +353,7 @@ func TestOverloadIsOneRisk(t *testing.T) {
 
 // Goal: a setting that a patch can hold is preferred to a throttle.
 func TestCapacityCureIsMildestFirst(t *testing.T) {
-	c := withBehaviour(loaded(), false, func(s *scenarios.Scenario) behaviour {
+	c := withBehaviour(loaded(), false, func(s *spec.Scenario) behaviour {
 		isCured := isThrottled(s, 1e9) || s.Cluster.Brokers.Settings.ReplicaFetchers > 1
 		return behaviour{fallsBehind: s.Name == string(capacity.Rebuild) && !isCured, gain: 100e6}
 	}, capacity.Rebuild)
@@ -363,7 +363,7 @@ func TestCapacityCureIsMildestFirst(t *testing.T) {
 // Goal: a machine that is too small is named, although narrow replication has kept its resources from running out.
 func TestLimitBehindNarrowReplication(t *testing.T) {
 	for percent, want := range map[int]string{99: "the outbound network of broker-2 runs out (99% used)", 40: "Look for too few clients"} {
-		wantText(t, withBehaviour(small(), false, func(s *scenarios.Scenario) behaviour {
+		wantText(t, withBehaviour(small(), false, func(s *spec.Scenario) behaviour {
 			if s.Cluster.Brokers.Settings.ReplicaFetchers > 1 {
 				return behaviour{fallsBehind: true, percent: percent}
 			}

@@ -16,12 +16,12 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/tuning"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -100,7 +100,7 @@ type Check struct {
 }
 
 // New prepares a check. Its error is bad input.
-func New(s *scenarios.Scenario, o Options) (*Check, error) {
+func New(s *spec.Scenario, o Options) (*Check, error) {
 	if err := s.NeedsProgram(); err != nil {
 		return nil, err
 	}
@@ -121,7 +121,7 @@ func New(s *scenarios.Scenario, o Options) (*Check, error) {
 	}
 	o.Lab.RepeatsExactly = true
 	o.Lab.File = s.File
-	o.Lab.Source = scenarios.Marshal(steady)
+	o.Lab.Source = spec.Marshal(steady)
 	c := &Check{options: o, firstSeeds: firstSeeds, ids: map[string]int{}, Files: &setting.Files{Source: s}}
 	c.named = map[string][]string{}
 	c.bench = probe.NewBench(lab.New(o.Lab))
@@ -170,7 +170,7 @@ const (
 	headroom = 4
 )
 
-func minuteOf(s *scenarios.Scenario) *scenarios.Scenario {
+func minuteOf(s *spec.Scenario) *spec.Scenario {
 	minute := *s
 	if len(s.Clusters) == 0 {
 		minute = *drill.Thinned(s)
@@ -180,7 +180,7 @@ func minuteOf(s *scenarios.Scenario) *scenarios.Scenario {
 	return &minute
 }
 
-func approximate(s *scenarios.Scenario) {
+func approximate(s *spec.Scenario) {
 	model := minuteOf(s)
 	if runner.Estimate(model).CPU <= exactMax {
 		return
@@ -192,7 +192,7 @@ func approximate(s *scenarios.Scenario) {
 	}
 }
 
-func seedsFor(s *scenarios.Scenario) int {
+func seedsFor(s *spec.Scenario) int {
 	if runner.Estimate(minuteOf(s)).CPU > seedsMax {
 		return 1
 	}
@@ -200,7 +200,7 @@ func seedsFor(s *scenarios.Scenario) int {
 }
 
 func reasonOf(err error) string {
-	if refusal := new(scenarios.Error); errors.As(err, &refusal) {
+	if refusal := new(yamltree.Error); errors.As(err, &refusal) {
 		return drill.Reason(refusal)
 	}
 	return err.Error()
@@ -214,7 +214,7 @@ const scaleModelNote = "Counts of records are those of the scale model. " +
 func (c *Check) describe() {
 	s, r := c.base.Scenario, &c.Report
 	r.Cluster = plural.Of(len(setting.BrokerZones(s)), "broker") + " in " + plural.Of(len(s.Cluster.BrokersByZone()), "zone")
-	if s.Cluster.ManagedBy == scenarios.ByCompose {
+	if s.Cluster.ManagedBy == spec.ByCompose {
 		r.Cluster = plural.Of(len(setting.BrokerZones(s)), "broker") + " on one host"
 	}
 	if s.Cluster.Release != "" && c.IsAssumed(setting.Cluster.At("release").String()) {
@@ -229,8 +229,8 @@ func (c *Check) describe() {
 	r.Notes = append(r.Notes, bare.ClusterWarnings()...)
 	var idle []string
 	for _, t := range s.Topics {
-		written := isCopy(s, &t) || slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(t.Name) })
-		writesIt := func(c scenarios.Consumer) bool {
+		written := isCopy(s, &t) || slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return p.Writes(t.Name) })
+		writesIt := func(c spec.Consumer) bool {
 			return c.CopyTo == t.Name || c.State != nil && c.Changelog() == t.Name
 		}
 		if !written && t.History.Size == 0 && !slices.ContainsFunc(s.Workload.Consumers, writesIt) {
@@ -240,19 +240,19 @@ func (c *Check) describe() {
 	if slices.Contains(s.Guessed, importer.SubjectLoad) {
 		r.uncovered = append(r.uncovered, "capacity, because the load is unknown")
 	}
-	isInvented := func(t *scenarios.Topic) bool {
+	isInvented := func(t *spec.Topic) bool {
 		path := setting.Topic(t).At("partitions").String()
 		return c.IsAssumed(path) && c.PlaceOf(path).File == ""
 	}
 	if len(s.Topics) == 1 && isInvented(&s.Topics[0]) {
 		r.uncovered = append(r.uncovered, "your topics' settings, because no file declares a topic (the drills use "+s.Topics[0].Name+")")
 	}
-	mayCommitEarly := func(one scenarios.Consumer) bool {
+	mayCommitEarly := func(one spec.Consumer) bool {
 		commitsInCode := !one.Settings.EnableAutoCommit && !one.Settings.Library.Spring && len(c.Source.Origins) > 0
 		return commitsInCode || one.CommitsEarly() && !s.FinishesLater(&one)
 	}
 	// Accepting a gap about commits does not make the drills test the code that commits.
-	isAboutCommits := func(n scenarios.Note) bool { return n.Affects == string(reports.AffectsRestarts) }
+	isAboutCommits := func(n spec.Note) bool { return n.Affects == string(reports.AffectsRestarts) }
 	if slices.ContainsFunc(s.Workload.Consumers, mayCommitEarly) || slices.ContainsFunc(c.Source.Notes, isAboutCommits) {
 		r.uncovered = append(r.uncovered, "whether a consumer commits before its work is done, which simrun exec tests")
 	}
@@ -260,7 +260,7 @@ func (c *Check) describe() {
 		r.uncovered = append(r.uncovered, "losses in the topics without a producer")
 		c.note("No producer writes to these topics, so the drills cannot detect a loss in them: %s.", yamltree.ListNames(idle))
 	}
-	if slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Trace != "" }) {
+	if slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return p.Trace != "" }) {
 		c.note("Each drill replays only the start of the trace.")
 	}
 	if c.bench.MayEnlargeModel {
@@ -340,7 +340,7 @@ func (c *Check) nameSimulatorGaps() {
 
 // nameNewProducers says that a PASS does not cover the first batches of an idempotent producer.
 func (c *Check) nameNewProducers() {
-	isEstablished := func(p scenarios.Producer) bool { return p.Settings.EnableIdempotence && p.NewClients == nil }
+	isEstablished := func(p spec.Producer) bool { return p.Settings.EnableIdempotence && p.NewClients == nil }
 	if c.Report.Verdict == reports.Pass && slices.ContainsFunc(c.Source.Workload.Producers, isEstablished) {
 		c.note("The drills' producers have written to every partition before. Kafka can reorder the first batches of a producer " +
 			"that starts just before a failover, and no drill tests that.")
@@ -380,7 +380,7 @@ func rowOf(seeds []*probe.Outcome) Row {
 	worst := slices.MaxFunc(seeds, compareOutcomes)
 	row := Row{Drill: worst.Drill.Name, Title: worst.Drill.Title, Kind: worst.Drill.Kind, Status: OK, Seed: worst.Seed}
 	if worst.Scenario != nil {
-		row.Scenario = string(scenarios.Marshal(worst.Scenario))
+		row.Scenario = string(spec.Marshal(worst.Scenario))
 	}
 	row.Figures = probe.WorstFigures(seeds)
 	for _, o := range append([]*probe.Outcome{worst}, seeds...) {

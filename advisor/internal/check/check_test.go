@@ -12,12 +12,13 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
-func small(settings ...string) *scenarios.Scenario {
+func small(settings ...string) *spec.Scenario {
 	const text = `
 name: small
 duration: 1m
@@ -27,11 +28,11 @@ workload:
   producers: [{ name: shop, topic: orders, rate: 4/s }]
   consumers: [{ name: billing, group: billing, topic: orders }]
 `
-	var list []scenarios.Setting
+	var list []yamltree.Setting
 	for _, s := range settings {
-		list = append(list, must(scenarios.ParseSetting(s)))
+		list = append(list, must(yamltree.ParseSetting(s)))
 	}
-	return must(scenarios.Load(must(scenarios.Apply([]byte(text), "small.yaml", list)), "small.yaml"))
+	return must(spec.Load(must(spec.Apply([]byte(text), "small.yaml", list)), "small.yaml"))
 }
 
 func wantReport(t *testing.T, c *Check, verdict reports.Verdict, ids ...string) {
@@ -64,7 +65,7 @@ func TestTwoWeaknesses(t *testing.T) {
 			t.Errorf("the row loses %d records, but: %s", row.Figures.Lost, f.Effect)
 		}
 	}
-	replay := must(scenarios.Load([]byte(row.Scenario), "row.yaml"))
+	replay := must(spec.Load([]byte(row.Scenario), "row.yaml"))
 	if lost := must(runner.Run(replay, runner.Options{Seed: uint64(replay.Seed)})).Result.Records.Lost; lost != row.Figures.Lost {
 		t.Errorf("the replay loses %d records, and the row %d", lost, row.Figures.Lost)
 	}
@@ -72,9 +73,9 @@ func TestTwoWeaknesses(t *testing.T) {
 
 // An assumed value makes a row neither green nor red, whether it is safe or weak, until it is given.
 func TestAssumptions(t *testing.T) {
-	for _, s := range []*scenarios.Scenario{small(), small(acksOne)} {
+	for _, s := range []*spec.Scenario{small(), small(acksOne)} {
 		s.Guessed = []string{"producer settings"}
-		s.Origins = []scenarios.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: s.Guessed[0]}}
+		s.Origins = []spec.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: s.Guessed[0]}}
 		for given, want := range map[string]Status{"": Depends, "all": OK, "1": AtRisk} {
 			o := optionsFor(1, "connections-break")
 			if given != "" {
@@ -90,7 +91,7 @@ func TestAssumptions(t *testing.T) {
 // A file that was not read is named as text, and keeps the check from passing.
 func TestUnreadFiles(t *testing.T) {
 	s, o := small(), optionsFor(1, "noise-disk")
-	s.NotRead = []scenarios.Unread{{What: "patch.yaml\x1b[2J"}}
+	s.NotRead = []spec.Unread{{What: "patch.yaml\x1b[2J"}}
 	c := findRisks(s, o)
 	wantReport(t, c, reports.Inconclusive)
 	if text := textOf(&c.Report); !strings.Contains(text, "patch.yaml") || strings.Contains(text, "\x1b") {
@@ -119,7 +120,7 @@ func TestStalls(t *testing.T) {
 // A weakness hides neither in a topic without load nor behind long timeouts.
 func TestHiddenWeaknesses(t *testing.T) {
 	idle := small("cluster.release=3.9")
-	idle.Topics = append(idle.Topics, scenarios.Topic{Name: "idle", Partitions: 1, ReplicationFactor: 1})
+	idle.Topics = append(idle.Topics, spec.Topic{Name: "idle", Partitions: 1, ReplicationFactor: 1})
 	wantReport(t, findRisks(idle, optionsFor(1, "broker-crash")), reports.Fail, "replication-factor:idle")
 	patient := small("cluster.brokers.config."+setting.MinISR+"=1", "cluster.brokers.config.replica.lag.time.max.ms=70000")
 	wantReport(t, findRisks(patient, optionsFor(1, "lone-leader")), reports.Fail, "min-insync-replicas:cluster")
@@ -158,9 +159,9 @@ func TestCombinedNodes(t *testing.T) {
 // A run that is inconclusive, crashes or is interrupted is not green. A risk that was seen before an interrupt stays.
 func TestUndecidedRuns(t *testing.T) {
 	o := optionsFor(1, "connections-break", "noise-disk")
-	o.Lab.Engine = func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) { panic("assertion") }
+	o.Lab.Engine = func(*spec.Scenario, runner.Options) (*runner.Outcome, error) { panic("assertion") }
 	wantReport(t, findRisks(small(), o), reports.Inconclusive)
-	o.Lab.Engine = func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+	o.Lab.Engine = func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Inconclusive, VirtualSeconds: 1}}, nil
 	}
 	wantReport(t, findRisks(small(), o), reports.Inconclusive)

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/confirm"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -17,9 +17,9 @@ type simulatedKafka struct {
 	ran       []string
 }
 
-func (*simulatedKafka) Check(*scenarios.Scenario) error { return nil }
+func (*simulatedKafka) Check(*spec.Scenario) error { return nil }
 
-func (k *simulatedKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+func (k *simulatedKafka) Run(s *spec.Scenario, _ string) (*reports.Result, error) {
 	k.ran = append(k.ran, fmt.Sprint(s.Topics[0].ReplicationFactor, " ", s.Workload.Producers[0].Settings.Acks))
 	if k.hidesLoss {
 		return &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}, nil

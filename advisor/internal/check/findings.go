@@ -14,8 +14,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // gravest returns the worst symptom of some outcomes at risk, and their drills, beginning with the one that has that symptom.
@@ -122,7 +122,7 @@ func (c *Check) reportTreatment(f Finding, cure *advice.Cure, t advice.Treatment
 		f.Paths = pathsOf(settings)
 		f.whyAssumed = c.whyAssumed(settings[0].Path)
 		f.Weakness = cmp.Or(weakness, cure.Weakness(part)) + c.requiredReplicas(settings) + f.whyAssumed
-		if settings[0].Kind == string(scenarios.OfProducer) && c.PlaceOf(settings[0].Path).File != "" && len(c.Source.Origins) > 0 {
+		if settings[0].Kind == string(spec.OfProducer) && c.PlaceOf(settings[0].Path).File != "" && len(c.Source.Origins) > 0 {
 			f.namesOfImport = " for " + part.Owners()
 		}
 		text := part.Text()
@@ -130,7 +130,7 @@ func (c *Check) reportTreatment(f Finding, cure *advice.Cure, t advice.Treatment
 			f.Weakness += " The value comes from the brokers' default.replication.factor."
 			text = strings.Replace(text, "Set replication.factor=", "Set default.replication.factor=", 1)
 		}
-		if cure.Rollout != "" && settings[0].Kind == string(scenarios.OfConsumer) {
+		if cure.Rollout != "" && settings[0].Kind == string(spec.OfConsumer) {
 			text += " Stop all old consumers first."
 		}
 		if cure.Harm != "" {
@@ -169,7 +169,7 @@ func (c *Check) sitesOf(rule string, settings []setting.Setting) (sites []Site) 
 			if isOfClient { // an import names clients after their topics
 				owner = filepath.Base(cmp.Or(place.File, first.Kind+"s"))
 			}
-			if path, line := importer.InValues(c.Source, place.File, scenarios.KV{Name: first.Name, Value: first.Value}); path != "" {
+			if path, line := importer.InValues(c.Source, place.File, spec.KV{Name: first.Name, Value: first.Value}); path != "" {
 				place = setting.Place{File: path, Line: int64(line)}
 			}
 			sites = append(sites, Site{c.newID(rule, owner), place, pathsOf(atPlace), c.namesAt(place, rule, atPlace)})

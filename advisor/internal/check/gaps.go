@@ -7,9 +7,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const harmless = "harmless"
@@ -38,7 +38,7 @@ func assumptionOf(gap reports.Note) *unknown {
 // describeImport copies the notes of the import into the report.
 func (c *Check) describeImport() {
 	c.Report.ImportNotes = c.Source.ImportNotes()
-	c.Report.showsAllWarnings = slices.ContainsFunc(c.Source.Origins, func(o scenarios.Origin) bool { return o.Measured == "Prometheus" })
+	c.Report.showsAllWarnings = slices.ContainsFunc(c.Source.Origins, func(o spec.Origin) bool { return o.Measured == "Prometheus" })
 	for _, n := range c.Report.ImportNotes {
 		if n.Severity == reports.NoteGap && assumptionOf(n) == &unreadFiles {
 			c.Report.NotRead = append(c.Report.NotRead, n.String())
@@ -78,7 +78,7 @@ func isAffected(d *drill.Drill, scope reports.NoteScope) bool {
 }
 
 // withAcceptedGaps turns each accepted gap into a plain note. The values that the gap has put in doubt then count as they are.
-func withAcceptedGaps(from *scenarios.Scenario, entries *repofile.Entries) *scenarios.Scenario {
+func withAcceptedGaps(from *spec.Scenario, entries *repofile.Entries) *spec.Scenario {
 	s := *from
 	s.Notes, s.Origins = slices.Clone(s.Notes), slices.Clone(s.Origins)
 	for _, gap := range gapsOf(from.ImportNotes()) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a gap keeps exactly the drills that it affects from passing, until its own --given states that it is harmless.
@@ -70,7 +70,7 @@ func TestAcceptedGapAboutCommitsStaysUnchecked(t *testing.T) {
 		want   bool
 	}{{"java", reports.AffectsRestarts, true}, {"java", reports.AffectsAll, false}, {"librdkafka", reports.AffectsAll, true}} {
 		s := small("workload.consumers.billing.client=" + c.client)
-		s.Notes = []scenarios.Note{{Severity: string(reports.NoteInfo), Text: "Accepted.", Affects: string(c.scope)}}
+		s.Notes = []spec.Note{{Severity: string(reports.NoteInfo), Text: "Accepted.", Affects: string(c.scope)}}
 		uncovered := strings.Join(must(New(s, Options{})).Report.uncovered, "; ")
 		if strings.Contains(uncovered, "commits before its work") != c.want {
 			t.Errorf("%+v: unchecked are %q", c, uncovered)

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-func withFacts(s *scenarios.Scenario, facts string) *scenarios.Scenario {
+func withFacts(s *spec.Scenario, facts string) *spec.Scenario {
 	return must(WithEntries(s, entriesOf("facts: ["+facts+"]"), nil))
 }
 
@@ -19,7 +19,7 @@ func withFacts(s *scenarios.Scenario, facts string) *scenarios.Scenario {
 func TestAcksBesideIdempotence(t *testing.T) {
 	const idempotence = shopConfig + ".enable.idempotence"
 	for _, c := range []struct {
-		origin     scenarios.Origin
+		origin     spec.Origin
 		fact, want string
 	}{
 		{fallback, "acks: 1", "1"},
@@ -54,7 +54,7 @@ func TestFactsAboutProperties(t *testing.T) {
 	const billing, orders, brokers = "workload.consumers.billing.config.", "topics.orders.config.", "cluster.brokers.config."
 	for _, c := range []struct {
 		path, value string
-		origin      scenarios.Origin
+		origin      spec.Origin
 		fact, want  string
 	}{
 		{brokers + "replica.lag.time.max.ms", "9000", computed, "replica.lag.time.max.ms: 8000", "8000"},
@@ -69,7 +69,7 @@ func TestFactsAboutProperties(t *testing.T) {
 		{orders + setting.MinISR, "", invented, "min.insync.replicas: 2", "?"},
 		{brokers + setting.MinISR, "2", computed, "min.insync.replicas: 1", "1"},
 		{shopAcks, "1", computed, "topic: shop, replication.factor: 3", "1?"},
-		{shopAcks, "1", scenarios.Origin{Default: "the library"}, "acks: all", "1"},
+		{shopAcks, "1", spec.Origin{Default: "the library"}, "acks: all", "1"},
 		{ordersRF, "3", invented, "replication.factor: 1", "1"},
 	} {
 		s := small()
@@ -98,7 +98,7 @@ func TestAnswersMakeNothingElseSafer(t *testing.T) {
 		t.Error(got)
 	}
 	for nodes, isShown := range map[string]bool{"2": true, "3": false} {
-		for _, at := range []scenarios.Address{setting.Brokers.At("nodes"), setting.Controllers.At("nodes")} {
+		for _, at := range []spec.Address{setting.Brokers.At("nodes"), setting.Controllers.At("nodes")} {
 			if showsValue(&setting.Files{Source: from(small(), at.String(), fallback)}, setting.Plain(at, nodes)) != isShown {
 				t.Errorf("%s in %s zones", at, nodes)
 			}
@@ -118,7 +118,7 @@ func TestAcceptedGapHasOnePlace(t *testing.T) {
 		other := computed
 		other.File, other.Line = place.File, place.Line
 		s := from(from(small(retries+"=9", retention+"=3"), retention, computed), retries, other)
-		s.Notes = []scenarios.Note{{Severity: "gap", File: "a.py", Line: 3}, {Severity: "gap", File: place.File, Line: place.Line}}
+		s.Notes = []spec.Note{{Severity: "gap", File: "a.py", Line: 3}, {Severity: "gap", File: place.File, Line: place.Line}}
 		s = withAcceptedGaps(s, entries)
 		if got := state(s, retention) + state(s, retries) + s.Notes[1].Severity; got != "3!!9?!!gap" {
 			t.Errorf("%v: got %s", place, got)
@@ -152,7 +152,7 @@ func TestWhatCanBeAccepted(t *testing.T) {
 
 // Goal: the duplicates of a library without idempotence are a risk of their own, which another accepted risk does not cover.
 func TestAcceptInherentDuplicates(t *testing.T) {
-	engine := func(s *scenarios.Scenario, r *reports.Result) {
+	engine := func(s *spec.Scenario, r *reports.Result) {
 		if stuckIfWeak(s, r); r.Stuck == nil {
 			r.Records.Duplicated = 1
 		}
@@ -175,7 +175,7 @@ func TestWhichValuesOfAClientAreInDoubt(t *testing.T) {
 	u := &unknowns[slices.IndexFunc(unknowns, func(u unknown) bool { return u.key == "retries" })]
 	for _, c := range []struct {
 		value, path string
-		origin      scenarios.Origin
+		origin      spec.Origin
 		want        int
 	}{{"999", retries, fallback, 1}, {"999", retries, besideGap, 0}, {"3", retries, besideGap, 1}, {"999", shopConfig, fallback, 0}} {
 		s := from(small(retries+"="+c.value), c.path, c.origin)

@@ -7,9 +7,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -62,7 +62,7 @@ func (c *Check) reportOfLibraries(uncured []*probe.Outcome) (left []*probe.Outco
 	var names []string
 	var settings []setting.Setting
 	for _, p := range c.cured.Scenario.Workload.Producers {
-		if at := scenarios.OfProducer.Named(p.Name); !p.Settings.Library.IsJava() {
+		if at := spec.OfProducer.Named(p.Name); !p.Settings.Library.IsJava() {
 			for _, kv := range p.Config {
 				toJava = append(toJava, setting.Unset(at.Config(kv.Name))...)
 			}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The limit of work counts simulated events, so that a report is the same on every machine. The steps of a check share the limit:

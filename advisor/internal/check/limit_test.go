@@ -9,15 +9,15 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // passing is an engine whose runs all pass, and cost the same.
-func passing(events uint64) func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
-	return func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+func passing(events uint64) func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
+	return func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		return &runner.Outcome{Result: &reports.Result{Verdict: reports.Pass, VirtualSeconds: 1, Events: events}}, nil
 	}
 }
@@ -63,7 +63,7 @@ func TestNothingPassesForLackOfWork(t *testing.T) {
 	}
 	s := small()
 	s.Guessed = []string{"producer settings"}
-	s.Origins = []scenarios.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: s.Guessed[0]}}
+	s.Origins = []spec.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: s.Guessed[0]}}
 	o.Lab.Engine, o.EventsMax = passing(1000), 1000
 	if r := findRisks(s, o).Report; r.Rows[0].Status != Undecided || !r.ReachedLimit {
 		t.Error(textOf(&r))

@@ -5,9 +5,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // withMaskedWeakness extends a cure whose changes of a producer remove failed sends by timing alone. With acks=all, for example,
@@ -52,7 +52,7 @@ func (c *Check) directTreatment(plan advice.Plan, o *probe.Outcome) (_ advice.Tr
 }
 
 func changesProducer(t advice.Treatment) bool {
-	return len(t.Settings) > 0 && t.Settings[0].Kind == string(scenarios.OfProducer)
+	return len(t.Settings) > 0 && t.Settings[0].Kind == string(spec.OfProducer)
 }
 
 func changesSettingOf(plan advice.Plan, t advice.Treatment) bool {

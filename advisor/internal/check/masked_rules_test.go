@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -28,7 +28,7 @@ func TestWhichMaskedWeaknessIsNamed(t *testing.T) {
 		"it is a topic's":   {"topics.orders.config.segment.ms", "86400000", true, false, 1},
 	} {
 		stopped := false
-		o := faked(func(s *scenarios.Scenario, r *reports.Result) {
+		o := faked(func(s *spec.Scenario, r *reports.Result) {
 			isChanged := s.Workload.Producers[0].Settings.LingerMillis == 50 || s.Topics[0].Settings.SegmentMillis == 86400000
 			switch {
 			case s.Name == "slow-disk" && hasWeakAcks(s) && isChanged && c.helps:
@@ -44,7 +44,7 @@ func TestWhichMaskedWeaknessIsNamed(t *testing.T) {
 		o.GuardDrills = optionsFor(1, "broker-hang").Drills
 		o.Lab.Parallel, o.Lab.Stopped = 1, func() bool { return stopped }
 		engine := o.Lab.Engine
-		o.Lab.Engine = func(s *scenarios.Scenario, run runner.Options) (*runner.Outcome, error) {
+		o.Lab.Engine = func(s *spec.Scenario, run runner.Options) (*runner.Outcome, error) {
 			out, err := engine(s, run)
 			out.Candidates = []reports.Candidate{labtest.Candidate(reports.GroundsBlamed, c.blamed, c.value)}
 			return out, err

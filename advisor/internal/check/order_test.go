@@ -11,8 +11,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: more brokers come first, then a loss, an outage, a rare loss, and the rest.
@@ -54,7 +54,7 @@ func TestUsualCures(t *testing.T) {
 }
 
 // losesIfWeak loses records with acks=1 or one replica, and is stuck in the drill slow-disk whatever the settings are.
-func losesIfWeak(s *scenarios.Scenario, r *reports.Result) {
+func losesIfWeak(s *spec.Scenario, r *reports.Result) {
 	if strings.Contains(s.Name, "slow-disk") {
 		r.Stuck = []reports.Stuck{{}}
 	} else if hasWeakAcks(s) || s.Topics[0].ReplicationFactor == 1 {
@@ -87,9 +87,9 @@ func TestRisksWithoutASearch(t *testing.T) {
 // Goal: safeguards that were tested only together all get a finding, so that the patch has what has passed. One without a symptom
 // of its own cannot be accepted. Safeguards that leave a symptom of theirs are no cure.
 func TestSafeguardsTestedTogether(t *testing.T) {
-	alwaysLoses := func(_ *scenarios.Scenario, r *reports.Result) { r.Records.Lost = 1 }
+	alwaysLoses := func(_ *spec.Scenario, r *reports.Result) { r.Records.Lost = 1 }
 	for _, c := range []struct {
-		engine func(*scenarios.Scenario, *reports.Result)
+		engine func(*spec.Scenario, *reports.Result)
 		want   []string
 	}{{losesIfWeak, []string{"acks", "min-insync-replicas?"}}, {alwaysLoses, nil}} {
 		check := must(New(small(acksOne, "cluster.brokers.config.min.insync.replicas=1"), faked(c.engine, "broker-replaced")))
@@ -177,7 +177,7 @@ func TestCommitsInCodeAreUnchecked(t *testing.T) {
 
 // Goal: an overload at the plain peak explains a lost zone's backlog, but neither itself, nor full disks, nor writes that stop.
 func TestWhatAnOverloadExplains(t *testing.T) {
-	c := must(New(small(), capacityOptions(false, func(*scenarios.Scenario) behaviour { return behaviour{fallsBehind: true} }, capacity.Peak)))
+	c := must(New(small(), capacityOptions(false, func(*spec.Scenario) behaviour { return behaviour{fallsBehind: true} }, capacity.Peak)))
 	for failed, want := range map[*capacity.Result]bool{
 		{Drill: capacity.ZoneLost, Failure: capacity.FallsBehind}: true, {Drill: capacity.Peak, Failure: capacity.FallsBehind}: false,
 		{Drill: capacity.DiskSpace, Failure: capacity.DiskFills}: false, {Drill: capacity.ZoneLost, Failure: capacity.Stops}: false,
@@ -190,7 +190,7 @@ func TestWhatAnOverloadExplains(t *testing.T) {
 
 // Goal: safeguards that do harm together are offered as no cure.
 func TestHarmfulSafeguards(t *testing.T) {
-	repeatsIfCured := func(s *scenarios.Scenario, r *reports.Result) {
+	repeatsIfCured := func(s *spec.Scenario, r *reports.Result) {
 		if losesIfWeak(s, r); !hasWeakAcks(s) {
 			r.Records.Duplicated = 9
 		}
@@ -215,10 +215,10 @@ func TestRowOfAStoreOutage(t *testing.T) {
 // thresholdsOfKafka notes the thresholds of a real run.
 type thresholdsOfKafka struct {
 	simulatedKafka
-	expect scenarios.Expect
+	expect spec.Expect
 }
 
-func (k *thresholdsOfKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+func (k *thresholdsOfKafka) Run(s *spec.Scenario, _ string) (*reports.Result, error) {
 	k.expect = s.Expect
 	return &reports.Result{Verdict: reports.Pass, VirtualSeconds: 60, FaultsInjected: 1}, nil
 }
@@ -228,7 +228,7 @@ func TestKafkaHasTheLimitsOfTheCheck(t *testing.T) {
 	o, kafka := faked(losesIfWeak, "broker-replaced"), new(thresholdsOfKafka)
 	o.MaxStall = 7 * time.Second
 	findRisks(small(acksOne, "expect.accept_gaps=[library-version]"), o).ConfirmRisks(kafka)
-	hasLimit := slices.ContainsFunc(kafka.expect.DuringFault, func(a scenarios.Assertion) bool { return a.Limit == int64(o.MaxStall) })
+	hasLimit := slices.ContainsFunc(kafka.expect.DuringFault, func(a spec.Assertion) bool { return a.Limit == int64(o.MaxStall) })
 	if !hasLimit || !slices.Contains(kafka.expect.AcceptGaps, "library-version") {
 		t.Errorf("%+v", kafka.expect)
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -39,12 +39,12 @@ func optionsFor(seeds int, drills ...string) Options {
 	}
 }
 
-func imported(paths ...string) *scenarios.Scenario {
+func imported(paths ...string) *spec.Scenario {
 	text, _, err := must(importer.Read(paths, importer.Options{})).Scenario(importer.Outage{None: true})
-	return must(scenarios.Load(must(text, err), "imported"))
+	return must(spec.Load(must(text, err), "imported"))
 }
 
-func findRisks(s *scenarios.Scenario, o Options) *Check {
+func findRisks(s *spec.Scenario, o Options) *Check {
 	c := must(New(s, o))
 	c.RunDrills()
 	c.FindRisks()

@@ -8,11 +8,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Questions returns what keeps a finished check from passing. The assumptions that decide a drill, and the risks, are entries of
@@ -73,7 +73,7 @@ func (c *Check) askForFacts(cluster repofile.Scope) (questions []repofile.Questi
 
 // isWorthAsking leaves out a safe value that only a gap has put in doubt, because the question about the gap settles it.
 func (c *Check) isWorthAsking(u *unknown, one setting.Setting) bool {
-	isOwnDoubt := func(o scenarios.Origin) bool { return o.Subject != "" && !o.FollowsFromGap() }
+	isOwnDoubt := func(o spec.Origin) bool { return o.Subject != "" && !o.FollowsFromGap() }
 	if u.isSafe(one.Value) && !slices.ContainsFunc(c.OriginsOf(one.Path), isOwnDoubt) {
 		return false
 	}
@@ -107,7 +107,7 @@ func (c *Check) doubtOf(u *unknown, one setting.Setting, cluster repofile.Scope)
 	if showsValue(c.Files, one) {
 		d.answers[0].Written = one.Value
 	}
-	for _, o := range lists.Filter(c.OriginsOf(one.Path), func(o scenarios.Origin) bool { return o.Subject != "" }) {
+	for _, o := range lists.Filter(c.OriginsOf(one.Path), func(o spec.Origin) bool { return o.Subject != "" }) {
 		place := cmp.Or(setting.Place{File: o.File, Line: o.Line}, c.Report.Declared)
 		reason, _, _ := strings.Cut(o.Assumed, ". ") // the rest says how to state the value in a scenario
 		d.sources = lists.AppendNew(d.sources, strings.TrimPrefix(place.Location()+": ", ": ")+strings.TrimSuffix(reason, ".")+".")
@@ -118,7 +118,7 @@ func (c *Check) doubtOf(u *unknown, one setting.Setting, cluster repofile.Scope)
 // isComputedByFiles reports whether a file has an expression for a value of the cluster, so that a change of that file can make an
 // answer untrue. A value that follows from a gap has the hash of that gap.
 func (c *Check) isComputedByFiles(u *unknown) bool {
-	isExpression := func(o scenarios.Origin) bool { return o.Unknown && o.File != "" && !o.FollowsFromGap() }
+	isExpression := func(o spec.Origin) bool { return o.Unknown && o.File != "" && !o.FollowsFromGap() }
 	return slices.ContainsFunc(u.assumed(c.Files, c.Source), func(one setting.Setting) bool {
 		return ownerOf(c.Files, one).isCluster() && slices.ContainsFunc(c.OriginsOf(one.Path), isExpression)
 	})

@@ -5,12 +5,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // drillsFor gives a scenario with one cluster no rows for the drills of a region, unless the user has asked for only those.
-func drillsFor(s *scenarios.Scenario, all []*drill.Drill) []*drill.Drill {
+func drillsFor(s *spec.Scenario, all []*drill.Drill) []*drill.Drill {
 	others := lists.Filter(all, func(d *drill.Drill) bool { return d.Kind != drill.Region })
 	if len(s.Clusters) == 0 && len(others) > 0 {
 		return others
@@ -18,7 +18,7 @@ func drillsFor(s *scenarios.Scenario, all []*drill.Drill) []*drill.Drill {
 	return slices.Clone(all)
 }
 
-func isCopy(s *scenarios.Scenario, t *scenarios.Topic) bool { return t.Implied && len(s.Clusters) > 0 }
+func isCopy(s *spec.Scenario, t *spec.Topic) bool { return t.Implied && len(s.Clusters) > 0 }
 
 func (c *Check) describeRegions() {
 	s := c.base.Scenario
@@ -32,7 +32,7 @@ func (c *Check) describeRegions() {
 	if len(s.Links) == 0 {
 		c.note("The distance between the clusters is assumed. State their latency under links.")
 	}
-	if slices.ContainsFunc(s.Workload.Consumers, func(entry scenarios.Consumer) bool { return entry.Share }) {
+	if slices.ContainsFunc(s.Workload.Consumers, func(entry spec.Consumer) bool { return entry.Share }) {
 		c.note("MirrorMaker does not copy the state of share groups, so the drills of a region leave them out.")
 	}
 }

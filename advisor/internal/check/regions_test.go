@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const soundStandby = `
@@ -32,7 +32,7 @@ func TestWeaknessesOfAMirror(t *testing.T) {
 	} {
 		t.Run(rule, func(t *testing.T) {
 			testtier.LongUnless(t, rule == "sync-group-offsets")
-			s := must(scenarios.Load([]byte(strings.Replace(soundStandby, edit[0], edit[1], 1)), "standby.yaml"))
+			s := must(spec.Load([]byte(strings.Replace(soundStandby, edit[0], edit[1], 1)), "standby.yaml"))
 			r := &findRisks(s, optionsFor(1, "region-lost", "regions-cut-off")).Report
 			cured := r.Verdict == reports.Fail && len(r.Findings) == 1 && strings.HasSuffix(r.Findings[0].Rule, rule) && r.Findings[0].Cure != nil
 			if rule == "none" && r.Verdict != reports.Pass || rule != "none" && !cured {
@@ -53,7 +53,7 @@ func TestTopicsThatAMirrorLeavesOut(t *testing.T) {
 		strings.Replace(soundStandby, sync, sync+", windtunnel.checkpoints.topics.exclude: other", 1):  reports.Pass,
 		strings.Replace(soundStandby, sync, sync+", windtunnel.checkpoints.topics.exclude: orders", 1): reports.Fail,
 	} {
-		if r := &findRisks(must(scenarios.Load([]byte(text), "standby.yaml")), optionsFor(1, "region-lost")).Report; r.Verdict != want {
+		if r := &findRisks(must(spec.Load([]byte(text), "standby.yaml")), optionsFor(1, "region-lost")).Report; r.Verdict != want {
 			t.Errorf("%s\n%s", text, textOf(r))
 		}
 	}

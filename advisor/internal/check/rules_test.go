@@ -8,8 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
@@ -122,10 +122,10 @@ func TestParseGiven(t *testing.T) {
 }
 
 // faked returns options whose runs pass, unless a function changes their results.
-func faked(edit func(*scenarios.Scenario, *reports.Result), drills ...string) Options {
+func faked(edit func(*spec.Scenario, *reports.Result), drills ...string) Options {
 	o := optionsFor(2, drills...)
 	o.Seed = 1
-	o.Lab.Engine = func(s *scenarios.Scenario, run runner.Options) (*runner.Outcome, error) {
+	o.Lab.Engine = func(s *spec.Scenario, run runner.Options) (*runner.Outcome, error) {
 		r := &reports.Result{Verdict: reports.Pass, Seed: run.Seed, VirtualSeconds: 60, Events: 100, FaultsInjected: 1}
 		edit(s, r)
 		return &runner.Outcome{Result: r}, nil
@@ -133,35 +133,35 @@ func faked(edit func(*scenarios.Scenario, *reports.Result), drills ...string) Op
 	return o
 }
 
-func hasWeakAcks(s *scenarios.Scenario) bool {
+func hasWeakAcks(s *spec.Scenario) bool {
 	return s.Workload.Producers[0].Settings.Acks != clientconfig.AcksAll
 }
 
 // Goal: an assumed value keeps a row from a verdict exactly if the other value, or a doubt about it, would change that row.
 func TestWhichRowsDependOnAnAssumption(t *testing.T) {
-	loses := func(s *scenarios.Scenario, r *reports.Result) {
+	loses := func(s *spec.Scenario, r *reports.Result) {
 		if hasWeakAcks(s) {
 			r.Records.Lost = 1
 		}
 	}
 	for name, c := range map[string]struct {
-		assumed *scenarios.Scenario
-		edit    func(*scenarios.Scenario, *reports.Result)
+		assumed *spec.Scenario
+		edit    func(*spec.Scenario, *reports.Result)
 		want    Status
 	}{
 		"the weak value loses":       {small(), loses, Depends},
 		"the safe value cures":       {small(acksOne), loses, Depends},
-		"the weak value is in doubt": {small(), func(s *scenarios.Scenario, r *reports.Result) { r.Partial = hasWeakAcks(s) }, Depends},
-		"both values are sound":      {small(), func(*scenarios.Scenario, *reports.Result) {}, OK},
-		"both values lose":           {small(acksOne), func(_ *scenarios.Scenario, r *reports.Result) { r.Records.Lost = 1 }, AtRisk},
-		"the safe value loses on the second seed": {small(acksOne), func(s *scenarios.Scenario, r *reports.Result) {
+		"the weak value is in doubt": {small(), func(s *spec.Scenario, r *reports.Result) { r.Partial = hasWeakAcks(s) }, Depends},
+		"both values are sound":      {small(), func(*spec.Scenario, *reports.Result) {}, OK},
+		"both values lose":           {small(acksOne), func(_ *spec.Scenario, r *reports.Result) { r.Records.Lost = 1 }, AtRisk},
+		"the safe value loses on the second seed": {small(acksOne), func(s *spec.Scenario, r *reports.Result) {
 			if hasWeakAcks(s) || r.Seed == 2 {
 				r.Records.Lost = 1
 			}
 		}, AtRisk},
 	} {
 		c.assumed.Guessed = []string{"producer settings"}
-		c.assumed.Origins = []scenarios.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: "producer settings"}}
+		c.assumed.Origins = []spec.Origin{{Of: []string{"workload.producers.shop.config"}, Assumed: "no file", Subject: "producer settings"}}
 		check := must(New(c.assumed, faked(c.edit, "slow-disk")))
 		if check.RunDrills(); check.Report.Rows[0].Status != c.want {
 			t.Errorf("%s: want %s\n%s", name, c.want, textOf(&check.Report))
@@ -184,7 +184,7 @@ func TestWhichRisksGetACure(t *testing.T) {
 			}
 		}, "acks:shop", false},
 	} {
-		o := faked(func(s *scenarios.Scenario, r *reports.Result) {
+		o := faked(func(s *spec.Scenario, r *reports.Result) {
 			if !hasWeakAcks(s) {
 				c.withCure(s.Name, r)
 			} else if s.Name == "slow-disk" {
@@ -207,14 +207,14 @@ func TestWhatCountsAsAnImprovement(t *testing.T) {
 		before, after float64
 		want          int
 	}{{"slow-disk", 12, 7.9, 1}, {"slow-disk", 12, 8.1, 0}, {"slow-disk", 11.9, 1, 0}, {"broker-hang", 12, 1, 0}} {
-		o := faked(func(s *scenarios.Scenario, r *reports.Result) {
+		o := faked(func(s *spec.Scenario, r *reports.Result) {
 			r.Unavailability = []reports.Unavailability{{LongestSeconds: c.before}}
 			if s.Workload.Producers[0].Settings.LingerMillis == 50 {
 				r.Unavailability[0].LongestSeconds = c.after
 			}
 		}, c.drill)
 		engine := o.Lab.Engine
-		o.Lab.Engine = func(s *scenarios.Scenario, run runner.Options) (*runner.Outcome, error) {
+		o.Lab.Engine = func(s *spec.Scenario, run runner.Options) (*runner.Outcome, error) {
 			out, err := engine(s, run)
 			out.Candidates = []reports.Candidate{labtest.Candidate(reports.GroundsBlamed, linger, "50")}
 			return out, err
@@ -228,7 +228,7 @@ func TestWhatCountsAsAnImprovement(t *testing.T) {
 
 // Goal: two assumptions that are harmless one at a time are also tried together, unless the user has stated one.
 func TestFewerReplicasAreTriedWithTheirMinimum(t *testing.T) {
-	needsEveryReplica := func(s *scenarios.Scenario, r *reports.Result) {
+	needsEveryReplica := func(s *spec.Scenario, r *reports.Result) {
 		if topic := s.Topics[0]; topic.Settings.MinInsyncReplicas == int64(topic.ReplicationFactor) {
 			r.Records.Lost = 1
 		}
@@ -237,7 +237,7 @@ func TestFewerReplicasAreTriedWithTheirMinimum(t *testing.T) {
 		s := small()
 		s.Guessed = []string{"topics"}
 		paths := []string{"topics." + s.Topics[0].Name + ".replication.factor", "cluster.brokers.config.min.insync.replicas"}
-		s.Origins = []scenarios.Origin{{Of: paths, Assumed: "no file", Subject: "topics"}}
+		s.Origins = []spec.Origin{{Of: paths, Assumed: "no file", Subject: "topics"}}
 		s.Cluster.Brokers.Config = nil
 		options := faked(needsEveryReplica, "broker-crash")
 		options.Given = map[string]string{}

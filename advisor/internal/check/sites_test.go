@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: a finding names each client that an entry stands for, once, and a baseline can tell them apart.
@@ -12,7 +12,7 @@ func TestSitesOfEqualClients(t *testing.T) {
 	s := small()
 	acks := setting.Acks(&s.Workload.Producers[0])
 	for _, file := range []string{"a/main.go", "b/main.go", "b/send.go"} {
-		s.Origins = append(s.Origins, scenarios.Origin{Of: []string{acks.Path}, File: file, Line: 7})
+		s.Origins = append(s.Origins, spec.Origin{Of: []string{acks.Path}, File: file, Line: 7})
 	}
 	c := &Check{Files: &setting.Files{Source: s}, ids: map[string]int{}, named: map[string][]string{},
 		options: Options{Entries: entriesOf("")}}

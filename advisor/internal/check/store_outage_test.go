@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: each risk of the object store gets its cure, and a pass says how long the store can be down, or that this is unknown.
@@ -25,8 +25,8 @@ func TestStoreOutageInTheReport(t *testing.T) {
 		{config: capacity.CopyQuota + ": 3000000", want: "Set " + capacity.CopyQuota + "=6700000."},
 		{starves: true, want: "Set " + capacity.CopyQuota + "=2"},
 	} {
-		s := must(scenarios.Load(fmt.Appendf(nil, tiered, c.disks, c.config), "tiered.yaml"))
-		wantText(t, withBehaviour(s, false, func(s *scenarios.Scenario) behaviour {
+		s := must(spec.Load(fmt.Appendf(nil, tiered, c.disks, c.config), "tiered.yaml"))
+		wantText(t, withBehaviour(s, false, func(s *spec.Scenario) behaviour {
 			isUnlimited := s.Name == string(capacity.StoreOutage) && s.Cluster.Brokers.Settings.Tiering.CopyQuota.BytesPerSecond > 1e9
 			return behaviour{gain: 100e6, percent: 50, fallsBehind: c.starves && isUnlimited}
 		}, capacity.StoreOutage), c.want)

@@ -8,8 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -34,7 +34,7 @@ type unknown struct {
 	isInDoubt func(*unknown, *setting.Files, setting.Setting) bool
 }
 
-type finder = func(*setting.Files, *scenarios.Scenario) []setting.Setting
+type finder = func(*setting.Files, *spec.Scenario) []setting.Setting
 
 const (
 	offsetReset = "auto.offset.reset"
@@ -64,18 +64,18 @@ var unknowns = []unknown{
 		worseWith: setting.MinISR, matters: isNoNoise, find: factors},
 	{key: setting.MinISR, subject: importer.SubjectMinISR, text: setting.MinISR + " is %s", safe: "2", weak: "1", matters: isExtreme,
 		question: "What is " + setting.MinISR + " in %s?",
-		find:     ofTopics(setting.MinISR, func(t *scenarios.Topic) int64 { return t.Settings.MinInsyncReplicas })},
+		find:     ofTopics(setting.MinISR, func(t *spec.Topic) int64 { return t.Settings.MinInsyncReplicas })},
 	{key: setting.Unclean, text: setting.Unclean + " is %s", safe: "false", weak: "true", matters: isExtreme,
 		question: "Are unclean leader elections enabled in %s?",
-		find:     ofTopics(setting.Unclean, func(t *scenarios.Topic) bool { return t.Settings.UncleanLeaderElection })},
+		find:     ofTopics(setting.Unclean, func(t *spec.Topic) bool { return t.Settings.UncleanLeaderElection })},
 	{key: "acks", text: "Producers have acks=%s", safe: "all", weak: "1", matters: isNoNoise, find: ofProducers(acksOf),
 		question: "Which acks do those producers of %s have that no file describes?"},
 	{key: "retries", text: "The number of a producer's retries is %s", safe: enoughRetries, matters: isOutage, isInDoubt: isWeakOrComputed,
-		find: ofProducers(func(_ *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
+		find: ofProducers(func(_ *setting.Files, p *spec.Producer) (setting.Setting, bool) {
 			return setting.ClientProperty(setting.Producer(p), "retries", p.Settings.Retries), true
 		})},
 	{key: "idempotence", text: "A producer's idempotence is %s", safe: "true", matters: isOutage, isInDoubt: isWeakOrComputed,
-		find: ofProducers(func(_ *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
+		find: ofProducers(func(_ *setting.Files, p *spec.Producer) (setting.Setting, bool) {
 			one := setting.ClientProperty(setting.Producer(p), setting.Idempotence, p.Settings.EnableIdempotence)
 			return one, p.Settings.Library.HasIdempotence()
 		})},
@@ -94,7 +94,7 @@ func (u *unknown) isSafe(value string) bool {
 }
 
 // assumed returns the settings of this kind that neither a file nor an answer states.
-func (u *unknown) assumed(files *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func (u *unknown) assumed(files *setting.Files, s *spec.Scenario) []setting.Setting {
 	return lists.Filter(u.find(files, s), func(one setting.Setting) bool {
 		return files.IsAssumed(one.Path) && (u.isInDoubt == nil || u.isInDoubt(u, files, one))
 	})
@@ -102,21 +102,21 @@ func (u *unknown) assumed(files *setting.Files, s *scenarios.Scenario) []setting
 
 // isWeakOrComputed selects a client's value that may cause a risk, and a value that the client's file sets in a doubtful way.
 func isWeakOrComputed(u *unknown, files *setting.Files, s setting.Setting) bool {
-	return slices.ContainsFunc(files.OriginsOf(s.Path), func(o scenarios.Origin) bool {
+	return slices.ContainsFunc(files.OriginsOf(s.Path), func(o spec.Origin) bool {
 		isComputed := slices.Contains(o.Of, s.Path) && !o.FollowsFromGap()
 		return o.Assumed != "" && o.File != "" && (isComputed || !u.isSafe(s.Value))
 	})
 }
 
-func single(find func(*setting.Files, *scenarios.Scenario) setting.Setting) finder {
-	return func(files *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func single(find func(*setting.Files, *spec.Scenario) setting.Setting) finder {
+	return func(files *setting.Files, s *spec.Scenario) []setting.Setting {
 		return []setting.Setting{find(files, s)}
 	}
 }
 
 // ofOwnQuorum is single for a value of the controllers, which the user of a managed service can neither state nor change.
-func ofOwnQuorum(find func(*setting.Files, *scenarios.Scenario) setting.Setting) finder {
-	return func(files *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func ofOwnQuorum(find func(*setting.Files, *spec.Scenario) setting.Setting) finder {
+	return func(files *setting.Files, s *spec.Scenario) []setting.Setting {
 		if s.Cluster.HasManagedQuorum() {
 			return nil
 		}
@@ -124,11 +124,11 @@ func ofOwnQuorum(find func(*setting.Files, *scenarios.Scenario) setting.Setting)
 	}
 }
 
-func release(_ *setting.Files, s *scenarios.Scenario) setting.Setting {
+func release(_ *setting.Files, s *spec.Scenario) setting.Setting {
 	return setting.Plain(setting.Cluster.At("release"), cmp.Or(s.Cluster.Release, new(config.Release).String()))
 }
 
-func factors(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
+func factors(_ *setting.Files, s *spec.Scenario) []setting.Setting {
 	list := []setting.Setting{setting.OffsetsTopicFactor(s)}
 	for i := range s.Topics {
 		list = append(list, setting.TopicFactor(&s.Topics[i]))
@@ -137,8 +137,8 @@ func factors(_ *setting.Files, s *scenarios.Scenario) []setting.Setting {
 }
 
 // ofTopics finds a property where each topic has it, and also in a topic whose own properties are in doubt.
-func ofTopics[V int64 | bool](name string, value func(*scenarios.Topic) V) finder {
-	return func(files *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func ofTopics[V int64 | bool](name string, value func(*spec.Topic) V) finder {
+	return func(files *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 		for i := range s.Topics {
 			t := &s.Topics[i]
 			effective, own := setting.TopicProperty(t, name, value(t)), setting.Plain(setting.Topic(t).Config(name), value(t))
@@ -154,8 +154,8 @@ func ofTopics[V int64 | bool](name string, value func(*scenarios.Topic) V) finde
 	}
 }
 
-func ofProducers(find func(*setting.Files, *scenarios.Producer) (setting.Setting, bool)) finder {
-	return func(files *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func ofProducers(find func(*setting.Files, *spec.Producer) (setting.Setting, bool)) finder {
+	return func(files *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 		for i := range s.Workload.Producers {
 			if one, has := find(files, &s.Workload.Producers[i]); has {
 				list = append(list, one)
@@ -166,18 +166,18 @@ func ofProducers(find func(*setting.Files, *scenarios.Producer) (setting.Setting
 }
 
 // acksOf leaves out a producer that certainly asks for idempotence or transactions, because it starts only with acks=all.
-func acksOf(files *setting.Files, p *scenarios.Producer) (setting.Setting, bool) {
+func acksOf(files *setting.Files, p *spec.Producer) (setting.Setting, bool) {
 	isOnlyAssumed := files.Assumes(setting.ClientProperty(setting.Producer(p), setting.Idempotence, true))
 	return setting.Acks(p), (!asksForIdempotence(p) || isOnlyAssumed) && p.Transaction.Every == 0
 }
 
-func asksForIdempotence(p *scenarios.Producer) bool {
-	return p.Settings.EnableIdempotence && slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool {
+func asksForIdempotence(p *spec.Producer) bool {
+	return p.Settings.EnableIdempotence && slices.ContainsFunc(p.Config, func(kv spec.KV) bool {
 		return p.Settings.Library.Canonical(clientconfig.RoleProducer, kv).Name == setting.Idempotence
 	})
 }
 
-func offsetResets(files *setting.Files, s *scenarios.Scenario) (list []setting.Setting) {
+func offsetResets(files *setting.Files, s *spec.Scenario) (list []setting.Setting) {
 	for i := range s.Workload.Consumers {
 		consumer := &s.Workload.Consumers[i]
 		one := setting.ClientProperty(setting.Consumer(consumer), offsetReset, "latest")

@@ -8,47 +8,47 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/repofile"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // WithUntested returns the scenario of some files with a gap for each weakness that the scenario shows, and that no drill would find.
 // Such a gap is a plain note if an entry accepts it.
-func WithUntested(files *setting.Files, entries *repofile.Entries) *scenarios.Scenario {
-	gaps := &scenarios.Scenario{Notes: slices.Concat(gapsOfRetention(files), gapsOfHost(files))}
+func WithUntested(files *setting.Files, entries *repofile.Entries) *spec.Scenario {
+	gaps := &spec.Scenario{Notes: slices.Concat(gapsOfRetention(files), gapsOfHost(files))}
 	s := *files.Source
 	s.Notes = lists.AppendNew(slices.Clone(s.Notes), withAcceptedGaps(gaps, entries).Notes...)
 	return &s
 }
 
-func gapAt(place setting.Place, text string) scenarios.Note {
-	return scenarios.Note{
+func gapAt(place setting.Place, text string) spec.Note {
+	return spec.Note{
 		Severity: string(reports.NoteGap), Affects: string(reports.AffectsAll), File: place.File, Line: place.Line, Text: text,
 	}
 }
 
 // gapsOfHost is about the whole Compose file. With the first node's line, the gap would have the name of a gap about that node.
-func gapsOfHost(files *setting.Files) []scenarios.Note {
-	if files.Source.Cluster.ManagedBy != scenarios.ByCompose {
+func gapsOfHost(files *setting.Files) []spec.Note {
+	if files.Source.Cluster.ManagedBy != spec.ByCompose {
 		return nil
 	}
 	file := setting.Place{File: files.PlaceOf(setting.Cluster.String()).File}
-	return []scenarios.Note{gapAt(file, "Compose runs all nodes on one host, so the loss of that Docker host stops the cluster, "+
+	return []spec.Note{gapAt(file, "Compose runs all nodes on one host, so the loss of that Docker host stops the cluster, "+
 		"and can destroy every replica. No drill tests that. Spread the nodes over several hosts, or accept this gap.")}
 }
 
 // gapsOfRetention returns one gap for each setting that lets records expire during an outage. Brokers delete only whole segments, and
 // by default only every five minutes, so most drills end before they could show that loss.
-func gapsOfRetention(files *setting.Files) (gaps []scenarios.Note) {
+func gapsOfRetention(files *setting.Files) (gaps []spec.Note) {
 	s := files.Source
 	outage := drill.LongestOutage()
 	drilled := drill.ShortLivedTopics(s)
 	var limits []setting.Setting
 	topics := map[string][]string{} // by the path of their limit
-	add := func(t *scenarios.Topic, limit setting.Setting) {
+	add := func(t *spec.Topic, limit setting.Setting) {
 		if topics[limit.Path] == nil {
 			limits = append(limits, limit)
 		}
@@ -78,7 +78,7 @@ func gapsOfRetention(files *setting.Files) (gaps []scenarios.Note) {
 }
 
 // retentionLimit returns a topic's own property, or else the first of the brokers' properties that the scenario sets.
-func retentionLimit(s *scenarios.Scenario, t *scenarios.Topic, own string, ofBrokers ...string) setting.Setting {
+func retentionLimit(s *spec.Scenario, t *spec.Topic, own string, ofBrokers ...string) setting.Setting {
 	at := setting.Topic(t).Config(own)
 	for _, name := range ofBrokers {
 		if setting.ValueIn(s, at) == "" {
@@ -90,7 +90,7 @@ func retentionLimit(s *scenarios.Scenario, t *scenarios.Topic, own string, ofBro
 
 // bytesPerPartition returns what one partition receives in a second. A topic without a producer gets the light load that an import
 // gives to a topic whose load is unknown.
-func bytesPerPartition(s *scenarios.Scenario, t *scenarios.Topic) float64 {
+func bytesPerPartition(s *spec.Scenario, t *spec.Topic) float64 {
 	const lightLoad = 10 * 1024
 	written := s.WrittenTo(t.Name).Bytes
 	if written == 0 {

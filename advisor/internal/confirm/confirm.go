@@ -10,16 +10,16 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Kafka runs scenarios on Apache Kafka.
 type Kafka interface {
 	// Check returns why a scenario cannot run. It starts nothing.
-	Check(*scenarios.Scenario) error
+	Check(*spec.Scenario) error
 	// Run takes a title for its progress.
-	Run(s *scenarios.Scenario, title string) (*reports.Result, error)
+	Run(s *spec.Scenario, title string) (*reports.Result, error)
 }
 
 // Risk is what to confirm.
@@ -76,7 +76,7 @@ type Figures struct {
 	ReadsStop *float64 `json:"reads_stop_seconds"`
 }
 
-func figuresOf(s *scenarios.Scenario, all *probe.Figures) *Figures {
+func figuresOf(s *spec.Scenario, all *probe.Figures) *Figures {
 	switch {
 	case all == nil:
 		return nil
@@ -184,11 +184,11 @@ func (c *Confirmer) run(v *lab.Variant, in probe.Case, title string) (*Run, erro
 	if err != nil {
 		return nil, err
 	}
-	text := string(scenarios.Marshal(s))
+	text := string(spec.Marshal(s))
 	if known := c.runs[text]; known != nil {
 		return known, nil
 	}
-	if s, err = scenarios.Load([]byte(text), s.File); err != nil { // the loader completes the thresholds
+	if s, err = spec.Load([]byte(text), s.File); err != nil { // the loader completes the thresholds
 		return nil, err
 	}
 	result, err := c.Kafka.Run(s, in.Drill.Name+" "+title)

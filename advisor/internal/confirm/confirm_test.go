@@ -11,8 +11,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -46,7 +46,7 @@ func doubted(kind reports.ReasonKind) effect {
 	return func(r *reports.Result) { r.TypedReasons = []reports.Reason{{Kind: kind, Text: "a doubt"}} }
 }
 
-func isWeak(s *scenarios.Scenario) bool {
+func isWeak(s *spec.Scenario) bool {
 	return s.Topic("orders") != nil && s.Topic("orders").ReplicationFactor == 1
 }
 
@@ -55,12 +55,12 @@ type toyKafka struct {
 	before, after []effect
 	refusal       error
 	failsCured    bool
-	ran           []*scenarios.Scenario
+	ran           []*spec.Scenario
 }
 
-func (k *toyKafka) Check(*scenarios.Scenario) error { return k.refusal }
+func (k *toyKafka) Check(*spec.Scenario) error { return k.refusal }
 
-func (k *toyKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error) {
+func (k *toyKafka) Run(s *spec.Scenario, _ string) (*reports.Result, error) {
 	if k.ran = append(k.ran, s); isWeak(s) {
 		return resultWith(k.before...), nil
 	}
@@ -71,12 +71,12 @@ func (k *toyKafka) Run(s *scenarios.Scenario, _ string) (*reports.Result, error)
 }
 
 // riskIn takes the scenarios in which the toy simulator loses records and fails sends.
-func riskIn(t *testing.T, shows func(*scenarios.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
+func riskIn(t *testing.T, shows func(*spec.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
 	return riskOf(t, large, shows, kafka)
 }
 
-func riskOf(t *testing.T, source string, shows func(*scenarios.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
-	engine := func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+func riskOf(t *testing.T, source string, shows func(*spec.Scenario) bool, kafka Kafka) (*Confirmer, Risk) {
+	engine := func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 		if shows(s) {
 			return &runner.Outcome{Result: resultWith(loses, fails)}, nil
 		}
@@ -122,10 +122,10 @@ func TestStatus(t *testing.T) {
 
 // Goal: the cluster shrinks as far as the risk stays and the cure works, and a client's own risk keeps its library.
 func TestShrinking(t *testing.T) {
-	needsFive := func(s *scenarios.Scenario) bool { return isWeak(s) && len(setting.BrokerZones(s)) >= 5 }
-	needsQuorum := func(s *scenarios.Scenario) bool { return isWeak(s) || len(setting.ControllerZones(s)) == 1 }
+	needsFive := func(s *spec.Scenario) bool { return isWeak(s) && len(setting.BrokerZones(s)) >= 5 }
+	needsQuorum := func(s *spec.Scenario) bool { return isWeak(s) || len(setting.ControllerZones(s)) == 1 }
 	for _, c := range []struct {
-		shows      func(*scenarios.Scenario) bool
+		shows      func(*spec.Scenario) bool
 		isOfClient bool
 		want       string
 	}{{isWeak, false, "4 java@3.9"}, {needsFive, false, "6 java@3.9"}, {needsQuorum, true, "6 kafka-go"}} {
@@ -184,7 +184,7 @@ func TestRiskWithoutACure(t *testing.T) {
 func TestRefusedDesigns(t *testing.T) {
 	kafka := &toyKafka{before: []effect{loses}}
 	confirmer, risk := riskIn(t, isWeak, kafka)
-	confirmer.Bench.Lab.Engine = func(s *scenarios.Scenario, _ runner.Options) (*runner.Outcome, error) {
+	confirmer.Bench.Lab.Engine = func(s *spec.Scenario, _ runner.Options) (*runner.Outcome, error) {
 		if isWeak(s) {
 			return &runner.Outcome{Result: resultWith(loses)}, nil
 		}
@@ -203,7 +203,7 @@ func TestRefusedDesigns(t *testing.T) {
 // kraftOnly refuses ZooKeeper, as the real runs do.
 type kraftOnly struct{ toyKafka }
 
-func (*kraftOnly) Check(s *scenarios.Scenario) error {
+func (*kraftOnly) Check(s *spec.Scenario) error {
 	if s.Cluster.UsesZooKeeper() {
 		return errors.New("remove the key")
 	}
@@ -212,7 +212,7 @@ func (*kraftOnly) Check(s *scenarios.Scenario) error {
 
 // Goal: a refusal names what the risk needs of the user's cluster, and no key of a scenario. Several reasons stay apart.
 func TestRefusals(t *testing.T) {
-	onZooKeeper := func(s *scenarios.Scenario) bool {
+	onZooKeeper := func(s *spec.Scenario) bool {
 		return isWeak(s) && s.Cluster.UsesZooKeeper() && s.Cluster.Brokers.StopTime > 0
 	}
 	for want, kafka := range map[string]Kafka{

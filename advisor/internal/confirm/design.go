@@ -11,7 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // experiment is a drill, and two clusters that differ in a cure. cured is nil without a cure.
@@ -110,7 +110,7 @@ func (c *Confirmer) reduce(r Risk, x experiment, by reduction) (smaller experime
 	if smaller.weak, err = c.apply(x.weak, by); err != nil {
 		return x, false
 	}
-	if by.text != "" && !bytes.Equal(scenarios.Marshal(smaller.weak.Scenario), scenarios.Marshal(x.weak.Scenario)) {
+	if by.text != "" && !bytes.Equal(spec.Marshal(smaller.weak.Scenario), spec.Marshal(x.weak.Scenario)) {
 		smaller.reductions = append(slices.Clip(x.reductions), by.text)
 	}
 	if shown := ofKind(symptomsOf(c.simulate(smaller.weak, x.Case)), r.Symptom.Kind); shown == nil || !shown.IsSeenInRealRuns() {

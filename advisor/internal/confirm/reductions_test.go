@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 )
 
@@ -57,7 +57,7 @@ workload:
 // strictKafka refuses what the real runs refuse.
 type strictKafka struct{ toyKafka }
 
-func (*strictKafka) Check(s *scenarios.Scenario) error { return real.CheckForKafka(s) }
+func (*strictKafka) Check(s *spec.Scenario) error { return real.CheckForKafka(s) }
 
 // Goal: the reductions leave a small cluster that Apache Kafka can run, and keep what makes a light load a risk.
 func TestReductionsFitKafka(t *testing.T) {
@@ -71,7 +71,7 @@ func TestReductionsFitKafka(t *testing.T) {
 	s := kafka.ran[0]
 	producers, consumers := s.Workload.Producers, s.Workload.Consumers
 	if len(s.Cluster.Nodes()) != 4 || len(s.Topics) != 1 || len(producers) != 1 || len(consumers) != 1 {
-		t.Fatalf("%s", scenarios.Marshal(s))
+		t.Fatalf("%s", spec.Marshal(s))
 	}
 	got := fmt.Sprint(producers[0].Name, " ", producers[0].OneBootstrap, " ", consumers[0].Name, " ", consumers[0].ProcessingTime)
 	if got != "shop true billing 7ms" || s.WrittenTo("orders").Records > 1000 {
@@ -106,7 +106,7 @@ workload:
     - { name: d, group: d, topic: t, client: kafka-streams }
     - { name: e, group: e, topic: t, client: librdkafka }
 `
-	s, err := scenarios.Load([]byte(clients), "clients.yaml")
+	s, err := spec.Load([]byte(clients), "clients.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func TestRefusedReductions(t *testing.T) {
 	confirmer, risk := riskIn(t, isWeak, nil)
 	x := experiment{Case: risk.Cases[0], weak: risk.Weak, cured: risk.Cured}
 	for _, breaksWeak := range []bool{true, false} {
-		if _, decides := confirmer.reduce(risk, x, reduction{"too many replicas", func(s *scenarios.Scenario) {
+		if _, decides := confirmer.reduce(risk, x, reduction{"too many replicas", func(s *spec.Scenario) {
 			if isWeak(s) == breaksWeak {
 				s.Topics[0].ReplicationFactor = 99
 			}
@@ -135,7 +135,7 @@ func TestRefusedReductions(t *testing.T) {
 
 // Goal: the reason for a drill that cannot run outlasts an earlier drill that only lacks the symptom.
 func TestReasonOfARefusal(t *testing.T) {
-	confirmer, risk := riskIn(t, func(*scenarios.Scenario) bool { return false }, new(toyKafka))
+	confirmer, risk := riskIn(t, func(*spec.Scenario) bool { return false }, new(toyKafka))
 	risk.Cases = append(risk.Cases, probe.Case{Drill: &drill.Drill{Kind: drill.Region}})
 	if _, err := confirmer.design(risk); errors.Is(err, errNoCase) || !strings.Contains(fmt.Sprint(err), "several clusters") {
 		t.Error(err)

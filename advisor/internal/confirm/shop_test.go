@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 )
 
@@ -18,7 +18,7 @@ func TestDrillsOfTheShop(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, _, err := cluster.Scenario(importer.Outage{})
-	shop, loadErr := scenarios.Load(text, "shop.yaml")
+	shop, loadErr := spec.Load(text, "shop.yaml")
 	if err != nil || loadErr != nil {
 		t.Fatal(err, loadErr)
 	}

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // kindOfTopic is equal for topics that a drill treats alike, whatever their clients are.
-func kindOfTopic(s *scenarios.Scenario, t *scenarios.Topic) string {
+func kindOfTopic(s *spec.Scenario, t *spec.Topic) string {
 	settings := t.Settings
 	if t.History.Size == 0 {
 		settings = withinReach(settings, max(time.Hour, 10*s.Duration))
@@ -25,17 +25,17 @@ func kindOfTopic(s *scenarios.Scenario, t *scenarios.Topic) string {
 }
 
 // kindOfProducer is equal for producers that differ only in their names, their topics and the size of their invented load.
-func kindOfProducer(p scenarios.Producer) string {
+func kindOfProducer(p spec.Producer) string {
 	name := p.Name
 	p.Name, p.Topic, p.Topics = "", "", nil
-	p.Count, p.Rate, p.MessageSize = 0, scenarios.Rate{}, min(p.MessageSize, inventedRecordBytes)
-	p.Keys = scenarios.Keys{Distribution: p.Keys.Distribution}
+	p.Count, p.Rate, p.MessageSize = 0, spec.Rate{}, min(p.MessageSize, inventedRecordBytes)
+	p.Keys = spec.Keys{Distribution: p.Keys.Distribution}
 	p.Config, p.Settings = normalized(p.Config), clientconfig.Producer{} // the settings follow from the properties
 	return fieldsOf(p, name)
 }
 
 // kindOfConsumer is equal for consumers that differ only in their names, groups and topics.
-func kindOfConsumer(c scenarios.Consumer) string {
+func kindOfConsumer(c spec.Consumer) string {
 	name := c.Name
 	c.Name, c.Group, c.Topics = "", "", nil
 	c.Config, c.Settings = normalized(c.Config), clientconfig.Consumer{}
@@ -43,7 +43,7 @@ func kindOfConsumer(c scenarios.Consumer) string {
 }
 
 // fieldsOf spells out every field of a client, so that a new key of the scenario file tells kinds apart without a change here.
-func fieldsOf[Client scenarios.Producer | scenarios.Consumer](client Client, name string) string {
+func fieldsOf[Client spec.Producer | spec.Consumer](client Client, name string) string {
 	text, err := json.Marshal(client)
 	if err != nil { // the client is then like no other
 		return name
@@ -52,20 +52,20 @@ func fieldsOf[Client scenarios.Producer | scenarios.Consumer](client Client, nam
 }
 
 // normalized sorts properties, and leaves out the client's name in any library's spelling. Only a quota could tell such names apart.
-func normalized(properties []scenarios.KV) []scenarios.KV {
-	kept := lists.Filter(properties, func(kv scenarios.KV) bool { return !clientID.MatchString(kv.Name) })
-	return slices.SortedStableFunc(slices.Values(kept), func(a, b scenarios.KV) int { return cmp.Compare(a.Name, b.Name) })
+func normalized(properties []spec.KV) []spec.KV {
+	kept := lists.Filter(properties, func(kv spec.KV) bool { return !clientID.MatchString(kv.Name) })
+	return slices.SortedStableFunc(slices.Values(kept), func(a, b spec.KV) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 var clientID = regexp.MustCompile(`^(?i)client[._-]?id$`)
 
 // HaveSameProperties reports whether two lists of properties differ at most in their order and in client.id.
-func HaveSameProperties(a, b []scenarios.KV) bool {
+func HaveSameProperties(a, b []spec.KV) bool {
 	return slices.Equal(normalized(a), normalized(b))
 }
 
 // isPlain holds for a consumer that only reads and commits, as one from an application's files does.
-func isPlain(c scenarios.Consumer) bool {
+func isPlain(c spec.Consumer) bool {
 	onlyReads := c.CopyTo == "" && c.State == nil && c.Sink == nil && !c.Share && len(c.Lag) == 0
 	return onlyReads && c.ProcessingTime == 0 && c.StartTime == nil && c.RestartBackoff == nil
 }
@@ -91,7 +91,7 @@ func withinReach(t config.Topic, longest time.Duration) config.Topic {
 }
 
 // isSmall reports whether the controller may leave a broker without a leader of a topic.
-func isSmall(c *scenarios.Cluster, t *scenarios.Topic) bool {
+func isSmall(c *spec.Cluster, t *spec.Topic) bool {
 	zones := c.BrokersByZone()
 	return t.Partitions < int64(len(zones)*len(zones[0]))
 }

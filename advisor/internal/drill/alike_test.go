@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // withTopics has an invented load on some topics, which are t0, t1 and so on.
-func withTopics(t *testing.T, topics ...string) *scenarios.Scenario {
+func withTopics(t *testing.T, topics ...string) *spec.Scenario {
 	text := "name: alike\nduration: 1m\nguessed: load\ncluster: { zones: 3, controllers: 3, brokers: { count: 3 } }\ntopics:\n"
 	var names []string
 	producers := ""
@@ -20,7 +20,7 @@ func withTopics(t *testing.T, topics ...string) *scenarios.Scenario {
 		producers += fmt.Sprintf("    - { name: p%d, topic: t%[1]d, rate: 100/s, message_size: 1KiB }\n", i)
 	}
 	text += "workload:\n  producers:\n" + producers + "  consumers: [{ name: c, group: g, topic: [" + strings.Join(names, ", ") + "] }]\n"
-	s, err := scenarios.Load([]byte(text), "alike.yaml")
+	s, err := spec.Load([]byte(text), "alike.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,14 +53,14 @@ func TestDrillsDropIdleTopics(t *testing.T) {
 	base := withTopics(t, append(topics, "partitions: 90, replication.factor: 2")...)
 	s := applied(t, "broker-crash", base)
 	if got := s.Workload.Consumers[0]; !slices.Equal(got.Topics, []string{"t0", "t10"}) || len(s.Topics) != 4 || !got.Committed {
-		t.Errorf("%s", scenarios.Marshal(s))
+		t.Errorf("%s", spec.Marshal(s))
 	}
 	if p := s.Workload.Producers; len(p) != 2 || p[0].Rate.Count != 10 || p[1].Rate.Count != 30 || p[0].MessageSize != inventedRecordBytes {
-		t.Errorf("%s", scenarios.Marshal(s))
+		t.Errorf("%s", spec.Marshal(s))
 	}
 	base.Guessed = nil
 	if s = applied(t, "broker-crash", base); len(s.Topics) != 11 || s.Workload.Producers[10].Rate.Count != 100 {
-		t.Errorf("a load that the user has stated is changed:\n%s", scenarios.Marshal(s))
+		t.Errorf("a load that the user has stated is changed:\n%s", spec.Marshal(s))
 	}
 }
 
@@ -73,9 +73,9 @@ func TestDrillsDropEqualGroups(t *testing.T) {
 		like.Name, like.Group, like.Topics = "of-"+name, name, []string{name}
 		base.Workload.Consumers = append(base.Workload.Consumers, like)
 	}
-	base.Workload.Consumers[2].Config = []scenarios.KV{{Name: "session.timeout.ms", Value: "6000"}}
+	base.Workload.Consumers[2].Config = []spec.KV{{Name: "session.timeout.ms", Value: "6000"}}
 	s := applied(t, "broker-crash", base)
 	if c := s.Workload.Consumers; len(c) != 2 || c[0].Group != "t0" || c[1].Group != "t2" {
-		t.Errorf("%s", scenarios.Marshal(s))
+		t.Errorf("%s", spec.Marshal(s))
 	}
 }

@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 const constantRate = "constant-arrival-rate"
 
 // For returns the drill for a scenario and its variants. If the scenario has what the drill needs, the drill also runs on a variant
 // that lacks it, so that a cure is tested and not skipped.
-func (d *Drill) For(s *scenarios.Scenario) *Drill {
+func (d *Drill) For(s *spec.Scenario) *Drill {
 	if len(d.Needs) == 0 {
 		return d
 	}
@@ -32,9 +32,9 @@ func (d *Drill) For(s *scenarios.Scenario) *Drill {
 
 // Apply returns a copy of a scenario with the drill's name, timeline and duration, a steady load and no expectations.
 // The error is a NotApplicable if the scenario lacks what the drill needs.
-func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
+func (d *Drill) Apply(base *spec.Scenario) (*spec.Scenario, error) {
 	if len(d.Timeline) == 0 && d.Load == nil && d.Slowdown == nil {
-		return nil, d.refuse(d.entry, scenarios.Error{Message: "add a timeline or a load"})
+		return nil, d.refuse(d.entry, yamltree.Error{Message: "add a timeline or a load"})
 	}
 	s := Steady(base)
 	s.Name = d.Name
@@ -59,12 +59,12 @@ func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
 			return nil, err
 		}
 	}
-	text := scenarios.Marshal(s)
+	text := spec.Marshal(s)
 	if len(timeline.Values) > 0 {
 		text = append(text, yamltree.Print(yamltree.Map().Add("timeline", timeline))...)
 	}
-	s, err = scenarios.Load(text, base.File)
-	if refusal := new(scenarios.Error); errors.As(err, &refusal) {
+	s, err = spec.Load(text, base.File)
+	if refusal := new(yamltree.Error); errors.As(err, &refusal) {
 		return nil, d.refuse(d.placeOf(refusal, text, timeline), *refusal)
 	}
 	if err != nil {
@@ -78,7 +78,7 @@ func (d *Drill) Apply(base *scenarios.Scenario) (*scenarios.Scenario, error) {
 }
 
 // aim leaves in a steady scenario what the drill runs on, and returns the broker to hit, and the topic that the drill needs.
-func (d *Drill) aim(s *scenarios.Scenario) (victim scenarios.Node, neededTopic string) {
+func (d *Drill) aim(s *spec.Scenario) (victim spec.Node, neededTopic string) {
 	if d.Kind == Region { // every topic keeps its load, because a mirror may leave out any of them
 		keepMovableClients(s)
 		return s.Cluster.Nodes()[0], d.neededTopic(s)
@@ -97,13 +97,13 @@ func (d *Drill) aim(s *scenarios.Scenario) (victim scenarios.Node, neededTopic s
 }
 
 // InProduction returns a steady copy of a scenario's first cluster, whose groups have run before.
-func InProduction(base *scenarios.Scenario) *scenarios.Scenario {
+func InProduction(base *spec.Scenario) *spec.Scenario {
 	s := Steady(base)
 	putInProduction(s)
 	return s
 }
 
-func putInProduction(s *scenarios.Scenario) {
+func putInProduction(s *spec.Scenario) {
 	if len(s.Clusters) > 0 {
 		keepFirstCluster(s)
 	}
@@ -112,7 +112,7 @@ func putInProduction(s *scenarios.Scenario) {
 	}
 }
 
-func outlastLag(s *scenarios.Scenario) {
+func outlastLag(s *spec.Scenario) {
 	const usualMillis, millisMax = 30_000, 600_000
 	lag := min(max(s.Cluster.Brokers.Settings.ReplicaLagTimeMaxMillis, usualMillis), millisMax)
 	extra := time.Duration(lag-usualMillis) * time.Millisecond * 3 / 2
@@ -124,7 +124,7 @@ func outlastLag(s *scenarios.Scenario) {
 }
 
 // Reason is a loader's error without its line, for a text that the user never sees.
-func Reason(e *scenarios.Error) string {
+func Reason(e *yamltree.Error) string {
 	text := e.Message
 	if e.Got != "" {
 		text += fmt.Sprintf(", got %q", e.Got)
@@ -136,14 +136,14 @@ func Reason(e *scenarios.Error) string {
 }
 
 // Steady returns a copy of a scenario without a timeline, expectations or origins, whose clients work from start to end.
-func Steady(base *scenarios.Scenario) *scenarios.Scenario {
+func Steady(base *spec.Scenario) *spec.Scenario {
 	s := *base
 	s.Timeline = nil
 	s.Cluster.Brokers.Added = nil
 	s.Origins = nil
 	s.ImportedFrom = nil
 	s.NotRead, s.Notes = nil, nil
-	s.Expect = scenarios.Expect{Loss: "none", Minimums: scenarios.Minimums{Acked: 1}, Program: base.Expect.Program}
+	s.Expect = spec.Expect{Loss: "none", Minimums: spec.Minimums{Acked: 1}, Program: base.Expect.Program}
 	s.Topics = slices.Clone(s.Topics)
 	steadyRegions(&s)
 	s.Workload.Producers = slices.Clone(s.Workload.Producers)
@@ -161,11 +161,11 @@ func Steady(base *scenarios.Scenario) *scenarios.Scenario {
 }
 
 // steadyProducer holds a ramp at its peak, spreads a fixed number of records over the duration, and loops a trace.
-func steadyProducer(p *scenarios.Producer, duration time.Duration) {
+func steadyProducer(p *spec.Producer, duration time.Duration) {
 	p.StartAt, p.For = 0, 0
 	p.Established = p.NewClients == nil // a drill's fault comes after seconds, when a new producer has reached few of its partitions
 	p.Loop = p.Trace != ""
-	perSecond := func(r scenarios.Rate) float64 { return float64(r.Count) / cmp.Or(r.Per, time.Second).Seconds() }
+	perSecond := func(r spec.Rate) float64 { return float64(r.Count) / cmp.Or(r.Per, time.Second).Seconds() }
 	for _, stage := range p.Stages {
 		p.Executor = constantRate
 		if perSecond(stage.Target) > perSecond(p.Rate) {
@@ -175,12 +175,12 @@ func steadyProducer(p *scenarios.Producer, duration time.Duration) {
 	p.Stages = nil
 	if p.Records > 0 {
 		p.Executor = constantRate
-		p.Rate = scenarios.Rate{Count: max(1, p.Records/int64(duration.Seconds())), Per: time.Second}
+		p.Rate = spec.Rate{Count: max(1, p.Records/int64(duration.Seconds())), Per: time.Second}
 		p.Records, p.VUs = 0, 0
 	}
 }
 
-func (surge *Surge) apply(s *scenarios.Scenario) error {
+func (surge *Surge) apply(s *spec.Scenario) error {
 	if slices.Contains(s.Guessed, importer.SubjectLoad) {
 		return NotApplicable("the load is not known")
 	}
@@ -190,9 +190,9 @@ func (surge *Surge) apply(s *scenarios.Scenario) error {
 		if p.Executor != constantRate {
 			return NotApplicable("producer " + p.Name + " has no rate")
 		}
-		peak := scenarios.Rate{Count: p.Rate.Count * surge.Times, Per: p.Rate.Per}
+		peak := spec.Rate{Count: p.Rate.Count * surge.Times, Per: p.Rate.Per}
 		p.Executor = "ramping-arrival-rate"
-		p.Stages = []scenarios.Stage{
+		p.Stages = []spec.Stage{
 			{Duration: surge.At, Target: p.Rate},
 			{Duration: ramp, Target: peak},
 			{Duration: surge.For, Target: peak},
@@ -205,14 +205,14 @@ func (surge *Surge) apply(s *scenarios.Scenario) error {
 
 // longestRoll counts the processes of the rolling restart that has most. The two roles of a combined node are one process.
 // In a user's drill, per_restart counts the nodes that the target names.
-func (d *Drill) longestRoll(s *scenarios.Scenario) (most int64) {
+func (d *Drill) longestRoll(s *spec.Scenario) (most int64) {
 	for _, e := range s.Timeline {
 		if !e.Rolls() {
 			continue
 		}
 		nodes := e.Target.Nodes
 		if d.source == nil {
-			nodes = lists.Without(nodes, s.Cluster.NodeNames(func(n scenarios.Node) bool { return n.Controller }))
+			nodes = lists.Without(nodes, s.Cluster.NodeNames(func(n spec.Node) bool { return n.Controller }))
 		}
 		count := int64(len(nodes))
 		for _, c := range s.Workload.Consumers {

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 const threeBrokers = "zones: 3, controllers: 3, brokers: { count: 3, config: { %s } }"
 
-func applied(t *testing.T, name string, base *scenarios.Scenario) *scenarios.Scenario {
+func applied(t *testing.T, name string, base *spec.Scenario) *spec.Scenario {
 	t.Helper()
 	s, err := named(name).Apply(base)
 	if err != nil {
@@ -23,7 +23,7 @@ func applied(t *testing.T, name string, base *scenarios.Scenario) *scenarios.Sce
 	return s
 }
 
-func usual(t *testing.T, brokerConfig string) *scenarios.Scenario {
+func usual(t *testing.T, brokerConfig string) *spec.Scenario {
 	return load(t, fmt.Sprintf(threeBrokers, brokerConfig), "replication.factor: 3")
 }
 
@@ -37,7 +37,7 @@ func TestDrillsAreSteady(t *testing.T) {
 		t.Errorf("%+v", s.Workload)
 	}
 	if !s.Cluster.Disks.LoseUnsynced || s.Expect.Loss != "none" || s.Duration != 75*time.Second {
-		t.Errorf("%s", scenarios.Marshal(s))
+		t.Errorf("%s", spec.Marshal(s))
 	}
 	if base.Workload.Producers[0].StartAt == 0 {
 		t.Error("the drill has changed the user's scenario")
@@ -55,7 +55,7 @@ func TestDrillsLastLongEnough(t *testing.T) {
 	for lag, extra := range map[string]time.Duration{"10000": 0, "50000": 30 * time.Second} {
 		s := applied(t, "lone-leader", usual(t, "replica.lag.time.max.ms: "+lag))
 		if s.Timeline[0].For != 56*time.Second+extra || s.Timeline[1].At != 58*time.Second+extra || s.Duration != 65*time.Second+extra {
-			t.Errorf("with a lag of %s:\n%s", lag, scenarios.Marshal(s))
+			t.Errorf("with a lag of %s:\n%s", lag, spec.Marshal(s))
 		}
 	}
 }
@@ -79,22 +79,22 @@ func TestSurge(t *testing.T) {
 // Goal: a topic gets no load only if the load is invented, and an earlier topic is alike in all that a drill can show.
 func TestWhichTopicsAreIdle(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit func(*scenarios.Scenario)
+		edit func(*spec.Scenario)
 		idle bool
 	}{
-		"alike":             {func(*scenarios.Scenario) {}, true},
-		"a long retention":  {func(s *scenarios.Scenario) { s.Topics[1].Settings.RetentionMillis = 24 * 3600_000 }, true},
-		"a short retention": {func(s *scenarios.Scenario) { s.Topics[1].Settings.RetentionMillis = 60_000 }, false},
-		"a known load":      {func(s *scenarios.Scenario) { s.Guessed = nil }, false},
-		"a quota":           {func(s *scenarios.Scenario) { s.Quotas = []scenarios.Quota{{}} }, false},
-		"fewer replicas":    {func(s *scenarios.Scenario) { s.Topics[1].ReplicationFactor = 2 }, false},
-		"another minimum":   {func(s *scenarios.Scenario) { s.Topics[1].Settings.MinInsyncReplicas = 3 }, false},
-		"all brokers lead":  {func(s *scenarios.Scenario) { s.Topics[1].Partitions = 3 }, false},
-		"other acks": {func(s *scenarios.Scenario) {
-			s.Workload.Producers[1].Config = []scenarios.KV{{Name: "acks", Value: "1"}}
+		"alike":             {func(*spec.Scenario) {}, true},
+		"a long retention":  {func(s *spec.Scenario) { s.Topics[1].Settings.RetentionMillis = 24 * 3600_000 }, true},
+		"a short retention": {func(s *spec.Scenario) { s.Topics[1].Settings.RetentionMillis = 60_000 }, false},
+		"a known load":      {func(s *spec.Scenario) { s.Guessed = nil }, false},
+		"a quota":           {func(s *spec.Scenario) { s.Quotas = []spec.Quota{{}} }, false},
+		"fewer replicas":    {func(s *spec.Scenario) { s.Topics[1].ReplicationFactor = 2 }, false},
+		"another minimum":   {func(s *spec.Scenario) { s.Topics[1].Settings.MinInsyncReplicas = 3 }, false},
+		"all brokers lead":  {func(s *spec.Scenario) { s.Topics[1].Partitions = 3 }, false},
+		"other acks": {func(s *spec.Scenario) {
+			s.Workload.Producers[1].Config = []spec.KV{{Name: "acks", Value: "1"}}
 		}, false},
-		"no reader":           {func(s *scenarios.Scenario) { s.Workload.Consumers[0].Topics = []string{"orders"} }, true},
-		"a reader of its own": {func(s *scenarios.Scenario) { s.Workload.Consumers[0].Topics = []string{"twin"} }, false},
+		"no reader":           {func(s *spec.Scenario) { s.Workload.Consumers[0].Topics = []string{"orders"} }, true},
+		"a reader of its own": {func(s *spec.Scenario) { s.Workload.Consumers[0].Topics = []string{"twin"} }, false},
 	} {
 		s := Steady(usual(t, ""))
 		topic, producer := s.Topics[0], s.Workload.Producers[0]
@@ -115,7 +115,7 @@ func TestWhichTopicsAreIdle(t *testing.T) {
 func TestHistoryIsShortened(t *testing.T) {
 	base := load(t, fmt.Sprintf(threeBrokers, ""), "replication.factor: 3, history: 5TB")
 	topic := &base.Topics[0]
-	base.Workload.Consumers[0].Lag = []scenarios.Lag{{Topic: topic.Name, Records: 10_000_000}}
+	base.Workload.Consumers[0].Lag = []spec.Lag{{Topic: topic.Name, Records: 10_000_000}}
 	for name, want := range map[string]int64{"broker-crash": 2 * topic.Partitions << 30, "broker-replaced": CopiedBytesMax} {
 		if got := applied(t, name, base).Topics[0].History.Size; int64(got) != want {
 			t.Errorf("%s has %d bytes, want %d", name, got, want)

@@ -7,18 +7,18 @@ import (
 	"sync"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
-func ephemeralNodes(c *scenarios.Cluster) []string {
-	return c.NodeNames(func(n scenarios.Node) bool {
+func ephemeralNodes(c *spec.Cluster) []string {
+	return c.NodeNames(func(n spec.Node) bool {
 		return n.Controller && c.Controllers.Ephemeral || !n.Controller && c.Brokers.Ephemeral
 	})
 }
 
-func oneBootstrapClients(s *scenarios.Scenario) (names []string) {
+func oneBootstrapClients(s *spec.Scenario) (names []string) {
 	for _, p := range s.Workload.Producers {
 		if p.OneBootstrap {
 			names = append(names, p.Name)
@@ -49,10 +49,10 @@ var LongestOutage = sync.OnceValue(func() (longest time.Duration) {
 })
 
 // ShortLivedTopics returns the topics whose records can expire in a drill before a group has read them.
-func ShortLivedTopics(s *scenarios.Scenario) (names []string) {
+func ShortLivedTopics(s *spec.Scenario) (names []string) {
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		needs := func(c scenarios.Consumer) bool { return slices.Contains(c.Topics, t.Name) && s.FromTheStart(&c) }
+		needs := func(c spec.Consumer) bool { return slices.Contains(c.Topics, t.Name) && s.FromTheStart(&c) }
 		isShort := t.Settings.RetentionMillis >= 0 && t.Settings.RetentionMillis <= shortRetention.Milliseconds()
 		if isShort && slices.ContainsFunc(s.Workload.Consumers, needs) {
 			names = append(names, t.Name)
@@ -62,14 +62,14 @@ func ShortLivedTopics(s *scenarios.Scenario) (names []string) {
 }
 
 // AsksForLatest reports whether a consumer's own properties set auto.offset.reset=latest.
-func AsksForLatest(c *scenarios.Consumer) bool {
-	return slices.ContainsFunc(c.Config, func(kv scenarios.KV) bool {
-		return c.Settings.Library.Canonical(clientconfig.RoleConsumer, kv) == scenarios.KV{Name: "auto.offset.reset", Value: "latest"}
+func AsksForLatest(c *spec.Consumer) bool {
+	return slices.ContainsFunc(c.Config, func(kv spec.KV) bool {
+		return c.Settings.Library.Canonical(clientconfig.RoleConsumer, kv) == spec.KV{Name: "auto.offset.reset", Value: "latest"}
 	})
 }
 
 // topicsReadFromLatest returns the smallest topics first, as a sample prefers those.
-func topicsReadFromLatest(s *scenarios.Scenario) (names []string) {
+func topicsReadFromLatest(s *spec.Scenario) (names []string) {
 	isRead, isSpread := map[string]bool{}, map[string]bool{}
 	for _, c := range s.Workload.Consumers {
 		for _, name := range c.Topics {
@@ -81,8 +81,8 @@ func topicsReadFromLatest(s *scenarios.Scenario) (names []string) {
 			isSpread[name] = isSpread[name] || p.PartitionShares == nil && p.Trace == ""
 		}
 	}
-	topics := lists.Filter(s.Topics, func(t scenarios.Topic) bool { return isRead[t.Name] && isSpread[t.Name] })
-	slices.SortStableFunc(topics, func(a, b scenarios.Topic) int { return cmp.Compare(a.Partitions, b.Partitions) })
+	topics := lists.Filter(s.Topics, func(t spec.Topic) bool { return isRead[t.Name] && isSpread[t.Name] })
+	slices.SortStableFunc(topics, func(a, b spec.Topic) int { return cmp.Compare(a.Partitions, b.Partitions) })
 	for _, t := range topics {
 		names = append(names, t.Name)
 	}
@@ -90,7 +90,7 @@ func topicsReadFromLatest(s *scenarios.Scenario) (names []string) {
 }
 
 // neededTopic returns the first topic that has what a drill needs, or "". If a cure has left no such topic, it returns the original's.
-func (d *Drill) neededTopic(s *scenarios.Scenario) string {
+func (d *Drill) neededTopic(s *spec.Scenario) string {
 	if len(d.Needs) == 0 {
 		return ""
 	}
@@ -102,7 +102,7 @@ func (d *Drill) neededTopic(s *scenarios.Scenario) string {
 }
 
 // withNeededTopic adds the placeholders for the topic that a drill needs, unless that is nil.
-func (p placeholders) withNeededTopic(t *scenarios.Topic) placeholders {
+func (p placeholders) withNeededTopic(t *spec.Topic) placeholders {
 	const addedMax = 10
 	if t != nil {
 		p["$needed_topic"] = placeholder{words: []string{t.Name}, single: true}

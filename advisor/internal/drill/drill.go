@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Drill is one thing that can happen to a cluster, or to a user's program.

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
-func load(t *testing.T, cluster, topic string) *scenarios.Scenario {
+func load(t *testing.T, cluster, topic string) *spec.Scenario {
 	t.Helper()
-	s, err := scenarios.Load([]byte(`
+	s, err := spec.Load([]byte(`
 name: test
 duration: 10m
 cluster: { `+cluster+` }
@@ -38,11 +38,11 @@ func TestEveryDrillApplies(t *testing.T) {
 	usual := load(t, "zones: 3, controllers: 3, brokers: 6", "replication.factor: 3, config: { retention.ms: 1m }")
 	usual.Cluster.Brokers.Ephemeral = true
 	usual.Workload.Producers[0].OneBootstrap = true
-	usual.Workload.Consumers[0].Config = []scenarios.KV{{Name: "auto.offset.reset", Value: "earliest"}}
+	usual.Workload.Consumers[0].Config = []spec.KV{{Name: "auto.offset.reset", Value: "earliest"}}
 	usual.Workload.Consumers[0].ProcessingTime = time.Millisecond
 	latest := usual.Workload.Consumers[0]
 	latest.Name, latest.Group = "live", "live"
-	latest.Config = []scenarios.KV{{Name: "auto.offset.reset", Value: "latest"}}
+	latest.Config = []spec.KV{{Name: "auto.offset.reset", Value: "latest"}}
 	usual.Workload.Consumers = append(usual.Workload.Consumers, latest)
 	single := load(t, "zones: 1, controllers: 1, brokers: { count: 1, config: { offsets.topic.replication.factor: 1 } }",
 		"replication.factor: 1")

@@ -3,7 +3,7 @@ package drill
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // A standard drill lasts a minute or two, so it cannot wait for a broker to copy a long history; the capacity drills project that.
@@ -16,7 +16,7 @@ const (
 )
 
 // shortenHistory makes the cost of a drill independent of the data on disk.
-func (d *Drill) shortenHistory(s *scenarios.Scenario) {
+func (d *Drill) shortenHistory(s *spec.Scenario) {
 	if d.Kind == Capacity { // it has chosen its own history
 		return
 	}
@@ -35,7 +35,7 @@ func (d *Drill) shortenHistory(s *scenarios.Scenario) {
 			size = min(size, int64(float64(whole.Size)*CopiedBytesMax/total))
 		}
 		if size = max(size, t.Partitions*int64(whole.MessageSize)); size < int64(whole.Size) {
-			t.History.Size = scenarios.Size(size)
+			t.History.Size = spec.Size(size)
 			shortenLags(s, t)
 		}
 	}
@@ -50,7 +50,7 @@ func (d *Drill) emptiesDisk() bool {
 	return false
 }
 
-func shortenLags(s *scenarios.Scenario, t *scenarios.Topic) {
+func shortenLags(s *spec.Scenario, t *spec.Topic) {
 	const recordOverheadMax = 80 // see the key lag
 	records := int64(t.History.Size) / t.Partitions / (int64(t.InitialHistory().MessageSize) + recordOverheadMax)
 	for i := range s.Workload.Consumers {

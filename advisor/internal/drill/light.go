@@ -4,23 +4,23 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Light returns a steady copy of a scenario with its cluster and all its settings, but with a trickle of small records and no history.
 // The drills then cost the same whatever the load was, and test availability and durability only.
-func Light(base *scenarios.Scenario) *scenarios.Scenario {
+func Light(base *spec.Scenario) *spec.Scenario {
 	const recordSize, consumersMax = 100, 3
 	s := Steady(base)
 	s.Fast, s.Scale = false, 0
 	s.Guessed = []string{importer.SubjectLoad}
 	for i := range s.Topics {
-		s.Topics[i].History = scenarios.History{}
+		s.Topics[i].History = spec.History{}
 	}
 	for i, p := range s.Workload.Producers {
-		s.Workload.Producers[i] = scenarios.Producer{
+		s.Workload.Producers[i] = spec.Producer{
 			Name: p.Name, Client: p.Client, Count: 1, Cluster: p.Cluster, Zone: p.Zone, Topic: p.Topic, Topics: p.Topics, Keys: p.Keys,
-			Executor: constantRate, Rate: scenarios.Rate{Count: flowRate * int64(len(p.TopicNames())), Per: time.Second},
+			Executor: constantRate, Rate: spec.Rate{Count: flowRate * int64(len(p.TopicNames())), Per: time.Second},
 			MessageSize: recordSize, Transaction: p.Transaction, StartTime: p.StartTime, Config: p.Config, Settings: p.Settings,
 			OnError: p.OnError, RestartBackoff: p.RestartBackoff, GracePeriod: p.GracePeriod, NewClients: p.NewClients,
 		}

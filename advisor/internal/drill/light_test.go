@@ -9,14 +9,14 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/swarm"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
-	"github.com/windtunnel/windtunnel/scenarios/swarm"
 )
 
 // Goal: the loader accepts the drills on the light copy of any scenario. Otherwise no cure of that scenario could become advice.
 func TestEveryScenarioHasALightCopy(t *testing.T) {
-	var all []*scenarios.Scenario
+	var all []*spec.Scenario
 	files, _ := filepath.Glob("../../../scenarios/*.yaml") // the pattern is valid
 	for _, file := range files {
 		if s := scenariotest.Open(t, file); s.NeedsProgram() == nil {

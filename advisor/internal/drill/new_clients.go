@@ -1,10 +1,12 @@
 package drill
 
-import "github.com/windtunnel/windtunnel/scenarios"
+import (
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+)
 
 // steadyNewClients keeps the pace at which applications make clients, whatever load a drill gives them. The drill's projection
 // then finds a leak. A leak loses its age, so that the brokers live through the drill, and one that ends by itself is left out.
-func steadyNewClients(s *scenarios.Scenario) {
+func steadyNewClients(s *spec.Scenario) {
 	for _, m := range s.Workload.ClientMakers(s.Duration) {
 		steady := new(m.NewClients)
 		steady.Age = 0

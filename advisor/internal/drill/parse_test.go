@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
-func applyFile(t *testing.T, text string) (*Drill, *scenarios.Scenario, error) {
+func applyFile(t *testing.T, text string) (*Drill, *spec.Scenario, error) {
 	t.Helper()
 	drills, err := Parse([]byte(text), "own.yaml")
 	if err != nil {
@@ -77,7 +77,7 @@ func TestSpellingsOfADrill(t *testing.T) {
 		"tabs":          edited("name: a", "name:\ta\t# the name", "{ at: 1s,", "{\tat: 1s,\t"),
 	} {
 		d, got, err := applyFile(t, text)
-		if err != nil || !bytes.Equal(scenarios.Marshal(got), scenarios.Marshal(want)) || !d.OutlastsLag || d.Kind != Disruption {
+		if err != nil || !bytes.Equal(spec.Marshal(got), spec.Marshal(want)) || !d.OutlastsLag || d.Kind != Disruption {
 			t.Errorf("%s: %+v, %v", name, d, err)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/spelling"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/spelling"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 const (
@@ -34,7 +34,7 @@ type placeholder struct {
 
 type placeholders map[string]placeholder
 
-func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
+func placeholdersOf(s *spec.Scenario, victim spec.Node) placeholders {
 	c := &s.Cluster
 	var producers, consumers, entries, firsts, groups, three []string
 	for _, p := range s.Workload.Producers {
@@ -46,14 +46,14 @@ func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
 		firsts = append(firsts, entry.Name+"-1")
 	}
 	if len(consumers) > 0 {
-		largest := slices.MaxFunc(s.Workload.Consumers, func(a, b scenarios.Consumer) int { return cmp.Compare(a.Count, b.Count) })
+		largest := slices.MaxFunc(s.Workload.Consumers, func(a, b spec.Consumer) int { return cmp.Compare(a.Count, b.Count) })
 		groups = []string{largest.Group}
 	}
 	order := c.AcrossZones(victim)
 	for _, id := range order[:min(3, len(order))] {
 		three = append(three, fmt.Sprintf("broker-%d", id))
 	}
-	brokers := c.NodeNames(func(n scenarios.Node) bool { return !n.Controller })
+	brokers := c.NodeNames(func(n spec.Node) bool { return !n.Controller })
 	rolled := brokers
 	if len(brokers) > rolledMax { // neighbours in this order are in different zones, so they share partitions
 		rolled = nil
@@ -61,15 +61,15 @@ func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
 			rolled = append(rolled, fmt.Sprintf("broker-%d", id))
 		}
 	}
-	others := c.NodeNames(func(n scenarios.Node) bool { return !n.Controller && n != victim })
+	others := c.NodeNames(func(n spec.Node) bool { return !n.Controller && n != victim })
 	inside := c.FailingWith(victim.Zone)
-	outside := c.NodeNames(func(n scenarios.Node) bool { return !slices.Contains(inside, n.Name) })
-	if c.ManagedBy == scenarios.ByCompose && (len(outside) == 0 || slices.Contains(s.Guessed, importer.SubjectZones)) {
+	outside := c.NodeNames(func(n spec.Node) bool { return !slices.Contains(inside, n.Name) })
+	if c.ManagedBy == spec.ByCompose && (len(outside) == 0 || slices.Contains(s.Guessed, importer.SubjectZones)) {
 		inside = nil
 	}
-	waitFor := scenarios.WaitForInSync
-	if c.ManagedBy == scenarios.ByStatefulSet || c.ManagedBy == scenarios.ByCompose {
-		waitFor = scenarios.WaitForReady
+	waitFor := spec.WaitForInSync
+	if c.ManagedBy == spec.ByStatefulSet || c.ManagedBy == spec.ByCompose {
+		waitFor = spec.WaitForReady
 	}
 	const noConsumers = "there are no consumers"
 	return placeholders{
@@ -89,7 +89,7 @@ func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
 		"$wait_for":        {words: []string{waitFor}, single: true},
 		"$consumers":       {words: consumers, lacking: noConsumers},
 		"$first_machine":   {words: c.WithPartners(brokers[0])},
-		"$all_nodes":       {words: c.NodeNames(func(scenarios.Node) bool { return true })},
+		"$all_nodes":       {words: c.NodeNames(func(spec.Node) bool { return true })},
 
 		"$ephemeral_nodes":       {words: ephemeralNodes(c), lacking: "no storage is known to be ephemeral"},
 		"$one_bootstrap_clients": {words: oneBootstrapClients(s), lacking: "no client is known to list only one broker"},
@@ -100,7 +100,7 @@ func placeholdersOf(s *scenarios.Scenario, victim scenarios.Node) placeholders {
 
 // namesOfClient returns the name of an application. If a zone has that name too, a partition would take the name for the zone, and
 // would not cut the application off. The result then has the name of each instance.
-func namesOfClient(s *scenarios.Scenario, name string, instances int64) (names []string) {
+func namesOfClient(s *spec.Scenario, name string, instances int64) (names []string) {
 	if !slices.Contains(s.Cluster.Zones, name) {
 		return []string{name}
 	}

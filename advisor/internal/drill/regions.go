@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // steadyRegions is the part of Steady for several clusters: all topics exist, and all mirrors run, from the start.
-func steadyRegions(s *scenarios.Scenario) {
+func steadyRegions(s *spec.Scenario) {
 	s.Clusters, s.Mirrors = slices.Clone(s.Clusters), slices.Clone(s.Mirrors)
 	for i := range s.Clusters {
 		s.Clusters[i].Brokers.Added = nil
@@ -26,7 +26,7 @@ func steadyRegions(s *scenarios.Scenario) {
 type seat struct{ cluster, zone, topic string }
 
 // isIn reports whether the entry begins beside a cluster.
-func (at seat) isIn(s *scenarios.Scenario, cluster string) bool {
+func (at seat) isIn(s *spec.Scenario, cluster string) bool {
 	if ofZone, _, qualified := strings.Cut(at.zone, "/"); qualified || at.cluster != "" {
 		return cmp.Or(at.cluster, ofZone) == cluster
 	}
@@ -34,22 +34,22 @@ func (at seat) isIn(s *scenarios.Scenario, cluster string) bool {
 	return t != nil && cmp.Or(t.Clusters...) == cluster
 }
 
-func workloadIn(s *scenarios.Scenario, cluster string) (w scenarios.Workload) {
-	w.Producers = slices.DeleteFunc(slices.Clone(s.Workload.Producers), func(p scenarios.Producer) bool {
+func workloadIn(s *spec.Scenario, cluster string) (w spec.Workload) {
+	w.Producers = slices.DeleteFunc(slices.Clone(s.Workload.Producers), func(p spec.Producer) bool {
 		return !seat{p.Cluster, p.Zone, p.Topic}.isIn(s, cluster)
 	})
-	w.Consumers = slices.DeleteFunc(slices.Clone(s.Workload.Consumers), func(c scenarios.Consumer) bool {
+	w.Consumers = slices.DeleteFunc(slices.Clone(s.Workload.Consumers), func(c spec.Consumer) bool {
 		return !seat{c.Cluster, c.Zone, cmp.Or(c.Topics...)}.isIn(s, cluster)
 	})
 	return w
 }
 
 // keepFirstCluster reduces a steady scenario to its first cluster, with that cluster's own topics and clients.
-func keepFirstCluster(s *scenarios.Scenario) {
+func keepFirstCluster(s *spec.Scenario) {
 	name := s.Cluster.Name
 	own := workloadIn(s, name)
 	s.Workload.Producers, s.Workload.Consumers = own.Producers, own.Consumers
-	s.Topics = slices.DeleteFunc(s.Topics, func(t scenarios.Topic) bool { return t.Implied || !slices.Contains(t.Clusters, name) })
+	s.Topics = slices.DeleteFunc(s.Topics, func(t spec.Topic) bool { return t.Implied || !slices.Contains(t.Clusters, name) })
 	s.Cluster.Name, s.Clusters, s.Links, s.Mirrors = "", nil, nil, nil
 	for i := range s.Topics {
 		s.Topics[i].Clusters = nil
@@ -63,19 +63,19 @@ func keepFirstCluster(s *scenarios.Scenario) {
 		c.Cluster, c.Zone = "", strings.TrimPrefix(c.Zone, name+"/")
 		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(topic string) bool { return s.Topic(topic) == nil })
 	}
-	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return len(c.Topics) == 0 })
+	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return len(c.Topics) == 0 })
 	s.Groups = groupsInUse(s)
 }
 
-func groupsInUse(s *scenarios.Scenario) []scenarios.Group {
-	return slices.DeleteFunc(slices.Clone(s.Groups), func(g scenarios.Group) bool {
-		return !slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Group == g.Name })
+func groupsInUse(s *spec.Scenario) []spec.Group {
+	return slices.DeleteFunc(slices.Clone(s.Groups), func(g spec.Group) bool {
+		return !slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.Group == g.Name })
 	})
 }
 
 // keepMovableClients removes what cannot fail over: share groups, and a lag in a topic's history.
-func keepMovableClients(s *scenarios.Scenario) {
-	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.Share })
+func keepMovableClients(s *spec.Scenario) {
+	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.Share })
 	for i := range s.Workload.Consumers {
 		s.Workload.Consumers[i].Lag = nil
 	}
@@ -83,7 +83,7 @@ func keepMovableClients(s *scenarios.Scenario) {
 }
 
 // withRegions adds the placeholders for the first mirror whose source has producers.
-func (p placeholders) withRegions(s *scenarios.Scenario) placeholders {
+func (p placeholders) withRegions(s *spec.Scenario) placeholders {
 	var source, standby, producers, consumers []string
 	for _, m := range s.Mirrors {
 		if w := workloadIn(s, m.From); source == nil && len(w.Producers) > 0 {

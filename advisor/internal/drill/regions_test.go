@@ -6,12 +6,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The drills of a region keep both clusters and move the source's clients. All others run on the first cluster alone.
 func TestDrillsWithTwoClusters(t *testing.T) {
-	base, err := scenarios.Load([]byte(`
+	base, err := spec.Load([]byte(`
 name: two
 duration: 10m
 clusters:

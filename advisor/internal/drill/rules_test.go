@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Goal: a drill hits the broker whose loss stops the cluster. An extreme drill stops it anyway, and hits the records instead.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // A run's cost follows its records and its clients. If the load is invented, a drill therefore runs a sample of the scenario, whose
@@ -49,7 +49,7 @@ type member struct {
 
 // usedTopic is a topic with its clients.
 type usedTopic struct {
-	*scenarios.Topic
+	*spec.Topic
 	kind             string
 	writers, readers []member
 	// records has what a reader can notice of the writers: that there are some, their transactions, and the consumers that copy.
@@ -57,8 +57,8 @@ type usedTopic struct {
 }
 
 // sampleOf returns nil if the load is the user's. The topic named first, if there is one, gets load in any case.
-func sampleOf(s *scenarios.Scenario, first string) *sample {
-	unusual := func(p scenarios.Producer) bool { return p.Executor != constantRate }
+func sampleOf(s *spec.Scenario, first string) *sample {
+	unusual := func(p spec.Producer) bool { return p.Executor != constantRate }
 	if !slices.Contains(s.Guessed, importer.SubjectLoad) || len(s.Quotas) > 0 || slices.ContainsFunc(s.Workload.Producers, unusual) {
 		return nil
 	}
@@ -73,7 +73,7 @@ func sampleOf(s *scenarios.Scenario, first string) *sample {
 	return x
 }
 
-func usedTopics(s *scenarios.Scenario) (topics []*usedTopic) {
+func usedTopics(s *spec.Scenario) (topics []*usedTopic) {
 	byName := map[string]*usedTopic{}
 	for i := range s.Topics {
 		t := &usedTopic{Topic: &s.Topics[i], kind: kindOfTopic(s, &s.Topics[i])}
@@ -165,7 +165,7 @@ func falseFirst[T any](items []T, test func(T) bool) []T {
 }
 
 // reduce leaves only the sample in a steady scenario, and a few idle topics. Without a sample it changes nothing.
-func (x *sample) reduce(s *scenarios.Scenario) {
+func (x *sample) reduce(s *spec.Scenario) {
 	if x == nil {
 		return
 	}
@@ -175,19 +175,19 @@ func (x *sample) reduce(s *scenarios.Scenario) {
 		c := &s.Workload.Consumers[i]
 		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(name string) bool { return dropped[name] || x.left[flow{c.Name, name}] })
 	}
-	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return len(c.Topics) == 0 })
+	s.Workload.Consumers = slices.DeleteFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return len(c.Topics) == 0 })
 }
 
 // reduceLoad only takes the load from the idle topics. It is for a user's drill, which may name any topic or client.
-func (x *sample) reduceLoad(s *scenarios.Scenario) {
+func (x *sample) reduceLoad(s *spec.Scenario) {
 	if x != nil {
 		(&sample{idle: x.idle}).thinLoad(s)
 	}
 }
 
 // thinLoad leaves the producers only their flows in the sample, with no more load than a drill needs.
-func (x *sample) thinLoad(s *scenarios.Scenario) {
-	var producers []scenarios.Producer
+func (x *sample) thinLoad(s *spec.Scenario) {
+	var producers []spec.Producer
 	flows := 0
 	for _, p := range s.Workload.Producers {
 		kept := slices.DeleteFunc(slices.Clone(p.TopicNames()), func(name string) bool { return x.idle[name] || x.left[flow{p.Name, name}] })
@@ -210,7 +210,7 @@ func (x *sample) thinLoad(s *scenarios.Scenario) {
 		needed := max(perFlow, s.Topic(topics[0]).Partitions/secondsPerRecordMax) * int64(len(topics))
 		// Equal producers may have shared a topic's load, and one share could be too little to show a loss.
 		if x.standsForOthers[p.Name] || p.Rate.Count > needed*int64(cmp.Or(p.Rate.Per, time.Second)/time.Second) {
-			p.Rate = scenarios.Rate{Count: needed, Per: time.Second}
+			p.Rate = spec.Rate{Count: needed, Per: time.Second}
 		}
 		p.MessageSize = min(p.MessageSize, inventedRecordBytes)
 	}
@@ -218,8 +218,8 @@ func (x *sample) thinLoad(s *scenarios.Scenario) {
 }
 
 // dropIdleTopics leaves out the idle topics past IdlePartitionsMax, unless more than a plain consumer could refer to a topic.
-func (x *sample) dropIdleTopics(s *scenarios.Scenario) (dropped map[string]bool) {
-	if slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return !isPlain(c) }) {
+func (x *sample) dropIdleTopics(s *spec.Scenario) (dropped map[string]bool) {
+	if slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return !isPlain(c) }) {
 		return nil
 	}
 	dropped = map[string]bool{}
@@ -230,19 +230,19 @@ func (x *sample) dropIdleTopics(s *scenarios.Scenario) (dropped map[string]bool)
 			dropped[t.Name] = partitions > IdlePartitionsMax
 		}
 	}
-	s.Topics = slices.DeleteFunc(s.Topics, func(t scenarios.Topic) bool { return dropped[t.Name] })
+	s.Topics = slices.DeleteFunc(s.Topics, func(t spec.Topic) bool { return dropped[t.Name] })
 	return dropped
 }
 
 // Thinned returns a steady copy of a scenario with the topics, the clients and the load of a standard drill.
-func Thinned(base *scenarios.Scenario) *scenarios.Scenario {
+func Thinned(base *spec.Scenario) *spec.Scenario {
 	s := Steady(base)
 	sampleOf(s, "").reduce(s)
 	return s
 }
 
 // IsSampled reports whether some topic or client stands for others in the standard drills.
-func IsSampled(s *scenarios.Scenario) bool {
+func IsSampled(s *spec.Scenario) bool {
 	x := sampleOf(s, "")
 	return x != nil && (slices.Contains(slices.Collect(maps.Values(x.idle)), true) || len(x.left) > 0)
 }

@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // withClients has an invented load on the topics a, b and c. The topic c has fewer replicas.
-func withClients(producers, consumers []string) (*scenarios.Scenario, error) {
+func withClients(producers, consumers []string) (*spec.Scenario, error) {
 	text := `name: sample
 duration: 1m
 guessed: load
@@ -34,10 +35,10 @@ workload:
 		}
 		text += fmt.Sprintf("    - { name: c%d, %s }\n", i, c)
 	}
-	return scenarios.Load([]byte(text), "sample.yaml")
+	return spec.Load([]byte(text), "sample.yaml")
 }
 
-func flowsOf(s *scenarios.Scenario) string {
+func flowsOf(s *spec.Scenario) string {
 	var words []string
 	for _, p := range s.Workload.Producers {
 		words = append(words, fmt.Sprintf("%s>%s@%d", p.Name, strings.Join(p.TopicNames(), ""), p.Rate.Count))
@@ -101,7 +102,7 @@ func TestSampleKeepsEveryKind(t *testing.T) {
 			return fmt.Sprintf("topic: [%s], config: { %s }", strings.Join(topics, ", "), rapid.SampledFrom(configs).Draw(t, "config"))
 		}), 1, 8).Draw(t, "clients")
 	}
-	pairs := func(s *scenarios.Scenario) (writes, reads []string) {
+	pairs := func(s *spec.Scenario) (writes, reads []string) {
 		for _, topic := range s.Topics {
 			writers := len(writes)
 			for _, p := range s.Workload.Producers {

@@ -3,8 +3,8 @@ package drill
 import (
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 const (
@@ -15,7 +15,7 @@ const (
 )
 
 // slowDown adds an event to a timeline for each entry of consumers whose speed is known, and lengthens the scenario with them.
-func (surge *Surge) slowDown(s *scenarios.Scenario, timeline *yamltree.Node) error {
+func (surge *Surge) slowDown(s *spec.Scenario, timeline *yamltree.Node) error {
 	var longest time.Duration
 	for i := range s.Workload.Consumers {
 		c := &s.Workload.Consumers[i]

@@ -3,17 +3,17 @@ package drill
 import (
 	"fmt"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // worstBroker returns the broker whose loss hurts most or, for a drill that hits a zone, a broker of the worst zone.
-func (d *Drill) worstBroker(s *scenarios.Scenario) scenarios.Node {
-	return s.WorstBroker(scenarios.Failure{OfZone: d.HitsZone(), OnlyRecords: d.Kind == Extreme})
+func (d *Drill) worstBroker(s *spec.Scenario) spec.Node {
+	return s.WorstBroker(spec.Failure{OfZone: d.HitsZone(), OnlyRecords: d.Kind == Extreme})
 }
 
 // placeOn lets a broker lead the first partition of each small topic, which a drill could otherwise miss by luck.
 // Of topics with equal replication and producers it places only the first, so that the broker's load stays realistic.
-func placeOn(s *scenarios.Scenario, victim scenarios.Node) {
+func placeOn(s *spec.Scenario, victim spec.Node) {
 	seen := map[string]bool{}
 	for i := range s.Topics {
 		t := &s.Topics[i]

@@ -11,9 +11,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -36,7 +36,7 @@ func TestWhatAChangeIsCalled(t *testing.T) {
 		{reports.NotModelled, 3, "better on 8 of 9 seeds", "Set request"},
 	} {
 		toy := misled()
-		toy.Amend = func(_ *scenarios.Scenario, r *reports.Result) {
+		toy.Amend = func(_ *spec.Scenario, r *reports.Result) {
 			if r.Verdict == reports.Pass && c.reason != "" && (c.onlySeed == 0 || r.Seed == c.onlySeed) {
 				r.Verdict = r.Verdict.With(c.reason.Severity())
 				r.AddReason(reports.Reason{Kind: c.reason, Text: "another reason"})
@@ -51,7 +51,7 @@ func TestWhatAChangeIsCalled(t *testing.T) {
 // Goal: a threshold that has nothing to measure without the fault does not show that the workload alone fails.
 func TestNothingToMeasureIsNoSymptom(t *testing.T) {
 	toy := misled()
-	toy.Amend = func(_ *scenarios.Scenario, r *reports.Result) {
+	toy.Amend = func(_ *spec.Scenario, r *reports.Result) {
 		x := &r.Thresholds[0]
 		if x.Phase = "whole"; *x.Value == 0 {
 			x.Value, x.Held = nil, false
@@ -172,7 +172,7 @@ func TestClaimsOnRandomScenarios(t *testing.T) {
 // Goal: if another threshold is still missed without an event, the trigger names its own threshold and says so.
 func TestTriggerOfAPartOfTheFailure(t *testing.T) {
 	toy := misled()
-	toy.Amend = func(_ *scenarios.Scenario, r *reports.Result) {
+	toy.Amend = func(_ *spec.Scenario, r *reports.Result) {
 		value := 60.0
 		r.Verdict = reports.Fail
 		r.Thresholds = append(r.Thresholds, reports.Threshold{Name: "e2e_latency max<1s", Metric: "e2e_latency", Value: &value})
@@ -192,7 +192,7 @@ func TestHelpAgainstAFaultIsNoWeakness(t *testing.T) {
 		isWeakness bool
 	}{{"timeline.0.latency", 20, false}, {"timeline.0.latency", 0, true}, {"timeline.0.gap", 20, true}, {linger, 20, true}} {
 		toy := misled()
-		toy.Stall = func(s *scenarios.Scenario, seed uint64) float64 { return misled().Stall(s, seed) + c.added }
+		toy.Stall = func(s *spec.Scenario, seed uint64) float64 { return misled().Stall(s, seed) + c.added }
 		toy.Cause.Parts = []reports.CausePart{{Setting: &reports.Setting{Path: c.path}}}
 		if got := tested(t, toy, 1, DefaultBudget).Causes[0]; got.Tested == nil || (got.Weakness != "") != c.isWeakness {
 			t.Errorf("%+v: %+v", c, got)
@@ -203,7 +203,7 @@ func TestHelpAgainstAFaultIsNoWeakness(t *testing.T) {
 // Goal: a change after which the lag never recovers says how many records stay unread.
 func TestChangeThatLeavesABacklog(t *testing.T) {
 	toy := misled()
-	toy.Amend = func(_ *scenarios.Scenario, r *reports.Result) {
+	toy.Amend = func(_ *spec.Scenario, r *reports.Result) {
 		r.LagRecoverySeconds = reports.Never
 		r.Shortfalls = []reports.Shortfall{{Kind: reports.ShortfallUnread, Records: 70}}
 	}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // findTrigger runs the scenario without each event of its timeline, and names those without which a symptom disappears.
@@ -22,18 +22,18 @@ func (s *session) findTrigger(x *subject) {
 		}
 	}
 	for i := range timeline {
-		effect, decided := s.runWithout(x, func(scenario *scenarios.Scenario) { leaveOut(scenario, i) })
+		effect, decided := s.runWithout(x, func(scenario *spec.Scenario) { leaveOut(scenario, i) })
 		if decided && !effect.Remains {
 			name := s.nameOf(&timeline[i])
 			needs(name, effect)
-			x.Needs = append(x.Needs, reports.Needed{Path: scenarios.OfEvent.Numbered(i).String(), Name: name, Effect: effect.Effect})
+			x.Needs = append(x.Needs, reports.Needed{Path: spec.OfEvent.Numbered(i).String(), Name: name, Effect: effect.Effect})
 		}
 	}
 	for i, c := range s.base.Scenario.Workload.Consumers {
 		if len(c.Pauses)+len(c.Stalls) == 0 {
 			continue
 		}
-		effect, decided := s.runWithout(x, func(scenario *scenarios.Scenario) { keepRunning(&scenario.Workload.Consumers[i]) })
+		effect, decided := s.runWithout(x, func(scenario *spec.Scenario) { keepRunning(&scenario.Workload.Consumers[i]) })
 		if decided && !effect.Remains {
 			needs("the "+interruptions(c)+" of consumer "+c.Name, effect)
 		}
@@ -42,7 +42,7 @@ func (s *session) findTrigger(x *subject) {
 		x.Trigger = x.triggerText(names, failsWithout)
 		return
 	}
-	effect, decided := s.runWithout(x, func(scenario *scenarios.Scenario) {
+	effect, decided := s.runWithout(x, func(scenario *spec.Scenario) {
 		for range timeline {
 			leaveOut(scenario, 0)
 		}
@@ -65,7 +65,7 @@ func (s *session) findTrigger(x *subject) {
 }
 
 // interruptions names the keys that interrupt some consumers.
-func interruptions(consumers ...scenarios.Consumer) string {
+func interruptions(consumers ...spec.Consumer) string {
 	var keys []string
 	for i := range consumers {
 		if len(consumers[i].Pauses) > 0 {
@@ -131,10 +131,10 @@ func (s *session) remainingFailure(t *lab.Trial) string {
 	return ""
 }
 
-func keepRunning(c *scenarios.Consumer) { c.Pauses, c.Stalls = nil, nil }
+func keepRunning(c *spec.Consumer) { c.Pauses, c.Stalls = nil, nil }
 
 // runWithout returns the effect of an edit of the timeline. It returns false if the edit could not be run.
-func (s *session) runWithout(x *subject, edit func(*scenarios.Scenario)) (omission, bool) {
+func (s *session) runWithout(x *subject, edit func(*spec.Scenario)) (omission, bool) {
 	figure := x.figure
 	var missed *reports.Threshold
 	for i, t := range s.result.Thresholds {
@@ -173,7 +173,7 @@ func canShow(t *lab.Trial, missed *reports.Threshold) bool {
 }
 
 // nameOf describes an event with the target that it had in the run.
-func (s *session) nameOf(e *scenarios.Event) string {
+func (s *session) nameOf(e *spec.Event) string {
 	name := "the " + e.Noun()
 	faults := lists.Filter(s.result.Faults, func(f reports.Fault) bool { return f.Name == e.Verb() && f.FromSeconds == e.At.Seconds() })
 	if len(faults) == 1 && faults[0].Target != "" {
@@ -183,7 +183,7 @@ func (s *session) nameOf(e *scenarios.Event) string {
 }
 
 // leaveOut removes an event. Its time is then outside the faults, so what is asserted about faults is asserted there too.
-func leaveOut(s *scenarios.Scenario, index int) {
+func leaveOut(s *spec.Scenario, index int) {
 	s.Timeline = slices.Delete(s.Timeline, index, index+1)
 	x := &s.Expect
 	for _, a := range x.DuringFault {
@@ -191,6 +191,6 @@ func leaveOut(s *scenarios.Scenario, index int) {
 			x.Thresholds = append(x.Thresholds, a)
 		}
 	}
-	x.Minimums = scenarios.Minimums{Acked: min(1, x.Minimums.Acked)}
+	x.Minimums = spec.Minimums{Acked: min(1, x.Minimums.Acked)}
 	s.FitExpectations()
 }

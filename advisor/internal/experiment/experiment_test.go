@@ -9,8 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -20,8 +20,8 @@ const timeout, linger = labtest.Producer + "request.timeout.ms", labtest.Produce
 // misled stalls for the request timeout if a broker is killed, and its cause blames linger.ms.
 func misled() *labtest.Toy {
 	return &labtest.Toy{
-		Stall: func(s *scenarios.Scenario, seed uint64) float64 {
-			if !slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return e.Verb() == "kill" }) {
+		Stall: func(s *spec.Scenario, seed uint64) float64 {
+			if !slices.ContainsFunc(s.Timeline, func(e spec.Event) bool { return e.Verb() == "kill" }) {
 				return 0
 			}
 			return float64(s.Workload.Producers[0].Settings.RequestTimeoutMillis)/1000 + float64(seed%3)
@@ -87,7 +87,7 @@ func TestSymptomWithoutARuleGetsItsSetting(t *testing.T) {
 // Goal: a change that only shuffles which seeds fail is not advice, although it cures the run's own seed.
 func TestChanceIsNoEffect(t *testing.T) {
 	toy := misled()
-	toy.Stall = func(s *scenarios.Scenario, seed uint64) float64 {
+	toy.Stall = func(s *spec.Scenario, seed uint64) float64 {
 		return float64(30 * ((seed + uint64(s.Workload.Producers[0].Settings.LingerMillis) + 1) % 2))
 	}
 	if c := tested(t, toy, 1, DefaultBudget).Causes[0]; c.Tested != nil || c.Setting != nil ||
@@ -112,7 +112,7 @@ func TestBudgetIsKept(t *testing.T) {
 func TestHalfACure(t *testing.T) {
 	toy := misled()
 	stall := toy.Stall
-	toy.Stall = func(s *scenarios.Scenario, seed uint64) float64 {
+	toy.Stall = func(s *spec.Scenario, seed uint64) float64 {
 		return stall(s, seed) * float64(5+s.Workload.Producers[0].Settings.LingerMillis) / 10
 	}
 	if c := tested(t, toy, 1, DefaultBudget).Causes[0]; c.Tested.Path != timeout || c.Tested.Remains {
@@ -128,7 +128,7 @@ func TestHalfACure(t *testing.T) {
 func TestWhatTheFileSetsComesFirst(t *testing.T) {
 	const written = "topics.orders.config.segment.ms"
 	toy := misled()
-	toy.Stall = func(s *scenarios.Scenario, _ uint64) float64 {
+	toy.Stall = func(s *spec.Scenario, _ uint64) float64 {
 		if len(s.Topics[0].Config) == 1 || s.Workload.Producers[0].Settings.LingerMillis == 0 {
 			return 1
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // stalled is a run whose stall has a limit of 10 s, and that has some further reasons.
@@ -75,8 +75,8 @@ func TestTriggerWithoutASingleEvent(t *testing.T) {
 		calm    float64
 		partial bool
 	}{"under the workload alone": {calm: 30}, "the events of the timeline": {}, "": {partial: true}} {
-		toy := &labtest.Toy{Stall: func(s *scenarios.Scenario, _ uint64) float64 { return c.calm + 30*float64(len(s.Timeline)) }}
-		toy.Amend = func(s *scenarios.Scenario, r *reports.Result) { r.Partial = c.partial && len(s.Timeline) == 0 }
+		toy := &labtest.Toy{Stall: func(s *spec.Scenario, _ uint64) float64 { return c.calm + 30*float64(len(s.Timeline)) }}
+		toy.Amend = func(s *spec.Scenario, r *reports.Result) { r.Partial = c.partial && len(s.Timeline) == 0 }
 		if got := tested(t, toy, 1, DefaultBudget).Causes[0].Trigger; !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -86,7 +86,7 @@ func TestTriggerWithoutASingleEvent(t *testing.T) {
 // Goal: the trigger follows the cause's own threshold, and not another threshold of the same phase.
 func TestTriggerFollowsItsOwnThreshold(t *testing.T) {
 	toy := misled()
-	toy.Amend = func(_ *scenarios.Scenario, r *reports.Result) {
+	toy.Amend = func(_ *spec.Scenario, r *reports.Result) {
 		r.Thresholds = append(r.Thresholds, stalled(1).Trial.Thresholds...)
 	}
 	if got := tested(t, toy, 1, DefaultBudget).Causes[0].Trigger; got != "The failure happens only with the crash at 10 s." {

@@ -10,9 +10,10 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // depthMax bounds the decisions that one weakness names.
@@ -119,7 +120,7 @@ func (s *session) adopt(x *subject, cure *advice.Cure) {
 	var steps []string
 	for _, t := range cure.Treatments {
 		text := t.Text()
-		if x.Weakness == "" || t.Settings[0].Address.Kind == scenarios.OfTopic { // brokers have such properties too
+		if x.Weakness == "" || t.Settings[0].Address.Kind == spec.OfTopic { // brokers have such properties too
 			text = t.TextWithPlaces()
 		}
 		steps = lists.AppendNew(steps, text)
@@ -163,7 +164,7 @@ func waitsForFault(c *reports.Cause) bool {
 // valueBefore is the value at a path, in a form that --vary accepts.
 func valueBefore(cure *advice.Cure, path string) string {
 	written := cure.Base.Scenario.Settings()
-	if i := slices.IndexFunc(written, func(w scenarios.Setting) bool { return w.Path == path }); i >= 0 {
+	if i := slices.IndexFunc(written, func(w yamltree.Setting) bool { return w.Path == path }); i >= 0 {
 		return written[i].Value
 	}
 	if first := cure.Treatments[0].Settings[0]; first.Path == path && first.Address.Property != "" {

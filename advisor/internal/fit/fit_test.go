@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -79,7 +79,7 @@ workload:
 func TestPredict(t *testing.T) {
 	testtier.Long(t)
 	predict := func(cores int, cpuSpeed, fitted float64, rate, bytes int) Prediction {
-		s, err := scenarios.Load(fmt.Appendf(nil, loaded, cores, cpuSpeed, rate, bytes), "loaded.yaml")
+		s, err := spec.Load(fmt.Appendf(nil, loaded, cores, cpuSpeed, rate, bytes), "loaded.yaml")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -113,7 +113,7 @@ func TestPredict(t *testing.T) {
 // Goal: a prediction counts the cores that the real broker would use, whatever speed a fit has given to the simulated cores.
 func TestPredictedCores(t *testing.T) {
 	use := reports.ResourceUse{Resource: reports.ResourceCores, Node: "broker-1", UsedPercent: 25}
-	aQuarterBusy := func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+	aQuarterBusy := func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		healthy := reports.Headroom{Phase: reports.HeadroomHealthy, Resources: []reports.ResourceUse{use}}
 		return &runner.Outcome{Result: &reports.Result{Headroom: []reports.Headroom{healthy}}}, nil
 	}
@@ -128,7 +128,7 @@ func TestPredictedCores(t *testing.T) {
 		{"eight cores that a fit has slowed down", 0.5, 0.5, 2000, 2},
 		{"a load that lasts half of the measured time", 1, 1, 100_000, 4},
 	} {
-		s, err := scenarios.Load(fmt.Appendf(nil, loaded, 8, c.cpuSpeed, c.rate, 100), "loaded.yaml")
+		s, err := spec.Load(fmt.Appendf(nil, loaded, 8, c.cpuSpeed, c.rate, 100), "loaded.yaml")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,7 +142,7 @@ func TestPredictedCores(t *testing.T) {
 // Goal: a load that would take too long is refused, and not scaled.
 func TestPredictRefusesHugeLoads(t *testing.T) {
 	for _, load := range [][2]int{{2_000_001, 32}, {10_001, 100_000}} {
-		s, err := scenarios.Load(fmt.Appendf(nil, loaded, 8, 1.0, load[0], load[1]), "loaded.yaml")
+		s, err := spec.Load(fmt.Appendf(nil, loaded, 8, 1.0, load[0], load[1]), "loaded.yaml")
 		if err == nil {
 			_, err = Predict(t.Context(), s, 1, nil)
 		}

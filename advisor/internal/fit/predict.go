@@ -11,8 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -35,7 +35,7 @@ const (
 )
 
 // Predict simulates the load of a scenario for a few seconds. speed is the factor that a fit has put into its cpu_speed.
-func Predict(ctx context.Context, s *scenarios.Scenario, speed float64, engine pool.Engine) (Prediction, error) {
+func Predict(ctx context.Context, s *spec.Scenario, speed float64, engine pool.Engine) (Prediction, error) {
 	s, err := shortened(s)
 	if err != nil {
 		return Prediction{}, err
@@ -43,7 +43,7 @@ func Predict(ctx context.Context, s *scenarios.Scenario, speed float64, engine p
 	requests := 0
 	out, err := engine(s, runner.Options{
 		Seed: uint64(s.Seed), ProgressEvery: progressEvents,
-		Progress: func(p runner.Progress) bool { return ctx.Err() == nil && p.Virtual < scenarios.WarmUp+s.Duration },
+		Progress: func(p runner.Progress) bool { return ctx.Err() == nil && p.Virtual < spec.WarmUp+s.Duration },
 		Requests: func(r reports.Request) {
 			if r.Key == kmsg.Produce.Int16() {
 				requests++
@@ -68,13 +68,13 @@ func Predict(ctx context.Context, s *scenarios.Scenario, speed float64, engine p
 }
 
 // shortened returns a scenario with a few seconds of its load, and nothing else.
-func shortened(full *scenarios.Scenario) (*scenarios.Scenario, error) {
+func shortened(full *spec.Scenario) (*spec.Scenario, error) {
 	s := *full
-	s.Timeline, s.Expect, s.Origins, s.Notes = nil, scenarios.Expect{}, nil, nil
+	s.Timeline, s.Expect, s.Origins, s.Notes = nil, spec.Expect{}, nil, nil
 	s.Topics = slices.Clone(s.Topics)
 	s.Workload.Producers, s.Workload.Consumers = slices.Clone(s.Workload.Producers), slices.Clone(s.Workload.Consumers)
 	for i := range s.Topics {
-		s.Topics[i].History = scenarios.History{}
+		s.Topics[i].History = spec.History{}
 	}
 	for i := range s.Workload.Consumers {
 		s.Workload.Consumers[i].Lag, s.Workload.Consumers[i].ProcessingTime = nil, 0
@@ -91,7 +91,7 @@ func shortened(full *scenarios.Scenario) (*scenarios.Scenario, error) {
 	}
 	seconds := math.Floor(min(usualRecords/records, usualBytes/bytes, stretch.Seconds()))
 	s.Duration = loadStart + max(time.Duration(seconds)*time.Second, loadTimeMin)
-	short, err := scenarios.Load(scenarios.Marshal(&s), s.File)
+	short, err := spec.Load(spec.Marshal(&s), s.File)
 	if err != nil {
 		return nil, fmt.Errorf("shorten the scenario: %w", err)
 	}
@@ -99,9 +99,9 @@ func shortened(full *scenarios.Scenario) (*scenarios.Scenario, error) {
 }
 
 // coresInUse returns the processor time of a broker at the usual speed. A share of a core, as Kubernetes limits it, is a slower core.
-func coresInUse(s *scenarios.Scenario, use *reports.ResourceUse) float64 {
+func coresInUse(s *spec.Scenario, use *reports.ResourceUse) float64 {
 	nodes := s.Cluster.Nodes()
-	machine := s.Cluster.Machine(nodes[slices.IndexFunc(nodes, func(n scenarios.Node) bool { return n.Name == use.Node })])
+	machine := s.Cluster.Machine(nodes[slices.IndexFunc(nodes, func(n spec.Node) bool { return n.Name == use.Node })])
 	return use.UsedPercent / 100 * float64(machine.Cores) * float64(machine.CPUSpeed) / 100
 }
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: only a blamed setting is a hint, and only if the search had no time to test it.
@@ -25,7 +25,7 @@ func TestWhatIsAHint(t *testing.T) {
 
 // Goal: a fault that fills a disk does not rule out capacity as the cure of another cause.
 func TestOtherCausesBesideAFilledDisk(t *testing.T) {
-	s := &scenarios.Scenario{Timeline: []scenarios.Event{{Full: true}}}
+	s := &spec.Scenario{Timeline: []spec.Event{{Full: true}}}
 	for _, c := range []reports.Cause{{Kind: reports.CauseQuorum}, {Kind: reports.CauseDiskFull, Setting: new(reports.Setting)}} {
 		if isFilledByFault(s, &c) {
 			t.Errorf("%+v", c)

@@ -8,9 +8,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
 	"github.com/windtunnel/windtunnel/advisor/internal/setting"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Report is the result of a search, as simrun fix prints it in JSON.
@@ -165,8 +165,8 @@ func attemptOf(plan advice.Plan, t *lab.Trial) *Attempt {
 }
 
 // isFilledByFault reports whether a cause is a disk that a fault has filled, as the fault would a disk of any size.
-func isFilledByFault(s *scenarios.Scenario, c *reports.Cause) bool {
-	fills := func(e scenarios.Event) bool { return e.Full }
+func isFilledByFault(s *spec.Scenario, c *reports.Cause) bool {
+	fills := func(e spec.Event) bool { return e.Full }
 	return c.Kind == reports.CauseDiskFull && c.Setting == nil && slices.ContainsFunc(s.Timeline, fills)
 }
 

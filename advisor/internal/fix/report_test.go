@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a fix shows the worst seed of what it cures, and each other figure that it changes by a quarter, also for the worse.
@@ -97,7 +97,7 @@ func TestFixThatSkipsRecords(t *testing.T) {
 // Goal: capacity may help against a disk that the load fills, and not against one that a fault fills.
 func TestCapacityAndFullDisks(t *testing.T) {
 	for _, byFault := range []bool{true, false} {
-		plan := advice.Plan{Base: &lab.Variant{Scenario: &scenarios.Scenario{Timeline: []scenarios.Event{{Full: byFault}}}}}
+		plan := advice.Plan{Base: &lab.Variant{Scenario: &spec.Scenario{Timeline: []spec.Event{{Full: byFault}}}}}
 		plan.Variant = plan.Base
 		cause := reports.Cause{Kind: reports.CauseDiskFull, Explains: []reports.Symptom{{Kind: reports.SymptomThreshold}}}
 		trial := &lab.Trial{Result: &reports.Result{Verdict: reports.Fail, Causes: []reports.Cause{cause}}}

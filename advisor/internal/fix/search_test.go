@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const timeout, session = labtest.Producer + "request.timeout.ms", labtest.Brokers + "broker.session.timeout.ms"
@@ -24,14 +25,14 @@ func searched(t *testing.T, toy *labtest.Toy, parallel int, capacity bool) *Repo
 	return r
 }
 
-func timeoutOf(s *scenarios.Scenario) float64 {
+func timeoutOf(s *spec.Scenario) float64 {
 	return float64(s.Workload.Producers[0].Settings.RequestTimeoutMillis) / 1000
 }
 
 // Goal: a fix has every change that it needs and no other, with any number of cores.
 func TestTwoChangesTogether(t *testing.T) {
 	toy := &labtest.Toy{
-		Stall: func(s *scenarios.Scenario, _ uint64) float64 {
+		Stall: func(s *spec.Scenario, _ uint64) float64 {
 			millis, _ := s.Cluster.Brokers.Settings.Number("broker.session.timeout.ms")
 			return timeoutOf(s) + float64(millis)/1000
 		},
@@ -66,7 +67,7 @@ func TestTwoChangesTogether(t *testing.T) {
 func TestEverySeedCounts(t *testing.T) {
 	for _, unlucky := range []uint64{7, 17} {
 		r := searched(t, &labtest.Toy{
-			Stall: func(s *scenarios.Scenario, seed uint64) float64 {
+			Stall: func(s *spec.Scenario, seed uint64) float64 {
 				if seed == unlucky {
 					return 2 * timeoutOf(s)
 				}
@@ -100,13 +101,13 @@ func TestWhatAFixMayChange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		toy.Stall = func(s *scenarios.Scenario, _ uint64) float64 {
+		toy.Stall = func(s *spec.Scenario, _ uint64) float64 {
 			s.Seed = cured.Scenario.Seed
 			s.Duration = cured.Scenario.Duration
 			for i := range s.Timeline {
 				s.Timeline[i].At = cured.Scenario.Timeline[i].At
 			}
-			if string(scenarios.Marshal(s)) == string(scenarios.Marshal(cured.Scenario)) {
+			if string(spec.Marshal(s)) == string(spec.Marshal(cured.Scenario)) {
 				return 0
 			}
 			return 30
@@ -121,7 +122,7 @@ func TestWhatAFixMayChange(t *testing.T) {
 }
 
 func TestNothingToFix(t *testing.T) {
-	r := searched(t, &labtest.Toy{Stall: func(*scenarios.Scenario, uint64) float64 { return 1 }}, 1, false)
+	r := searched(t, &labtest.Toy{Stall: func(*spec.Scenario, uint64) float64 { return 1 }}, 1, false)
 	if !r.Passes || r.Runs != 2*Seeds {
 		t.Errorf("%+v", r)
 	}
@@ -130,7 +131,7 @@ func TestNothingToFix(t *testing.T) {
 // Goal: a change that works only because the fault comes at a lucky moment is no fix.
 func TestLuckyTimingIsNoCure(t *testing.T) {
 	r := searched(t, &labtest.Toy{
-		Stall: func(s *scenarios.Scenario, _ uint64) float64 {
+		Stall: func(s *spec.Scenario, _ uint64) float64 {
 			if s.Workload.Producers[0].Settings.LingerMillis == 100 && s.Timeline[1].At == 10*time.Second {
 				return 0
 			}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/advice"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -94,7 +94,7 @@ func (r *fakeRun) blame(knob byte) {
 	}}
 }
 
-func (y *system) run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func (y *system) run(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	r := fakeRun{knob: map[byte]float64{}}
 	r.Result = reports.Result{Seed: o.Seed, Fast: s.Fast, Verdict: reports.Pass, VirtualSeconds: 60, Events: 1000}
 	for i, name := range knobs {

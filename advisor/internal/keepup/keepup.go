@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const (
@@ -107,7 +107,7 @@ func Median(delays []float64) float64 {
 }
 
 // CalmDelay is the highest delay of a scenario's clients without a backlog, in a model of 1/scale.
-func CalmDelay(s *scenarios.Scenario, scale float64) float64 {
+func CalmDelay(s *spec.Scenario, scale float64) float64 {
 	var producerWait, consumerWait float64
 	for _, p := range s.Workload.Producers {
 		producerWait = max(producerWait, float64(p.Settings.LingerMillis)/1000+p.Transaction.Every.Seconds())

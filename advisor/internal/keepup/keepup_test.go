@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a backlog of the last 30 of 90 seconds passes only if it shrinks, or is small and level.
@@ -79,8 +79,8 @@ func TestTrend(t *testing.T) {
 
 // Goal: the waits that the slowest clients have chosen are no backlog.
 func TestCalmDelay(t *testing.T) {
-	var s scenarios.Scenario
-	s.Workload.Producers, s.Workload.Consumers = make([]scenarios.Producer, 2), make([]scenarios.Consumer, 2)
+	var s spec.Scenario
+	s.Workload.Producers, s.Workload.Consumers = make([]spec.Producer, 2), make([]spec.Consumer, 2)
 	p, c := &s.Workload.Producers[0], &s.Workload.Consumers[0]
 	p.Settings.LingerMillis, p.Transaction.Every = 250, 3*time.Second
 	c.Settings.FetchMaxWaitMillis, c.ProcessingTime = 500, 2*time.Second

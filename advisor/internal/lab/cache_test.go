@@ -3,15 +3,15 @@ package lab
 import (
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // Goal: a later lab gets a trial from the cache only if the run was whole, and would be the same again.
 func TestWhatTheCacheReturns(t *testing.T) {
 	base, other := vary(t), vary(t, "topics.idle.replication.factor=2")
-	review := func(*scenarios.Scenario, *reports.Result) string { return "" }
+	review := func(*spec.Scenario, *reports.Result) string { return "" }
 	for name, c := range map[string]struct {
 		change                         func(*Lab, *Job)
 		isPartial, isStopped, isCached bool
@@ -31,7 +31,7 @@ func TestWhatTheCacheReturns(t *testing.T) {
 		}},
 	} {
 		runs, dir := 0, t.TempDir()
-		engine := func(_ *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+		engine := func(_ *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 			runs++
 			o.Progress(runner.Progress{})
 			return &runner.Outcome{Result: &reports.Result{Verdict: reports.Fail, VirtualSeconds: 60, Events: 9, Partial: c.isPartial}}, nil

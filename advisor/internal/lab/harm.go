@@ -3,14 +3,14 @@ package lab
 import (
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // Weakens reports whether a variant gives up a guarantee, or a setting that protects records.
-func Weakens(base, variant *scenarios.Scenario) bool {
+func Weakens(base, variant *spec.Scenario) bool {
 	for i := range base.Topics {
 		was, is := &base.Topics[i], variant.Topic(base.Topics[i].Name)
 		if is.ReplicationFactor < was.ReplicationFactor || variant.UncleanElection(is) && !base.UncleanElection(was) ||
@@ -42,12 +42,12 @@ func Weakens(base, variant *scenarios.Scenario) bool {
 
 // commitsSooner reports whether a change lets a commit run ahead of the work. Automatic commits count with every library, because
 // an application that commits for itself may finish its records after the next poll.
-func commitsSooner(was, is *scenarios.Consumer) bool {
+func commitsSooner(was, is *spec.Consumer) bool {
 	return is.Settings.EnableAutoCommit && !was.Settings.EnableAutoCommit || is.CommitsEarly() && !was.CommitsEarly()
 }
 
 // keepsReplication reports whether a cluster's defaults and internal topics are as safe as they were.
-func keepsReplication(base, variant scenarios.Cluster) bool {
+func keepsReplication(base, variant spec.Cluster) bool {
 	was, is := &base.Brokers.Settings, &variant.Brokers.Settings
 	return is.TopicDefaults.MinInsyncReplicas >= leastMinISR(was.TopicDefaults.MinInsyncReplicas, was.OffsetsTopicReplicationFactor) &&
 		is.TransactionStateMinISR >= leastMinISR(was.TransactionStateMinISR, was.TransactionStateReplicationFactor) &&

@@ -8,9 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/runcache"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/runcache"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -38,7 +39,7 @@ type Lab struct {
 	// EventsMax ends a run early; 0 is never.
 	EventsMax uint64
 	// Review, if not nil, reads the whole result of each run and returns its Trial.Objection.
-	Review func(*scenarios.Scenario, *reports.Result) string
+	Review func(*spec.Scenario, *reports.Result) string
 
 	variants map[string]*Variant // by their changes
 	// variedBytes adds up the texts from which the variants were made.
@@ -56,7 +57,7 @@ type Lab struct {
 // Variant is a scenario that the loader has accepted.
 type Variant struct {
 	Changes  []reports.Change
-	Scenario *scenarios.Scenario
+	Scenario *spec.Scenario
 	text     string
 }
 
@@ -109,12 +110,12 @@ func (l *Lab) Vary(changes ...reports.Change) (*Variant, error) {
 	if v := l.variants[name]; v != nil {
 		return v, nil
 	}
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, c := range changes {
-		settings = append(settings, scenarios.Setting(c))
+		settings = append(settings, yamltree.Setting(c))
 	}
 	l.variedBytes += uint64(len(l.Source))
-	s, err := scenarios.LoadWith(l.Source, l.File, settings)
+	s, err := spec.LoadWith(l.Source, l.File, settings)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (l *Lab) Vary(changes ...reports.Change) (*Variant, error) {
 }
 
 // Of returns a scenario as a variant that no list of changes describes, or why the loader refuses it.
-func (l *Lab) Of(s *scenarios.Scenario) (*Variant, error) { return l.load(scenarios.Marshal(s), nil) }
+func (l *Lab) Of(s *spec.Scenario) (*Variant, error) { return l.load(spec.Marshal(s), nil) }
 
 // IsLike reports whether two variants are the same scenario, by whatever changes.
 func (v *Variant) IsLike(other *Variant) bool { return v.text == other.text }
@@ -134,32 +135,32 @@ func (l *Lab) Extend(v *Variant, changes []reports.Change) (*Variant, error) {
 }
 
 // Edit returns a variant as a function changes it.
-func (l *Lab) Edit(v *Variant, edit func(*scenarios.Scenario)) (*Variant, error) {
-	s, err := scenarios.Load([]byte(v.text), l.File)
+func (l *Lab) Edit(v *Variant, edit func(*spec.Scenario)) (*Variant, error) {
+	s, err := spec.Load([]byte(v.text), l.File)
 	if err != nil {
 		return nil, err
 	}
 	edit(s)
-	return l.load(scenarios.Marshal(s), v.Changes)
+	return l.load(spec.Marshal(s), v.Changes)
 }
 
 func (l *Lab) load(text []byte, changes []reports.Change) (*Variant, error) {
-	s, err := scenarios.Load(text, l.File)
+	s, err := spec.Load(text, l.File)
 	if err != nil {
 		return nil, err
 	}
 	return newVariant(s, changes), nil
 }
 
-func newVariant(s *scenarios.Scenario, changes []reports.Change) *Variant {
-	return &Variant{Changes: changes, Scenario: s, text: string(scenarios.Marshal(s))}
+func newVariant(s *spec.Scenario, changes []reports.Change) *Variant {
+	return &Variant{Changes: changes, Scenario: s, text: string(spec.Marshal(s))}
 }
 
 // Remember takes over a run that was made elsewhere, for RunScenario.
-func (l *Lab) Remember(s *scenarios.Scenario, out *runner.Outcome) {
+func (l *Lab) Remember(s *spec.Scenario, out *runner.Outcome) {
 	seeded := *s
-	seeded.Seed = scenarios.Seed(out.Result.Seed)
-	l.known[key{text: string(scenarios.Marshal(&seeded)), seed: out.Result.Seed}] = trialOf(out)
+	seeded.Seed = spec.Seed(out.Result.Seed)
+	l.known[key{text: string(spec.Marshal(&seeded)), seed: out.Result.Seed}] = trialOf(out)
 }
 
 // IsTooLong reports whether a run has reached EventsMax.
@@ -212,11 +213,11 @@ func (l *Lab) Run(jobs ...Job) ([]*Trial, bool) {
 
 // RunScenario returns the trial of any scenario with its own seed, or nil if the lab was stopped. Several goroutines may
 // call it at a time, but not during Run.
-func (l *Lab) RunScenario(s *scenarios.Scenario) *Trial { return l.RunWatched(s, Watch{}) }
+func (l *Lab) RunScenario(s *spec.Scenario) *Trial { return l.RunWatched(s, Watch{}) }
 
 // RunWatched is RunScenario for a run that takes samples.
-func (l *Lab) RunWatched(s *scenarios.Scenario, w Watch) *Trial {
-	j := Job{Variant: &Variant{Scenario: s, text: string(scenarios.Marshal(s))}, Seed: uint64(s.Seed), watch: w}
+func (l *Lab) RunWatched(s *spec.Scenario, w Watch) *Trial {
+	j := Job{Variant: &Variant{Scenario: s, text: string(spec.Marshal(s))}, Seed: uint64(s.Seed), watch: w}
 	known := func() *Trial {
 		l.mutex.Lock()
 		defer l.mutex.Unlock()
@@ -273,7 +274,7 @@ func (l *Lab) run(j Job) {
 func (l *Lab) simulate(j Job, proceed func(runner.Progress) bool) *Trial {
 	var out *runner.Outcome
 	options := runner.Options{Seed: j.Seed, StopAtEvent: l.EventsMax, Progress: proceed, ProgressEvery: yieldEvents, Watch: j.watch.Proceed}
-	s, err := scenarios.Load([]byte(j.text), l.File) // each run gets a scenario of its own
+	s, err := spec.Load([]byte(j.text), l.File) // each run gets a scenario of its own
 	if err == nil {
 		out, err = l.Engine.Run(s, options)
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -17,7 +17,7 @@ func labOf(engine pool.Engine) *Lab {
 }
 
 // echo is an engine whose result names its scenario and its seed.
-func echo(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func echo(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	lanes := []reports.Lane{{Name: "broker-1"}, {Kind: reports.LanePartition, Name: "orders-0", Marks: []reports.Span{{ToSeconds: 5}}}}
 	return &runner.Outcome{Result: &reports.Result{Scenario: s.Name, Seed: o.Seed, Events: 10, Timeline: &reports.Timeline{Lanes: lanes}}}, nil
 }
@@ -26,7 +26,7 @@ func echo(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
 func TestEachJobRunsOnce(t *testing.T) {
 	l := labOf(echo)
 	base := vary(t)
-	edited, err := l.Edit(base, func(s *scenarios.Scenario) { s.Name = "edited" })
+	edited, err := l.Edit(base, func(s *spec.Scenario) { s.Name = "edited" })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestEachJobRunsOnce(t *testing.T) {
 // Goal: a review sees the whole result, and the trial keeps the objection and the stalls of the partitions.
 func TestWhatATrialKeeps(t *testing.T) {
 	l := labOf(echo)
-	l.Review = func(_ *scenarios.Scenario, r *reports.Result) string { return r.Timeline.Lanes[0].Name }
+	l.Review = func(_ *spec.Scenario, r *reports.Result) string { return r.Timeline.Lanes[0].Name }
 	trials, _ := l.Run(Job{Variant: vary(t), Seed: 1})
 	if lanes := trials[0].Timeline.Lanes; trials[0].Objection != "broker-1" || len(lanes) != 1 || len(lanes[0].Marks) != 1 {
 		t.Errorf("objection %q, lanes %+v", trials[0].Objection, lanes)
@@ -57,7 +57,7 @@ func TestWhatATrialKeeps(t *testing.T) {
 
 // Goal: a run that ends with an error does not pass.
 func TestRunWithAnError(t *testing.T) {
-	l := labOf(func(*scenarios.Scenario, runner.Options) (*runner.Outcome, error) {
+	l := labOf(func(*spec.Scenario, runner.Options) (*runner.Outcome, error) {
 		return nil, errors.New("no memory")
 	})
 	trials, ok := l.Run(Job{Variant: vary(t), Seed: 1})
@@ -69,7 +69,7 @@ func TestRunWithAnError(t *testing.T) {
 // Goal: a run during which the lab was stopped is neither returned nor remembered.
 func TestStoppedRunIsDiscarded(t *testing.T) {
 	stopped := false
-	l := labOf(func(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+	l := labOf(func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 		stopped = true
 		if o.Progress(runner.Progress{}) {
 			t.Error("the run may go on")

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // explainBacklog returns why a value is not sustained; "" if the search was interrupted.
@@ -42,7 +42,7 @@ func (s *search) causeOfLatency(v *lab.Variant, trial *lab.Trial) *reports.Cause
 	threshold := fmt.Sprintf("{ %s: p99<%dms }", metric, int(millis/2)+1)
 	v, err := s.lab.Vary(v.Changes[0], reports.Change{Path: "expect.thresholds", Value: threshold})
 	if err == nil {
-		v, err = s.lab.Edit(v, func(healthy *scenarios.Scenario) {
+		v, err = s.lab.Edit(v, func(healthy *spec.Scenario) {
 			healthy.Timeline = nil
 			healthy.FitExpectations()
 		})

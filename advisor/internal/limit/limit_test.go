@@ -8,14 +8,14 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab/labtest"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // outage passes while the kill is no longer than the limit.
-func outage(s *scenarios.Scenario, _ uint64) float64 { return s.Timeline[1].For.Seconds() }
+func outage(s *spec.Scenario, _ uint64) float64 { return s.Timeline[1].For.Seconds() }
 
-func searched(t *testing.T, stall func(*scenarios.Scenario, uint64) float64, path, from, to string) *Report {
+func searched(t *testing.T, stall func(*spec.Scenario, uint64) float64, path, from, to string) *Report {
 	t.Helper()
 	r, err := Search((&labtest.Toy{Stall: stall}).Lab(2), Options{Path: path, From: from, To: to, Seed: 1, Runs: 3})
 	if err != nil {
@@ -25,9 +25,9 @@ func searched(t *testing.T, stall func(*scenarios.Scenario, uint64) float64, pat
 }
 
 func TestBoundaryIsFoundFromEitherEnd(t *testing.T) {
-	perBroker := func(s *scenarios.Scenario, _ uint64) float64 { return 65 / float64(s.Cluster.Brokers.Count) }
+	perBroker := func(s *spec.Scenario, _ uint64) float64 { return 65 / float64(s.Cluster.Brokers.Count) }
 	for _, c := range []struct {
-		stall                func(*scenarios.Scenario, uint64) float64
+		stall                func(*spec.Scenario, uint64) float64
 		path, from, to, want string
 	}{
 		{outage, "timeline.1.for", "1s", "45s", "10s"},
@@ -42,7 +42,7 @@ func TestBoundaryIsFoundFromEitherEnd(t *testing.T) {
 }
 
 func TestOneSeedDecides(t *testing.T) {
-	r := searched(t, func(s *scenarios.Scenario, seed uint64) float64 { return outage(s, seed) * float64(1+seed/3) }, "timeline.1.for", "1s", "9s")
+	r := searched(t, func(s *spec.Scenario, seed uint64) float64 { return outage(s, seed) * float64(1+seed/3) }, "timeline.1.for", "1s", "9s")
 	if r.Limit == nil || *r.Limit != "5s" || r.Beyond.Seed != 3 || r.Beyond.Passed != 2 {
 		t.Errorf("%s %+v", r.Headline(), r.Beyond)
 	}
@@ -52,7 +52,7 @@ func TestNoBoundaryAndTwo(t *testing.T) {
 	if r := searched(t, outage, "timeline.1.for", "20s", "40s"); r.Limit != nil || r.AnyPasses() {
 		t.Error(r.Headline())
 	}
-	r := searched(t, func(s *scenarios.Scenario, seed uint64) float64 { return min(outage(s, seed), 45-outage(s, seed)) }, "timeline.1.for", "5s", "40s")
+	r := searched(t, func(s *spec.Scenario, seed uint64) float64 { return min(outage(s, seed), 45-outage(s, seed)) }, "timeline.1.for", "5s", "40s")
 	if page, err := r.HTML(); r.Monotonic || err != nil || !strings.Contains(string(page), "not monotonic") {
 		t.Errorf("%v: %+v", err, r)
 	}
@@ -82,7 +82,7 @@ func TestPageShowsEveryRunAndKeepsTextAsText(t *testing.T) {
 
 // Goal: a key that changes no figure is reported as such, and a key that changes only the figures is not.
 func TestValueWithoutEffect(t *testing.T) {
-	constant := func(*scenarios.Scenario, uint64) float64 { return 30 }
+	constant := func(*spec.Scenario, uint64) float64 { return 30 }
 	if r := searched(t, constant, "timeline.1.for", "20s", "40s"); !strings.Contains(r.Headline(), "timeline.1.for has no effect") {
 		t.Error(r.Headline())
 	}

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/keepup"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // unsustained returns why the cluster could not go on as it did before its first fault, or "".
 // The verdict does not show that, because the time to settle lets the cluster catch up.
-func unsustained(s *scenarios.Scenario, r *reports.Result) string {
+func unsustained(s *spec.Scenario, r *reports.Result) string {
 	healthy := r.Healthy()
 	if healthy == nil {
 		return ""
@@ -36,7 +36,7 @@ func unsustained(s *scenarios.Scenario, r *reports.Result) string {
 }
 
 // stateOf returns a state without its delays.
-func stateOf(s *scenarios.Scenario, healthy *reports.Headroom) *keepup.State {
+func stateOf(s *spec.Scenario, healthy *reports.Headroom) *keepup.State {
 	return &keepup.State{
 		Resources: healthy.Resources, CalmDelay: keepup.CalmDelay(s, float64(max(s.Scale, 1))),
 		TakesWhatIsFree: takesWhatIsFree(s), MayHideBacklog: true,
@@ -45,10 +45,10 @@ func stateOf(s *scenarios.Scenario, healthy *reports.Headroom) *keepup.State {
 
 // takesWhatIsFree reports whether some clients go as fast as they can, so that a resource is busy at any load: closed loops, and
 // consumers that catch up.
-func takesWhatIsFree(s *scenarios.Scenario) bool {
-	closed := func(p scenarios.Producer) bool { return p.VUs > 0 || p.Records > 0 }
-	late := func(c scenarios.Consumer) bool { return c.StartAt > 0 || len(c.Pauses)+len(c.Stalls) > 0 }
-	history := func(t scenarios.Topic) bool { return t.History.Size > 0 }
+func takesWhatIsFree(s *spec.Scenario) bool {
+	closed := func(p spec.Producer) bool { return p.VUs > 0 || p.Records > 0 }
+	late := func(c spec.Consumer) bool { return c.StartAt > 0 || len(c.Pauses)+len(c.Stalls) > 0 }
+	history := func(t spec.Topic) bool { return t.History.Size > 0 }
 	reads := len(s.Workload.Consumers) > 0
 	return slices.ContainsFunc(s.Workload.Producers, closed) || slices.ContainsFunc(s.Workload.Consumers, late) ||
 		reads && slices.ContainsFunc(s.Topics, history)

@@ -13,9 +13,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -126,7 +126,7 @@ func TestUnsustained(t *testing.T) {
 			r.Series = append(r.Series, reports.SeriesPoint{Second: second, Acked: 100, ProduceP99: 5, E2EP99: 9})
 			c.change(&r.Series[second])
 		}
-		if got := unsustained(&scenarios.Scenario{}, r); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := unsustained(&spec.Scenario{}, r); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -134,8 +134,8 @@ func TestUnsustained(t *testing.T) {
 
 // Goal: a state without delays is not sustained with a full resource, and a scale model's consumers take longer for a record.
 func TestStateWithoutDelays(t *testing.T) {
-	s := &scenarios.Scenario{Scale: 10}
-	s.Workload.Consumers = []scenarios.Consumer{{ProcessingTime: time.Second}}
+	s := &spec.Scenario{Scale: 10}
+	s.Workload.Consumers = []spec.Consumer{{ProcessingTime: time.Second}}
 	state := stateOf(s, &reports.Headroom{Resources: []reports.ResourceUse{{Resource: reports.ResourceCores, UsedPercent: 99}}})
 	if state.Exhausted() == nil || state.CalmDelay < 10 {
 		t.Errorf("%+v", state)

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/spelling"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/spelling"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 var schema = newSchema()
@@ -190,7 +190,7 @@ func (l *loader) checkHardware(m *Machine, path string) (isDescribed bool) {
 		return false
 	}
 	var names []string
-	for _, size := range scenarios.MachineSizes() {
+	for _, size := range spec.MachineSizes() {
 		if names = append(names, size.Name); size.Name == m.Name {
 			m.takeHardware(&size)
 			return true
@@ -201,7 +201,7 @@ func (l *loader) checkHardware(m *Machine, path string) (isDescribed bool) {
 	return false
 }
 
-func (m *Machine) takeHardware(size *scenarios.MachineSize) {
+func (m *Machine) takeHardware(size *spec.MachineSize) {
 	m.IsKnown, m.Unknown = true, size.Unknown
 	m.Cores, m.Memory, m.Network = size.Cores, Bytes(size.Memory), Bits(size.Interface)
 	if size.LocalDisks == 0 {

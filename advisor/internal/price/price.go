@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 //go:embed prices.yaml

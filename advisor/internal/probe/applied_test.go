@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
 
@@ -18,7 +18,7 @@ func TestAppliedDrillsGiveEachJobItsOwnScenario(t *testing.T) {
 	var applied appliedDrills
 	for range 2 {
 		for _, d := range drills {
-			for usesLightLoad, loaded := range map[bool]*scenarios.Scenario{false: base, true: drill.Light(base)} {
+			for usesLightLoad, loaded := range map[bool]*spec.Scenario{false: base, true: drill.Light(base)} {
 				want, wantErr := d.Apply(loaded)
 				got, err := applied.scenario(drillOnBase{drill: d, base: base, usesLightLoad: usesLightLoad})
 				if (err == nil) != (wantErr == nil) {
@@ -27,7 +27,7 @@ func TestAppliedDrillsGiveEachJobItsOwnScenario(t *testing.T) {
 				if err != nil {
 					continue
 				}
-				if diff := cmp.Diff(string(scenarios.Marshal(want)), string(scenarios.Marshal(got))); diff != "" {
+				if diff := cmp.Diff(string(spec.Marshal(want)), string(spec.Marshal(got))); diff != "" {
 					t.Errorf("%s: %s", d.Name, diff)
 				}
 				got.Duration += time.Hour

@@ -10,15 +10,15 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Bench runs cases, and remembers their outcomes.
 type Bench struct {
 	Lab *lab.Lab
 	// Expect has the user's limits on stalls, and says whether the user accepts a loss.
-	Expect scenarios.Expect
+	Expect spec.Expect
 	// MaxStall replaces those limits, unless it is 0.
 	MaxStall time.Duration
 	// SavesMemory runs each drill of a zone by itself. Its backlog takes as much memory as two other drills do.
@@ -76,7 +76,7 @@ func (s Seeds) Own() []Case { return s.Of((*drill.Drill)(nil)) }
 
 // NewBench returns a bench on which any loss is a symptom, and no stall is.
 func NewBench(l *lab.Lab) *Bench {
-	return &Bench{Lab: l, Expect: scenarios.Expect{Loss: "none"}, known: map[Job]*Outcome{}}
+	return &Bench{Lab: l, Expect: spec.Expect{Loss: "none"}, known: map[Job]*Outcome{}}
 }
 
 // Jobs pairs a variant with some cases.
@@ -197,7 +197,7 @@ func (b *Bench) run(j Job) *Outcome {
 		return b.runDrill(j, b.UsesLightLoad)
 	}
 	s := *j.Variant.Scenario
-	s.Seed = scenarios.Seed(j.Seed)
+	s.Seed = spec.Seed(j.Seed)
 	s.Fast = s.Fast && !j.Exact
 	s.Duration += j.Delay
 	s.Timeline = slices.Clone(s.Timeline)

@@ -6,14 +6,14 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Outcome is what a case did to a variant.
 type Outcome struct {
 	Case
-	Scenario *scenarios.Scenario
+	Scenario *spec.Scenario
 	// Figures is nil unless the run was complete. Trial is nil if nothing was run, or if a drill's run was not complete.
 	Figures *Figures
 	Trial   *lab.Trial

@@ -9,8 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -43,12 +43,12 @@ workload:
 // fake stands for the simulator. Its runs pass, unless a measured value misses one of the scenario's limits, or edit says otherwise.
 type fake struct {
 	measured map[string]float64 // by metric; a time is in seconds
-	edit     func(*scenarios.Scenario, *reports.Result)
-	runs     []*scenarios.Scenario
+	edit     func(*spec.Scenario, *reports.Result)
+	runs     []*spec.Scenario
 	stopped  bool
 }
 
-func (f *fake) run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func (f *fake) run(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	f.runs = append(f.runs, s)
 	r := &reports.Result{Verdict: reports.Pass, Seed: o.Seed, VirtualSeconds: 60, Events: 100, FaultsInjected: 1}
 	r.Records.Acked = 1
@@ -76,7 +76,7 @@ func end(r *reports.Result, verdict reports.Verdict, kind reports.ReasonKind) {
 }
 
 func always(edit func(*reports.Result)) fake {
-	return fake{edit: func(_ *scenarios.Scenario, r *reports.Result) { edit(r) }}
+	return fake{edit: func(_ *spec.Scenario, r *reports.Result) { edit(r) }}
 }
 
 func measures(metric string, value float64) fake {
@@ -185,7 +185,7 @@ func TestSymptoms(t *testing.T) {
 func TestOutages(t *testing.T) {
 	const crash, usualEnd = 8.0, 38.0 // of the drill's fault
 	stall := func(from float64, until func(heal float64) float64, ofReads bool) fake {
-		return fake{edit: func(s *scenarios.Scenario, r *reports.Result) {
+		return fake{edit: func(s *spec.Scenario, r *reports.Result) {
 			length := until(s.Timeline[0].End().Seconds()) - from
 			r.Unavailability = []reports.Unavailability{{Partition: "orders-0", FromSeconds: from, LongestSeconds: length}}
 			if ofReads {
@@ -196,7 +196,7 @@ func TestOutages(t *testing.T) {
 	untilHeal := func(heal float64) float64 { return heal }
 	unconfirmed := stall(crash, untilHeal, false)
 	stalls := unconfirmed.edit
-	unconfirmed.edit = func(s *scenarios.Scenario, r *reports.Result) {
+	unconfirmed.edit = func(s *spec.Scenario, r *reports.Result) {
 		stalls(s, r)
 		r.Partial = s.Timeline[0].End().Seconds() > usualEnd
 	}
@@ -219,7 +219,7 @@ func TestOutages(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}
-	withLoss := fake{edit: func(s *scenarios.Scenario, r *reports.Result) {
+	withLoss := fake{edit: func(s *spec.Scenario, r *reports.Result) {
 		stalls(s, r)
 		r.Records.Lost = 1
 	}}
@@ -243,7 +243,7 @@ func TestOutages(t *testing.T) {
 
 // Goal: a stall is a symptom only beyond a limit of the user's, and a loss is none only if the user accepts it.
 func TestLimitsOfTheUser(t *testing.T) {
-	ownLimit := scenarios.Expect{Loss: "none", DuringFault: []scenarios.Assertion{atMost(writesStop, 20*time.Second)}}
+	ownLimit := spec.Expect{Loss: "none", DuringFault: []spec.Assertion{atMost(writesStop, 20*time.Second)}}
 	lost := always(func(r *reports.Result) { r.Records.Lost = 1 })
 	for i, c := range []struct {
 		drill string
@@ -275,7 +275,7 @@ func TestShortRunsAreRepeated(t *testing.T) {
 		"undecided": func(r *reports.Result) { end(r, reports.Inconclusive, reports.MinimumNotReached) },
 		"still on":  func(r *reports.Result) { r.Faults = []reports.Fault{{ToSeconds: 33}} },
 	} {
-		f := fake{edit: func(s *scenarios.Scenario, r *reports.Result) {
+		f := fake{edit: func(s *spec.Scenario, r *reports.Result) {
 			if s.Settle == ShortSettle {
 				unfinished(r)
 			}
@@ -315,8 +315,8 @@ func TestUnrest(t *testing.T) {
 	}
 }
 
-func limit(metric string, most int64) scenarios.Assertion {
-	return scenarios.Assertion{Metric: metric, Compare: scenarios.LessOrEqual, Limit: most, Text: fmt.Sprint("<=", most)}
+func limit(metric string, most int64) spec.Assertion {
+	return spec.Assertion{Metric: metric, Compare: spec.LessOrEqual, Limit: most, Text: fmt.Sprint("<=", most)}
 }
 
 // Goal: the loss of a region may lose 5 s of records, unless the user limits that very loss. A group must find its offsets.
@@ -329,7 +329,7 @@ func TestRegions(t *testing.T) {
 			}
 		})
 	}
-	type limits = []scenarios.Assertion
+	type limits = []spec.Assertion
 	for name, c := range map[string]struct {
 		fake
 		limits
@@ -340,7 +340,7 @@ func TestRegions(t *testing.T) {
 		"a limit on skips":        {measures("recovery_point", 6), limits{limit("skipped_records", 10)}, "loss"},
 		"a limit on redeliveries": {measures("recovery_point", 6), limits{limit("redelivered_records", 10)}, "loss"},
 		"a limit on the loss":     {measures("recovery_point", 6), limits{limit("lost_records", 10)}, "sound"},
-		"a lower limit":           {measures("recovery_point", 6), limits{{Metric: "lost_records", Compare: scenarios.GreaterOrEqual}}, "loss"},
+		"a lower limit":           {measures("recovery_point", 6), limits{{Metric: "lost_records", Compare: spec.GreaterOrEqual}}, "loss"},
 		"too much loss":           {measures("lost_records", 11), limits{limit("lost_records", 10)}, "loss"},
 		"too many skips":          {measures("skipped_records", 11), limits{limit("skipped_records", 10)}, "loss"},
 		"too many redeliveries":   {measures("redelivered_records", 11), limits{limit("redelivered_records", 10)}, "duplicates"},
@@ -368,12 +368,12 @@ func TestWorstPhaseCounts(t *testing.T) {
 		worst       int64
 	}{{[]float64{1, 7, 3, 2}, "sound", 7}, {[]float64{1, 2, 3, 11}, "duplicates", 11}} {
 		f := measures("redelivered_records", c.redelivered[0])
-		f.edit = func(_ *scenarios.Scenario, r *reports.Result) {
+		f.edit = func(_ *spec.Scenario, r *reports.Result) {
 			r.Failovers, r.Records.Redelivered = []reports.Failover{{}}, int64(f.measured["redelivered_records"])
 			f.measured["redelivered_records"] = c.redelivered[len(f.runs)%len(c.redelivered)]
 		}
 		b, v := f.bench(t, twoClusters)
-		b.Expect.Thresholds = []scenarios.Assertion{limit("redelivered_records", 10)}
+		b.Expect.Thresholds = []spec.Assertion{limit("redelivered_records", 10)}
 		if o := b.Run(v, caseOf("region-lost"))[0]; summary(o) != c.want || o.Trial.Records.Redelivered != c.worst {
 			t.Errorf("%v: %s with %d", c.redelivered, summary(o), o.Trial.Records.Redelivered)
 		}
@@ -424,11 +424,11 @@ func TestWorstFigures(t *testing.T) {
 // Goal: a later phase that proves nothing is the worst, however little it redelivers.
 func TestDoubtInALaterPhase(t *testing.T) {
 	var f fake
-	f.edit = func(_ *scenarios.Scenario, r *reports.Result) {
+	f.edit = func(_ *spec.Scenario, r *reports.Result) {
 		r.Failovers, r.Partial = []reports.Failover{{}}, len(f.runs) == 3
 	}
 	b, v := f.bench(t, twoClusters)
-	b.Expect.Thresholds = []scenarios.Assertion{limit("redelivered_records", 10)}
+	b.Expect.Thresholds = []spec.Assertion{limit("redelivered_records", 10)}
 	if got := summary(b.Run(v, caseOf("region-lost"))[0]); got != "doubt" {
 		t.Errorf("got %s", got)
 	}

@@ -4,16 +4,16 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // ForRealRun returns the scenario of a case for real processes. Its targets are still roles, which another node may have there.
-func (b *Bench) ForRealRun(v *lab.Variant, c Case) (*scenarios.Scenario, error) {
+func (b *Bench) ForRealRun(v *lab.Variant, c Case) (*spec.Scenario, error) {
 	s, err := c.Drill.Apply(v.Scenario)
 	if err == nil {
-		s.Seed = scenarios.Seed(c.Seed)
+		s.Seed = spec.Seed(c.Seed)
 		b.setExpectations(s, c.Drill.Kind)
 	}
 	return s, err
@@ -23,7 +23,7 @@ func (b *Bench) ForRealRun(v *lab.Variant, c Case) (*scenarios.Scenario, error) 
 var spoilers = []reports.ReasonKind{reports.MachineStarved, reports.EventSkipped, reports.NoEffect, reports.NotSettled}
 
 // AssessReal reads the symptoms of a real run. A busy machine can cause a stall, so a starved run has only the symptoms of its records.
-func (b *Bench) AssessReal(s *scenarios.Scenario, c Case, r *reports.Result) *Outcome {
+func (b *Bench) AssessReal(s *spec.Scenario, c Case, r *reports.Result) *Outcome {
 	o := &Outcome{Case: c, Scenario: s, Trial: &lab.Trial{Result: r}}
 	b.assess(o)
 	for _, reason := range r.TypedReasons {

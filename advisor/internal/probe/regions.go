@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // RecoveryPointMax is the limit of a scenario that states none. A mirror that keeps up is far less behind.
@@ -21,15 +21,15 @@ var regionSymptoms = map[string]SymptomKind{
 }
 
 // ownRegionLimits are the scenario's limits on what a failover loses and repeats.
-func (b *Bench) ownRegionLimits() []scenarios.Assertion {
-	return lists.Filter(slices.Concat(b.Expect.DuringFault, b.Expect.Thresholds), func(a scenarios.Assertion) bool {
-		return regionSymptoms[a.Metric] != "" && (a.Compare <= scenarios.LessOrEqual || a.Compare == scenarios.Equal && a.Limit == 0)
+func (b *Bench) ownRegionLimits() []spec.Assertion {
+	return lists.Filter(slices.Concat(b.Expect.DuringFault, b.Expect.Thresholds), func(a spec.Assertion) bool {
+		return regionSymptoms[a.Metric] != "" && (a.Compare <= spec.LessOrEqual || a.Compare == spec.Equal && a.Limit == 0)
 	})
 }
 
-func (b *Bench) regionLimits() []scenarios.Assertion {
+func (b *Bench) regionLimits() []spec.Assertion {
 	limits := b.ownRegionLimits()
-	limitsLoss := func(a scenarios.Assertion) bool {
+	limitsLoss := func(a spec.Assertion) bool {
 		return regionSymptoms[a.Metric] == Loss && a.Metric != "skipped_records"
 	}
 	if !slices.ContainsFunc(limits, limitsLoss) {
@@ -66,12 +66,12 @@ const phasesPerSeed = 4
 
 // inWorstPhase runs a drill. What a group reads again depends on the phase of the mirror's timers, so a few seeds could meet a
 // limit by luck. Under such a limit, a sound failover is repeated with further seeds, and the worst run counts.
-func (b *Bench) inWorstPhase(s *scenarios.Scenario, j Job, settle time.Duration) *Outcome {
+func (b *Bench) inWorstPhase(s *spec.Scenario, j Job, settle time.Duration) *Outcome {
 	worst := b.runToOutcome(s, j, settle)
-	limited := slices.ContainsFunc(s.Expect.Thresholds, func(a scenarios.Assertion) bool { return regionSymptoms[a.Metric] == Duplicates })
+	limited := slices.ContainsFunc(s.Expect.Thresholds, func(a spec.Assertion) bool { return regionSymptoms[a.Metric] == Duplicates })
 	for phase := uint64(1); limited && phase < phasesPerSeed && !worst.Unsound() && len(worst.Trial.Failovers) > 0; phase++ {
 		next := *s
-		next.Seed = scenarios.Seed(j.Seed + phase<<32)
+		next.Seed = spec.Seed(j.Seed + phase<<32)
 		if o := b.runToOutcome(&next, j, settle); o.Unsound() || o.Trial.Records.Redelivered > worst.Trial.Records.Redelivered {
 			worst = o
 		}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -38,7 +38,7 @@ func (b *Bench) runDrill(j Job, usesLightLoad bool) *Outcome {
 	if err != nil {
 		return &Outcome{Case: c, Doubt: err.Error()}
 	}
-	s.Seed = scenarios.Seed(c.Seed)
+	s.Seed = spec.Seed(c.Seed)
 	s.Settle = ShortSettle
 	o := b.inWorstPhase(s, j, base.Settle)
 	if !b.isUndecidedModel(o) || !lacksOnlyRecords(o) {
@@ -65,7 +65,7 @@ func lacksOnlyRecords(o *Outcome) bool {
 }
 
 // runToOutcome repeats a drill's run until neither the end of the run nor the end of its fault decides the outcome.
-func (b *Bench) runToOutcome(s *scenarios.Scenario, j Job, settle time.Duration) *Outcome {
+func (b *Bench) runToOutcome(s *spec.Scenario, j Job, settle time.Duration) *Outcome {
 	c := j.Case
 	o := b.simulate(s, c)
 	if o.Trial != nil && addPartners(s, o.Trial.Faults) {
@@ -96,7 +96,7 @@ func mayHaveOutage(o *Outcome, j Job) bool {
 	return o.Trial != nil && o.Drill.Kind == drill.Outage && stallsLate(o.Scenario, o.Trial.Result)
 }
 
-func (b *Bench) simulate(s *scenarios.Scenario, c Case) *Outcome {
+func (b *Bench) simulate(s *spec.Scenario, c Case) *Outcome {
 	b.setExpectations(s, c.Drill.Kind)
 	o := &Outcome{Case: c, Scenario: s}
 	switch trial := b.Lab.RunScenario(s); {
@@ -118,16 +118,16 @@ func (b *Bench) simulate(s *scenarios.Scenario, c Case) *Outcome {
 
 // addPartners replaces each role in a timeline by the node that had the role in a run, and the node that shares its
 // process. It reports whether the timeline has changed.
-func addPartners(s *scenarios.Scenario, faults []reports.Fault) (changed bool) {
+func addPartners(s *spec.Scenario, faults []reports.Fault) (changed bool) {
 	for i := range s.Timeline {
 		e := &s.Timeline[i]
 		at := slices.IndexFunc(faults, func(f reports.Fault) bool { return f.Name == e.Verb() && f.FromSeconds == e.At.Seconds() })
-		if e.Target.Kind <= scenarios.TargetClients || at < 0 || len(faults[at].Nodes) == 0 {
+		if e.Target.Kind <= spec.TargetClients || at < 0 || len(faults[at].Nodes) == 0 {
 			continue
 		}
 		hit := faults[at].Nodes // a fault of a process has hit the partner already, and a fault of a disk or a link has not
 		if nodes := s.Cluster.WithPartners(hit[0]); len(nodes) > 1 && (len(hit) == 1 || slices.Equal(hit, nodes)) {
-			e.Target = scenarios.Target{Kind: scenarios.TargetNodes, Nodes: nodes}
+			e.Target = spec.Target{Kind: spec.TargetNodes, Nodes: nodes}
 			changed = true
 		}
 	}
@@ -164,7 +164,7 @@ func (b *Bench) decideOutage(o *Outcome) {
 }
 
 // longestFault returns nil if no event of a timeline heals.
-func longestFault(s *scenarios.Scenario) (longest *scenarios.Event) {
+func longestFault(s *spec.Scenario) (longest *spec.Event) {
 	var length time.Duration
 	for i := range s.Timeline {
 		if e := &s.Timeline[i]; e.End()-e.At > length {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -26,23 +26,23 @@ const (
 	rebalances  = "rebalances"
 )
 
-func atMost(metric string, limit time.Duration) scenarios.Assertion {
-	return scenarios.Assertion{Metric: metric, Stat: "max", Compare: scenarios.LessOrEqual, Limit: int64(limit),
+func atMost(metric string, limit time.Duration) spec.Assertion {
+	return spec.Assertion{Metric: metric, Stat: "max", Compare: spec.LessOrEqual, Limit: int64(limit),
 		Text: "max<=" + limit.String()}
 }
 
-func none(metric string) scenarios.Assertion {
-	return scenarios.Assertion{Metric: metric, Compare: scenarios.Equal, Text: "==0"}
+func none(metric string) spec.Assertion {
+	return spec.Assertion{Metric: metric, Compare: spec.Equal, Text: "==0"}
 }
 
 // blockedMax is how long the metadata may show a partition without enough replicas: an election takes less.
 const blockedMax = 10 * time.Second
 
 // setExpectations gives a drill's scenario the thresholds that assess reads, so that a replay shows them too.
-func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
+func (b *Bench) setExpectations(s *spec.Scenario, kind drill.Kind) {
 	x := &s.Expect
 	x.AcceptGaps = slices.Clip(b.Expect.AcceptGaps)
-	isKafkaJS := func(c scenarios.Consumer) bool { return c.Settings.Library.Family == clientconfig.KafkaJS }
+	isKafkaJS := func(c spec.Consumer) bool { return c.Settings.Library.Family == clientconfig.KafkaJS }
 	if slices.ContainsFunc(s.Workload.Consumers, isKafkaJS) {
 		x.AcceptGaps = lists.AppendNew(x.AcceptGaps, "kafkajs-codecs") // no fault bears on a missing codec
 	}
@@ -63,7 +63,7 @@ func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
 	if len(InherentIn(s, Reordering)) == 0 {
 		x.Thresholds = append(x.Thresholds, none("reordered_records"))
 	}
-	var limits []scenarios.Assertion
+	var limits []spec.Assertion
 	if kind != drill.Extreme {
 		limits = append(b.stallLimits(s), none("produce_errors"))
 	}
@@ -74,7 +74,7 @@ func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
 		if reads {
 			limits = append(limits, atMost(commitsStop, blockedMax))
 		}
-		if fault := longestFault(s); fault != nil && fault.Target.Kind == scenarios.TargetActiveController {
+		if fault := longestFault(s); fault != nil && fault.Target.Kind == spec.TargetActiveController {
 			limits = append(limits, quorumReturns(fault))
 		}
 	case drill.Noise:
@@ -93,7 +93,7 @@ func (b *Bench) setExpectations(s *scenarios.Scenario, kind drill.Kind) {
 }
 
 // quorumReturns asserts that another controller takes over before a fault ends.
-func quorumReturns(fault *scenarios.Event) scenarios.Assertion {
+func quorumReturns(fault *spec.Event) spec.Assertion {
 	return atMost(changesStop, fault.End()-fault.At)
 }
 
@@ -101,17 +101,17 @@ func quorumReturns(fault *scenarios.Event) scenarios.Assertion {
 func (b *Bench) AcceptsLoss() bool { return b.Expect.Loss != "none" }
 
 // OwnLimits are the scenario's upper limits on stalls.
-func (b *Bench) OwnLimits() []scenarios.Assertion {
-	return lists.Filter(b.Expect.DuringFault, func(a scenarios.Assertion) bool {
-		return strings.HasSuffix(a.Metric, "_unavailability") && a.Compare <= scenarios.LessOrEqual
+func (b *Bench) OwnLimits() []spec.Assertion {
+	return lists.Filter(b.Expect.DuringFault, func(a spec.Assertion) bool {
+		return strings.HasSuffix(a.Metric, "_unavailability") && a.Compare <= spec.LessOrEqual
 	})
 }
 
-func (b *Bench) stallLimits(s *scenarios.Scenario) []scenarios.Assertion {
+func (b *Bench) stallLimits(s *spec.Scenario) []spec.Assertion {
 	if b.MaxStall == 0 {
 		return b.OwnLimits()
 	}
-	limits := []scenarios.Assertion{atMost(writesStop, b.MaxStall)}
+	limits := []spec.Assertion{atMost(writesStop, b.MaxStall)}
 	if len(s.Workload.Consumers) > 0 {
 		limits = append(limits, atMost(readsStop, b.MaxStall))
 	}
@@ -119,7 +119,7 @@ func (b *Bench) stallLimits(s *scenarios.Scenario) []scenarios.Assertion {
 }
 
 // missed returns the threshold of an assertion if a run has missed it, and else nil.
-func missed(r *reports.Result, a scenarios.Assertion) *reports.Threshold {
+func missed(r *reports.Result, a spec.Assertion) *reports.Threshold {
 	asserted := reports.Threshold{Metric: a.Metric, Series: a.Series, Stat: a.Stat, Compare: reports.Relation(a.Compare.String()),
 		Limit: time.Duration(a.Limit).Seconds()} // each limit of a drill is a time or zero
 	for i, t := range r.Thresholds {
@@ -201,7 +201,7 @@ func (b *Bench) assess(o *Outcome) {
 
 // InherentIn returns the producers whose libraries cannot prevent a kind of symptom. It returns none while another producer
 // could have that symptom too, because a cure may then remove a part of the symptom.
-func InherentIn(s *scenarios.Scenario, kind SymptomKind) (producers []*scenarios.Producer) {
+func InherentIn(s *spec.Scenario, kind SymptomKind) (producers []*spec.Producer) {
 	for i := range s.Workload.Producers {
 		p := &s.Workload.Producers[i]
 		library := p.Settings.Library
@@ -222,8 +222,8 @@ func (o *Outcome) assessLoss() {
 	}
 	for _, skipped := range o.Trial.PassedOver {
 		// A group that starts at the latest offset has asked to skip old records, but not those of a partition that is added later.
-		grows := slices.ContainsFunc(o.Scenario.Timeline, func(e scenarios.Event) bool { return e.ChangesPartitions() })
-		wantsAll := func(c scenarios.Consumer) bool {
+		grows := slices.ContainsFunc(o.Scenario.Timeline, func(e spec.Event) bool { return e.ChangesPartitions() })
+		wantsAll := func(c spec.Consumer) bool {
 			return c.Group == skipped.Group && (skipped.Unfinished || o.Scenario.FromTheStart(&c) || grows && drill.AsksForLatest(&c))
 		}
 		if slices.ContainsFunc(o.Scenario.Workload.Consumers, wantsAll) && !HasKind(o.Symptoms, Loss) {
@@ -237,7 +237,7 @@ func (o *Outcome) assessLoss() {
 	}
 }
 
-func (o *Outcome) assessAvailability(limits []scenarios.Assertion) {
+func (o *Outcome) assessAvailability(limits []spec.Assertion) {
 	r := o.Trial.Result
 	if o.Drill.Kind == drill.Outage {
 		if outage := cmp.Or(stalledUntilHeal(o.Scenario, r), blockedUntilHeal(r)); outage.Stops != "" {
@@ -283,7 +283,7 @@ func (o *Outcome) assessVerdict() {
 }
 
 // stalledUntilHeal names a partition whose clients waited from the first half of the longest fault until its end.
-func stalledUntilHeal(s *scenarios.Scenario, r *reports.Result) (outage Symptom) {
+func stalledUntilHeal(s *spec.Scenario, r *reports.Result) (outage Symptom) {
 	fault := longestFault(s)
 	if fault == nil {
 		return outage
@@ -307,7 +307,7 @@ func stalledUntilHeal(s *scenarios.Scenario, r *reports.Result) (outage Symptom)
 
 // stallsLate reports whether some clients have waited throughout the last part of the longest fault. Such a stall can begin late:
 // a consumer has nothing to wait for until the producers' timeouts have passed.
-func stallsLate(s *scenarios.Scenario, r *reports.Result) bool {
+func stallsLate(s *spec.Scenario, r *reports.Result) bool {
 	fault := longestFault(s)
 	if fault == nil {
 		return false

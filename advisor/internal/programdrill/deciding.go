@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: drills that all pass give no PASS if a loss could not have shown in them.
@@ -47,7 +47,7 @@ func TestPassHasSeenTheDecidingDrills(t *testing.T) {
 // Goal: the trial run waits for a commit as slow as Kafka Connect's, and only the drills that need one outlast it.
 func TestSlowCommit(t *testing.T) {
 	p := Program{From: "in", To: out}
-	trial, err := scenarios.Load(p.TrialScenario(), "trial")
+	trial, err := spec.Load(p.TrialScenario(), "trial")
 	if err != nil || trial.Program.FirstCommit <= time.Minute {
 		t.Fatalf("%v\n%s", err, p.TrialScenario())
 	}
@@ -57,7 +57,7 @@ func TestSlowCommit(t *testing.T) {
 		}
 		for name, longer := range map[string]time.Duration{"kill-after-commit": delay, "kill-before-commit": delay, "pause": 0} {
 			d := drillsNamed(t, name)[0]
-			s, err := scenarios.Load(p.Scenario(d), name)
+			s, err := spec.Load(p.Scenario(d), name)
 			if err != nil || s.Duration != d.Duration+longer || name == "pause" && (s.Timeline[0].When == "after_fetch") != (delay > 0) {
 				t.Errorf("%v\n%s", err, p.Scenario(d))
 			}

@@ -7,21 +7,21 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-func loadDrill(t *testing.T, p *Program, name string) *scenarios.Scenario {
+func loadDrill(t *testing.T, p *Program, name string) *spec.Scenario {
 	t.Helper()
 	text := p.Scenario(drillsNamed(t, name)[0])
-	s, err := scenarios.Load(text, name)
+	s, err := spec.Load(text, name)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
 	return s
 }
 
-func describeTimeline(s *scenarios.Scenario) string {
+func describeTimeline(s *spec.Scenario) string {
 	text := s.Duration.String()
 	for _, e := range s.Timeline {
 		text += fmt.Sprintf(", %s %v+%v", e.Verb(), e.At, e.For)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func trialOf(change func(*reports.Program)) *reports.Result {
@@ -52,7 +52,7 @@ func TestEveryDrillLoads(t *testing.T) {
 			}
 		}
 		for _, text := range texts {
-			s, err := scenarios.Load(text, "drill")
+			s, err := spec.Load(text, "drill")
 			if err != nil || p.Record != "" && s.Workload.Producers[0].Record.Value != awkward {
 				t.Fatalf("%v\n%s", err, text)
 			}
@@ -164,7 +164,7 @@ func TestPauseOutlastsTheSession(t *testing.T) {
 	drills, _ := drill.Select(Standard(), []string{"pause"})
 	for keeps, pause := range map[bool]time.Duration{false: 8 * time.Second, true: 53 * time.Second} {
 		p := Program{From: "in", To: out, Match: "key", KeepSessions: keeps, trial: trialOf(nil).Program}
-		s, err := scenarios.Load(p.Scenario(drills[0]), "pause")
+		s, err := spec.Load(p.Scenario(drills[0]), "pause")
 		if err != nil {
 			t.Fatal(err)
 		}

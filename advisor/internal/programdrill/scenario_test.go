@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func drillsNamed(t *testing.T, names ...string) []*drill.Drill {
@@ -30,7 +30,7 @@ func TestInstancesOfADrill(t *testing.T) {
 		longer    time.Duration
 	}{"kill-after-fetch": {1, 0}, "pause": {2, 0}, addInstance: {2, 4 * start}} {
 		d := drillsNamed(t, name)[0]
-		s, err := scenarios.Load(p.Scenario(d), name)
+		s, err := spec.Load(p.Scenario(d), name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -63,7 +63,7 @@ func TestTrialScenario(t *testing.T) {
 		{Program{From: "in", To: out, OwnOffsets: true}, false, position},
 		{Program{From: "http://127.0.0.1:{port}/", To: out}, false, "value"},
 	} {
-		s, err := scenarios.Load(c.TrialScenario(), "trial")
+		s, err := spec.Load(c.TrialScenario(), "trial")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
 	"github.com/windtunnel/windtunnel/advisor/internal/probe"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Comparison says what is new or worse than in a baseline.
@@ -102,7 +102,7 @@ func stateOfSite(f *check.Finding, site check.Site, baseline *check.Report) Stat
 		becameCertain := len(old.DependsOn) > 0 && len(f.DependsOn) == 0
 		// One line can give several topics a weakness. Clients do not count, because an import names them after their topics.
 		hitsNewTopic := slices.ContainsFunc(site.Paths, func(path string) bool {
-			return new(scenarios.Scenario).ParseAddress(path).Kind == scenarios.OfTopic && !slices.Contains(old.Sites()[i].Paths, path)
+			return new(spec.Scenario).ParseAddress(path).Kind == spec.OfTopic && !slices.Contains(old.Sites()[i].Paths, path)
 		})
 		if f.Severity == check.Risk && (old.Severity != check.Risk || becameCertain || hitsNewTopic) {
 			return Worse

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
-	"github.com/windtunnel/windtunnel/internal/junit"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

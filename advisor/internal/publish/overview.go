@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/check"
-	"github.com/windtunnel/windtunnel/internal/junit"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/junit"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/properties"
-	"github.com/windtunnel/windtunnel/internal/textlayout"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Section is a key of the file to which a draft adds entries.

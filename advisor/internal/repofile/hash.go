@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // An entry about something that the import cannot read would hide each later change of it. So its name has a hash of the lines that

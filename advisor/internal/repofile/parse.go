@@ -10,10 +10,10 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"github.com/windtunnel/windtunnel/internal/properties"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/secret"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 var schema = newSchema()

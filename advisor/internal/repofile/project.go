@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/buildoutput"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 var (
@@ -102,7 +102,7 @@ func (f *File) filesBelow(dir string) []string {
 
 // isGenerated reports whether a directory is the output of a build, a report of simrun, or a virtual environment of Python.
 func isGenerated(dir string) bool {
-	return buildoutput.Is(dir) || exists(filepath.Join(dir, "report.html")) || exists(filepath.Join(dir, "pyvenv.cfg"))
+	return fileio.IsBuildOutput(dir) || exists(filepath.Join(dir, "report.html")) || exists(filepath.Join(dir, "pyvenv.cfg"))
 }
 
 // remembered computes the value of a key only once. The map may be nil.

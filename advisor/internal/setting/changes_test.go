@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a change removes the keys that it replaces, and touches no key that is absent or already right.
@@ -31,7 +31,7 @@ func TestChangesAreMinimal(t *testing.T) {
 
 // Goal: the effective value of a cluster's property is that cluster's, also if a topic has the cluster's name.
 func TestPropertyOfOneOfSeveralClusters(t *testing.T) {
-	s, err := scenarios.Load([]byte(`name: two
+	s, err := spec.Load([]byte(`name: two
 duration: 1m
 clusters:
   east: { zones: 3, controllers: 3, brokers: { count: 3, config: { num.io.threads: 2 } } }
@@ -68,17 +68,17 @@ func TestAsWrittenKeepsANewProperty(t *testing.T) {
 func TestValuesAndTheirDoubts(t *testing.T) {
 	base := changed(t)
 	brokers, topic := Brokers.Config("compression.type"), Topic(&base.Topics[0]).Config("compression.type")
-	producer := scenarios.OfProducer.Named(base.Workload.Producers[0].Name).Config("compression.type")
+	producer := spec.OfProducer.Named(base.Workload.Producers[0].Name).Config("compression.type")
 	s := changed(t, slices.Concat(Set(brokers, "gzip"), Set(topic, "zstd"), Set(producer, "lz4"))...)
 	if got := ValueIn(s, brokers) + " " + ValueIn(s, topic) + " " + ValueIn(s, producer); got != "gzip zstd lz4" {
 		t.Error(got)
 	}
 	s.Guessed = []string{"open"}
-	for origin, want := range map[*scenarios.Origin]bool{
+	for origin, want := range map[*spec.Origin]bool{
 		{Unknown: true, Subject: "open"}: true, {Unknown: true, Subject: "answered"}: false, {Subject: "open"}: false,
 	} {
 		origin.Of = []string{topic.String()}
-		if s.Origins = []scenarios.Origin{*origin}; (&Files{Source: s}).IsUnknown(topic.String()) != want {
+		if s.Origins = []spec.Origin{*origin}; (&Files{Source: s}).IsUnknown(topic.String()) != want {
 			t.Errorf("%+v", origin)
 		}
 	}

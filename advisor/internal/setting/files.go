@@ -5,25 +5,25 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Files knows where the values of a scenario come from.
 type Files struct {
 	// Source is the user's scenario, with its origins and expectations.
-	Source *scenarios.Scenario
+	Source *spec.Scenario
 	// Written is the file of a scenario that was not imported. It may be nil.
 	Written *yamltree.Node
 
 	// origins is by path. A search asks for the same thousands of paths many times.
-	origins map[string][]scenarios.Origin
+	origins map[string][]spec.Origin
 }
 
 // OriginsOf returns the origins of the value at a path.
-func (f *Files) OriginsOf(path string) []scenarios.Origin {
+func (f *Files) OriginsOf(path string) []spec.Origin {
 	if f.origins == nil {
-		f.origins = map[string][]scenarios.Origin{}
+		f.origins = map[string][]spec.Origin{}
 	}
 	if _, isKnown := f.origins[path]; !isKnown {
 		f.origins[path] = f.Source.OriginsOf(path)
@@ -48,7 +48,7 @@ func (p Place) Location() string {
 
 // IsAssumed reports whether the value at a path is an assumption that the scenario still lists under guessed.
 func (f *Files) IsAssumed(path string) bool {
-	isGuess := func(o scenarios.Origin) bool { return slices.Contains(f.Source.Guessed, o.Subject) }
+	isGuess := func(o spec.Origin) bool { return slices.Contains(f.Source.Guessed, o.Subject) }
 	return slices.ContainsFunc(f.OriginsOf(path), isGuess)
 }
 
@@ -57,7 +57,7 @@ func (f *Files) Assumes(s Setting) bool { return f.IsAssumed(s.Path) }
 
 // IsUnknown reports whether the files set the value at a path in a way that could not be evaluated, and no answer states it.
 func (f *Files) IsUnknown(path string) bool {
-	return slices.ContainsFunc(f.OriginsOf(path), func(o scenarios.Origin) bool {
+	return slices.ContainsFunc(f.OriginsOf(path), func(o spec.Origin) bool {
 		return o.Unknown && slices.Contains(f.Source.Guessed, o.Subject)
 	})
 }
@@ -65,14 +65,14 @@ func (f *Files) IsUnknown(path string) bool {
 // IsWritten reports whether the user's files set a property, so that the user can remove it. An import also writes out the
 // defaults of a library's version, a framework or an image. Such a value has the place of its owner or,
 // for the brokers, the whole line of an assumed value that it follows from.
-func (f *Files) IsWritten(at scenarios.Address) bool {
+func (f *Files) IsWritten(at spec.Address) bool {
 	path := at.String()
 	ofOwner := f.OriginsOf(strings.TrimSuffix(path, "."+at.Property))
-	isWritten := func(o scenarios.Origin) bool {
-		isHere := func(owner scenarios.Origin) bool {
+	isWritten := func(o spec.Origin) bool {
+		isHere := func(owner spec.Origin) bool {
 			return owner.File == o.File && owner.Line == o.Line && owner.Column == o.Column
 		}
-		followsAssumption := slices.ContainsFunc(ofOwner, isHere) || at.Kind == scenarios.OfCluster && o.Column == 0
+		followsAssumption := slices.ContainsFunc(ofOwner, isHere) || at.Kind == spec.OfCluster && o.Column == 0
 		return o.Default == "" && (o.Assumed == "" || !followsAssumption)
 	}
 	return len(f.OriginsOf(path)) == 0 || slices.ContainsFunc(f.OriginsOf(path), isWritten)

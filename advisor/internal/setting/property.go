@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/tuning"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Number reads a whole number. Any other text is 0.
@@ -19,7 +19,7 @@ func Number(text string) int {
 type Property struct {
 	tuning.Property
 	// Address is that of the change, with the name that the change has.
-	Address scenarios.Address
+	Address spec.Address
 	Value   string
 	// Effective is the property's value in the scenario, if IsNumber.
 	Effective int64
@@ -29,21 +29,21 @@ type Property struct {
 }
 
 // PropertyOf translates a change, and looks up the value that a scenario has there.
-func PropertyOf(s *scenarios.Scenario, change reports.Change) (p Property) {
+func PropertyOf(s *spec.Scenario, change reports.Change) (p Property) {
 	p.Address = s.ParseAddress(change.Path)
 	number := s.Cluster.Brokers.Settings.Number
 	for i := range s.Clusters {
-		if c := &s.Clusters[i]; p.Address.Kind == scenarios.OfCluster && p.Address.Owner == c.Name {
+		if c := &s.Clusters[i]; p.Address.Kind == spec.OfCluster && p.Address.Owner == c.Name {
 			number = c.Brokers.Settings.Number
 		}
 	}
-	if t := s.Topic(p.Address.Owner); p.Address.Kind == scenarios.OfTopic && t != nil {
+	if t := s.Topic(p.Address.Owner); p.Address.Kind == spec.OfTopic && t != nil {
 		number = t.Settings.Number
 	}
 	if client, isClient := ClientAt(s, p.Address); isClient {
 		p.client, number = client, client.number
 	}
-	kv := scenarios.KV{Name: p.Address.Name(), Value: change.Value}
+	kv := spec.KV{Name: p.Address.Name(), Value: change.Value}
 	if p.client.role != 0 {
 		kv = p.client.library.Canonical(p.client.role, kv)
 		p.Library = p.client.library.Family.String()
@@ -55,7 +55,7 @@ func PropertyOf(s *scenarios.Scenario, change reports.Change) (p Property) {
 
 // Spell writes a number as the property's owner does.
 func (p Property) Spell(value int64) string {
-	kv := scenarios.KV{Name: p.Name, Value: strconv.FormatInt(value, 10)}
+	kv := spec.KV{Name: p.Name, Value: strconv.FormatInt(value, 10)}
 	if p.client.role != 0 {
 		kv, _ = p.client.library.Own(p.client.role, kv)
 	}
@@ -63,7 +63,7 @@ func (p Property) Spell(value int64) string {
 }
 
 // AsWritten gives the change of a client's property the name that the user's file has for it.
-func AsWritten(s *scenarios.Scenario, change reports.Change) reports.Change {
+func AsWritten(s *spec.Scenario, change reports.Change) reports.Change {
 	p := PropertyOf(s, change)
 	for _, kv := range p.client.config {
 		if p.Address.Property != "" && p.client.library.Canonical(p.client.role, kv).Name == p.Name {
@@ -74,11 +74,11 @@ func AsWritten(s *scenarios.Scenario, change reports.Change) reports.Change {
 }
 
 // ValueIn returns a property of the brokers, of a topic or of a client as Java spells it, or "" if the scenario leaves it unset.
-func ValueIn(s *scenarios.Scenario, at scenarios.Address) string {
-	config := []scenarios.KV(s.Cluster.Brokers.Config)
+func ValueIn(s *spec.Scenario, at spec.Address) string {
+	config := []spec.KV(s.Cluster.Brokers.Config)
 	if client, isClient := ClientAt(s, at); isClient {
 		config = client.config
-	} else if t := s.Topic(at.Owner); at.Kind == scenarios.OfTopic && t != nil {
+	} else if t := s.Topic(at.Owner); at.Kind == spec.OfTopic && t != nil {
 		config = t.Config
 	}
 	for _, kv := range config {

@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // Setting is one value of a scenario that a user could change.
 type Setting struct {
 	// Address is where the user would change it, Path the text of that address, and Name what the user's file calls it.
-	Address    scenarios.Address
+	Address    spec.Address
 	Path, Name string
 	// Kind and Owner are such as "topic" and "orders". Both are empty for a setting of the cluster.
 	Kind, Owner string
@@ -23,7 +23,7 @@ type Setting struct {
 }
 
 // Plain is a setting that needs no other change beside it.
-func Plain[V string | int | int64 | bool](at scenarios.Address, value V) Setting {
+func Plain[V string | int | int64 | bool](at spec.Address, value V) Setting {
 	return Setting{
 		Address: at, Path: at.String(), Name: at.Name(), Value: fmt.Sprint(value),
 		To: func(value string) []reports.Change { return Set(at, value) },
@@ -31,8 +31,8 @@ func Plain[V string | int | int64 | bool](at scenarios.Address, value V) Setting
 }
 
 // OwnerOf returns the Kind and the Owner of the setting at an address. A sentence names neither an event nor the only cluster.
-func OwnerOf(at scenarios.Address) (kind, owner string) {
-	if at.Owner == "" || at.Kind == scenarios.OfEvent || at.Kind == scenarios.OfQuota {
+func OwnerOf(at spec.Address) (kind, owner string) {
+	if at.Owner == "" || at.Kind == spec.OfEvent || at.Kind == spec.OfQuota {
 		return "", ""
 	}
 	return string(at.Kind), at.Owner
@@ -52,18 +52,18 @@ func (s Setting) And(more []reports.Change) Setting {
 }
 
 // Topic is the address of a topic.
-func Topic(t *scenarios.Topic) scenarios.Address { return scenarios.OfTopic.Named(t.Name) }
+func Topic(t *spec.Topic) spec.Address { return spec.OfTopic.Named(t.Name) }
 
 // TopicProperty is the topic's own property, or the brokers' if the topic inherits it.
-func TopicProperty[V int64 | bool](t *scenarios.Topic, name string, value V) Setting {
-	if slices.ContainsFunc(t.Config, func(kv scenarios.KV) bool { return kv.Name == name }) {
+func TopicProperty[V int64 | bool](t *spec.Topic, name string, value V) Setting {
+	if slices.ContainsFunc(t.Config, func(kv spec.KV) bool { return kv.Name == name }) {
 		return Plain(Topic(t).Config(name), value)
 	}
 	return Plain(Brokers.Config(name), value)
 }
 
 // TopicFactor is a topic's replication factor.
-func TopicFactor(t *scenarios.Topic) Setting {
+func TopicFactor(t *spec.Topic) Setting {
 	factor := Plain(Topic(t).At("replication.factor"), t.ReplicationFactor)
 	if len(t.Replicas) > 0 {
 		return factor.And(Unset(Topic(t).At("replicas")))
@@ -72,7 +72,7 @@ func TopicFactor(t *scenarios.Topic) Setting {
 }
 
 // OffsetsTopicFactor is the replication factor of __consumer_offsets.
-func OffsetsTopicFactor(s *scenarios.Scenario) Setting {
+func OffsetsTopicFactor(s *spec.Scenario) Setting {
 	factor := Plain(Brokers.Config(offsetsFactor), s.Cluster.Brokers.Settings.OffsetsTopicReplicationFactor)
 	if len(s.Cluster.OffsetsReplicas) > 0 {
 		return factor.And(Unset(OffsetsReplicas))
@@ -82,25 +82,25 @@ func OffsetsTopicFactor(s *scenarios.Scenario) Setting {
 
 // Client is an entry of producers or consumers.
 type Client struct {
-	at      scenarios.Address
+	at      spec.Address
 	library clientconfig.Library
 	role    clientconfig.Role
-	config  []scenarios.KV
+	config  []spec.KV
 	number  func(name string) (int64, bool)
 }
 
 // Producer describes an entry of producers.
-func Producer(p *scenarios.Producer) Client {
-	return Client{scenarios.OfProducer.Named(p.Name), p.Settings.Library, clientconfig.RoleProducer, p.Config, p.Settings.Number}
+func Producer(p *spec.Producer) Client {
+	return Client{spec.OfProducer.Named(p.Name), p.Settings.Library, clientconfig.RoleProducer, p.Config, p.Settings.Number}
 }
 
 // Consumer describes an entry of consumers.
-func Consumer(c *scenarios.Consumer) Client {
-	return Client{scenarios.OfConsumer.Named(c.Name), c.Settings.Library, clientconfig.RoleConsumer, c.Config, c.Settings.Number}
+func Consumer(c *spec.Consumer) Client {
+	return Client{spec.OfConsumer.Named(c.Name), c.Settings.Library, clientconfig.RoleConsumer, c.Config, c.Settings.Number}
 }
 
 // ClientAt describes the client that has the value at an address. It returns false for any other owner.
-func ClientAt(s *scenarios.Scenario, at scenarios.Address) (Client, bool) {
+func ClientAt(s *spec.Scenario, at spec.Address) (Client, bool) {
 	if p := s.Workload.ProducerAt(at); p != nil {
 		return Producer(p), true
 	}
@@ -113,7 +113,7 @@ func ClientAt(s *scenarios.Scenario, at scenarios.Address) (Client, bool) {
 // ClientProperty takes Java's name and values, and writes those of the client's library, in the spelling of the user's file.
 // If the library lacks the property, a new value gives no change.
 func ClientProperty[V string | int64 | bool](c Client, java string, value V) Setting {
-	own, _ := c.library.Own(c.role, scenarios.KV{Name: java, Value: fmt.Sprint(value)})
+	own, _ := c.library.Own(c.role, spec.KV{Name: java, Value: fmt.Sprint(value)})
 	for _, kv := range c.config {
 		if c.library.Canonical(c.role, kv).Name == java {
 			own.Name = kv.Name
@@ -121,7 +121,7 @@ func ClientProperty[V string | int64 | bool](c Client, java string, value V) Set
 	}
 	s := Plain(c.at.Config(own.Name), value)
 	s.To = func(value string) []reports.Change {
-		if kv, has := c.library.Own(c.role, scenarios.KV{Name: java, Value: value}); has {
+		if kv, has := c.library.Own(c.role, spec.KV{Name: java, Value: value}); has {
 			return Set(s.Address, kv.Value)
 		}
 		return nil
@@ -130,6 +130,6 @@ func ClientProperty[V string | int64 | bool](c Client, java string, value V) Set
 }
 
 // Acks is a producer's acks.
-func Acks(p *scenarios.Producer) Setting {
+func Acks(p *spec.Producer) Setting {
 	return ClientProperty(Producer(p), "acks", p.Settings.Acks.String())
 }

@@ -6,8 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const source = `name: shop
@@ -28,17 +29,17 @@ workload:
     - { name: reader, group: g, topic: orders, config: { session.timeout.ms: 20000 } }
 `
 
-func changed(t *testing.T, changes ...reports.Change) *scenarios.Scenario {
+func changed(t *testing.T, changes ...reports.Change) *spec.Scenario {
 	t.Helper()
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, c := range changes {
-		settings = append(settings, scenarios.Setting(c))
+		settings = append(settings, yamltree.Setting(c))
 	}
-	text, err := scenarios.Apply([]byte(source), "shop.yaml", settings)
+	text, err := spec.Apply([]byte(source), "shop.yaml", settings)
 	if err != nil {
 		t.Fatalf("%v: %v", changes, err)
 	}
-	s, err := scenarios.Load(text, "shop.yaml")
+	s, err := spec.Load(text, "shop.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +62,7 @@ func TestWhereASettingIsChanged(t *testing.T) {
 		{Acks(&producers[1]), "all", "producer go", "[workload.producers.go.config.Producer.RequiredAcks=WaitForAll]"},
 		{ClientProperty(Producer(&producers[2]), "linger.ms", ""), "5", "producer c", "[workload.producers.c.config.queue.buffering.max.ms=5]"},
 		{ClientProperty(Producer(&producers[1]), "max.block.ms", ""), "5", "producer go", "[]"},
-		{Plain(scenarios.OfEvent.Numbered(0).At("gap"), "1s"), "5s", " ", "[timeline.0.gap=5s]"},
+		{Plain(spec.OfEvent.Numbered(0).At("gap"), "1s"), "5s", " ", "[timeline.0.gap=5s]"},
 	} {
 		if got := fmt.Sprint(c.To(c.to)); got != c.want || c.Kind+" "+c.Owner != c.owner {
 			t.Errorf("%s of %s %s: got %s, want %s", c.Name, c.Kind, c.Owner, got, c.want)
@@ -96,14 +97,14 @@ func TestPropertyOf(t *testing.T) {
 
 // Goal: a change of the cluster's shape loads, takes the zones in turn, and moves only the nodes that it must.
 func TestLayouts(t *testing.T) {
-	assumed := &scenarios.Scenario{Guessed: []string{"x"}, Origins: []scenarios.Origin{{Of: []string{"cluster.controllers"}, Subject: "x"}}}
-	stated := &scenarios.Scenario{}
+	assumed := &spec.Scenario{Guessed: []string{"x"}, Origins: []spec.Origin{{Of: []string{"cluster.controllers"}, Subject: "x"}}}
+	stated := &spec.Scenario{}
 	oneZone := slices.Concat(Set(Cluster.At("zones"), "[a]"), Set(Controllers.At("count"), 3))
 	combined := slices.Concat(Set(Controllers.At("count"), 3), Set(Controllers.At("combined_with"), "[broker-1, broker-2, broker-3]"))
 	for _, c := range []struct {
 		base          []reports.Change
-		source        *scenarios.Scenario
-		find          func(*Files, *scenarios.Scenario) Setting
+		source        *spec.Scenario
+		find          func(*Files, *spec.Scenario) Setting
 		was, to, want string
 	}{
 		{nil, stated, BrokerCount, "3", "4", "[a b c a] [a]"},
@@ -130,9 +131,9 @@ func TestLayouts(t *testing.T) {
 func TestSharesZones(t *testing.T) {
 	s := changed(t, slices.Concat(Set(Cluster.At("zones"), "[a, b]"), Set(Brokers.At("count"), 4))...)
 	for _, c := range []struct {
-		replicas scenarios.Assignment
+		replicas spec.Assignment
 		want     bool
-	}{{scenarios.Assignment{{1, 2}, {1, 3}}, true}, {scenarios.Assignment{{1}, {1, 2}, {1, 2, 3}}, false}} {
+	}{{spec.Assignment{{1, 2}, {1, 3}}, true}, {spec.Assignment{{1}, {1, 2}, {1, 2, 3}}, false}} {
 		if SharesZones(s, c.replicas) != c.want {
 			t.Errorf("%v: want %v", c.replicas, c.want)
 		}
@@ -145,13 +146,13 @@ func TestSharesZones(t *testing.T) {
 // Goal: a value has the place of its first origin with a file, is assumed only while the scenario says so, and shares a finding
 // only with equal settings of the same line.
 func TestPlaces(t *testing.T) {
-	f := &Files{Source: &scenarios.Scenario{Guessed: []string{"open"}, Origins: []scenarios.Origin{
+	f := &Files{Source: &spec.Scenario{Guessed: []string{"open"}, Origins: []spec.Origin{
 		{Of: []string{"topics.a", "topics.b", "topics.c"}, Subject: "stated since"},
 		{Of: []string{"topics.a", "topics.b", "topics.c"}, File: "t.yaml", Line: 3, Column: 5},
 		{Of: []string{"topics.d"}, File: "t.yaml", Subject: "open"},
 	}}}
 	factor := func(topic string, value int) Setting {
-		return Plain(scenarios.OfTopic.Named(topic).At("replication.factor"), value)
+		return Plain(spec.OfTopic.Named(topic).At("replication.factor"), value)
 	}
 	a, b, c, d := factor("a", 1), factor("b", 1), factor("c", 2), factor("d", 1)
 	if f.PlaceOf(a.Path) != (Place{"t.yaml", 3, 5}) || f.PlaceOf(a.Path).Location() != "t.yaml:3" || f.PlaceOf(d.Path).Location() != "t.yaml" {
@@ -168,23 +169,23 @@ func TestPlaces(t *testing.T) {
 // Goal: a default that an import has written out is no line that the user could remove, also if a gap has put it in doubt.
 func TestIsWritten(t *testing.T) {
 	at := Producer(&changed(t).Workload.Producers[0]).at.Config("linger.ms")
-	client := scenarios.Origin{Of: []string{"workload.producers.java.config"}, File: "a.go", Line: 4, Column: 2, Default: "Java"}
+	client := spec.Origin{Of: []string{"workload.producers.java.config"}, File: "a.go", Line: 4, Column: 2, Default: "Java"}
 	for _, c := range []struct {
-		scenarios.Origin
+		spec.Origin
 		want bool
 	}{
-		{scenarios.Origin{File: "a.go", Line: 4, Column: 9}, true},
-		{scenarios.Origin{File: "a.go", Line: 4, Column: 9, Assumed: "computed"}, true},
-		{scenarios.Origin{File: "a.go", Line: 5, Column: 2, Assumed: "computed"}, true},
-		{scenarios.Origin{File: "a.go", Line: 5, Assumed: "computed"}, true},
-		{scenarios.Origin{File: "a.go", Line: 4, Column: 2}, true},
-		{scenarios.Origin{File: "b.go", Line: 4, Column: 2, Assumed: "computed"}, true},
-		{scenarios.Origin{File: "a.go", Line: 4, Column: 2, Assumed: "the version is not known"}, false},
-		{scenarios.Origin{File: "go.mod", Line: 7, Default: "version 1"}, false},
+		{spec.Origin{File: "a.go", Line: 4, Column: 9}, true},
+		{spec.Origin{File: "a.go", Line: 4, Column: 9, Assumed: "computed"}, true},
+		{spec.Origin{File: "a.go", Line: 5, Column: 2, Assumed: "computed"}, true},
+		{spec.Origin{File: "a.go", Line: 5, Assumed: "computed"}, true},
+		{spec.Origin{File: "a.go", Line: 4, Column: 2}, true},
+		{spec.Origin{File: "b.go", Line: 4, Column: 2, Assumed: "computed"}, true},
+		{spec.Origin{File: "a.go", Line: 4, Column: 2, Assumed: "the version is not known"}, false},
+		{spec.Origin{File: "go.mod", Line: 7, Default: "version 1"}, false},
 	} {
 		s := changed(t)
 		c.Of = []string{at.String()}
-		s.Origins = []scenarios.Origin{client, c.Origin}
+		s.Origins = []spec.Origin{client, c.Origin}
 		if got := (&Files{Source: s}).IsWritten(at); got != c.want {
 			t.Errorf("%+v: got %t", c.Origin, got)
 		}
@@ -192,7 +193,7 @@ func TestIsWritten(t *testing.T) {
 	ofBrokers := Brokers.Config("num.replica.fetchers")
 	for column, want := range map[int64]bool{0: false, 9: true} { // MSK's default follows from the line of an assumed size
 		s := changed(t)
-		s.Origins = []scenarios.Origin{{Of: []string{ofBrokers.String()}, File: "a.yaml", Line: 4, Column: column, Assumed: "a parameter"}}
+		s.Origins = []spec.Origin{{Of: []string{ofBrokers.String()}, File: "a.yaml", Line: 4, Column: column, Assumed: "a parameter"}}
 		if got := (&Files{Source: s}).IsWritten(ofBrokers); got != want {
 			t.Errorf("column %d: got %t", column, got)
 		}

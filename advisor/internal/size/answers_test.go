@@ -12,15 +12,16 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-func stated(l Load, settings ...scenarios.Setting) *scenarios.Scenario {
+func stated(l Load, settings ...yamltree.Setting) *spec.Scenario {
 	text, _, err := l.Scenario(nil, "load")
-	return must(scenarios.Load(must(scenarios.Apply(must(text, err), "load", settings)), "load"))
+	return must(spec.Load(must(spec.Apply(must(text, err), "load", settings)), "load"))
 }
 
 func ofNew(o Options) Options {
@@ -109,9 +110,9 @@ func TestNarrowPass(t *testing.T) {
 
 // Goal: only what MSK offers is recommended, and an error names the limit that forbids a size.
 func TestPlatform(t *testing.T) {
-	zooKeeper := []scenarios.Setting{{Path: "cluster.release", Value: "3.6"}, {Path: "cluster.metadata", Value: "zookeeper"}}
+	zooKeeper := []yamltree.Setting{{Path: "cluster.release", Value: "3.6"}, {Path: "cluster.metadata", Value: "zookeeper"}}
 	for want, c := range map[string]struct {
-		s *scenarios.Scenario
+		s *spec.Scenario
 		o Options
 	}{
 		"ESTIMATE 3 × kafka.m5.large": {stated(Load{Bytes: 1e6}), Options{Release: "2.8.1"}},
@@ -154,7 +155,7 @@ func TestPodsWithoutRacks(t *testing.T) {
 	imported := must(importer.ReadEach([]string{"testdata/strimzi-without-rack.yaml"}, importer.Options{})).Deployments[0].Scenario
 	for zones, needsRacks := range map[int]bool{0: true, 1: false} {
 		text, _, err := Load{Bytes: 1e6, Zones: zones}.Scenario(imported, "imported")
-		s, y := must(scenarios.Load(must(text, err), "imported")), &toy{cores: 21}
+		s, y := must(spec.Load(must(text, err), "imported")), &toy{cores: 21}
 		r := must(find(y, s, quickly(Options{})))
 		wantText(t, r.String(), "KEEP Your 3 brokers can carry", "price of ec2.m7g.2xlarge", "Each volume needs 8")
 		hasChange := slices.Contains(r.Recommended.Changes, reports.Change{Path: "cluster.brokers.racks", Value: "true"})
@@ -170,8 +171,8 @@ func TestPodsWithoutRacks(t *testing.T) {
 // Goal: the assumptions have the values that ran.
 func TestAssumedFollowsTheScenario(t *testing.T) {
 	l := Load{Bytes: 500e6}
-	s := stated(l, scenarios.Setting{Path: "workload.producers.app.config.batch.size", Value: "65536"},
-		scenarios.Setting{Path: "topics.events.config.retention.ms", Value: "3d"})
+	s := stated(l, yamltree.Setting{Path: "workload.producers.app.config.batch.size", Value: "65536"},
+		yamltree.Setting{Path: "topics.events.config.retention.ms", Value: "3d"})
 	wantText(t, strings.Join(l.Assumed(s, false), "; "), "batch.size=65536", "retention of 3 days")
 }
 
@@ -213,7 +214,7 @@ func TestWholeRun(t *testing.T) {
 		for _, o.AssumesClients = range []bool{true, false} {
 			y := &toy{cores: 1}
 			best := must(find(y, stated(l), o)).Recommended
-			hasRun := slices.ContainsFunc(y.scenarios, func(s *scenarios.Scenario) bool { return len(brokersOf(s)) == best.Brokers })
+			hasRun := slices.ContainsFunc(y.scenarios, func(s *spec.Scenario) bool { return len(brokersOf(s)) == best.Brokers })
 			if best.RanWhole != hasRun || hasRun == o.AssumesClients {
 				t.Errorf("%s, assumed clients %t: %t", best.name(), o.AssumesClients, hasRun)
 			}
@@ -244,7 +245,7 @@ func TestPartialMetrics(t *testing.T) {
 // Goal: an assumed producer has room for two batches of each partition, however many partitions the brokers call for.
 func TestAssumedBufferFollowsThePartitions(t *testing.T) {
 	r := must(find(&toy{cores: 1}, stated(Load{Bytes: 500e6}), ofNew(Options{Service: "ec2"})))
-	s := must(scenarios.Load(r.Text, "size"))
+	s := must(spec.Load(r.Text, "size"))
 	if p := s.Workload.Producers[0].Settings; p.BufferMemoryBytes < 2*s.Topics[0].Partitions*p.BatchSizeBytes {
 		t.Errorf("%d bytes for %d partitions", p.BufferMemoryBytes, s.Topics[0].Partitions)
 	}
@@ -253,11 +254,11 @@ func TestAssumedBufferFollowsThePartitions(t *testing.T) {
 // Goal: no default of the brokers shortens a stated retention, and a single replica of the offsets is a needed change.
 func TestDefaultsOfAChart(t *testing.T) {
 	chart := smallWith("cluster.brokers.config={ log.retention.bytes: 1GiB, offsets.topic.replication.factor: 1 }")
-	text, assumed, err := Load{Bytes: 10e6, Retention: 24 * time.Hour}.Scenario(scenarios.Marshal(chart), "chart")
+	text, assumed, err := Load{Bytes: 10e6, Retention: 24 * time.Hour}.Scenario(spec.Marshal(chart), "chart")
 	y := &toy{cores: 1}
-	r := must(find(y, must(scenarios.Load(must(text, err), "chart")), quickly(Options{})))
+	r := must(find(y, must(spec.Load(must(text, err), "chart")), quickly(Options{})))
 	wantText(t, fmt.Sprint(r, assumed), "keeps only 1.07 GB of a partition", "__consumer_offsets needs 3 replicas, and has 1")
-	wantText(t, string(scenarios.Marshal(y.scenarios[0])), "offsets.topic.replication.factor: 3")
+	wantText(t, string(spec.Marshal(y.scenarios[0])), "offsets.topic.replication.factor: 3")
 	if r.Load.KeptBytes < 864e9 {
 		t.Error(r)
 	}
@@ -304,8 +305,8 @@ func TestUnreadInput(t *testing.T) {
 
 // Goal: a candidate has its own disks and network, whichever machine today's cluster has.
 func TestCandidatesInheritNothing(t *testing.T) {
-	machineOf := func(today, service, machine string) scenarios.Machine {
-		s := stated(Load{Bytes: 1e6}, scenarios.Setting{Path: "cluster.brokers.machine", Value: today})
+	machineOf := func(today, service, machine string) spec.Machine {
+		s := stated(Load{Bytes: 1e6}, yamltree.Setting{Path: "cluster.brokers.machine", Value: today})
 		x := must(newSizer(&toy{}, s, quickly(Options{Service: service, Machines: []string{machine}}))).firstSearch()
 		s = must(withChanges(x.demand.scenario, x.changesTo(x.candidates[0], x.demand)))
 		return s.Cluster.Machine(brokersOf(s)[0])

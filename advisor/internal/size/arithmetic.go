@@ -8,9 +8,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // This file has the arithmetic that chooses the clusters which are worth a simulation. It knows bytes, and no processor time.
@@ -152,7 +152,7 @@ func (d *demand) traffic() *capacity.CrossZone {
 	zones := float64(len(d.zones))
 	far := *d.scenario
 	if hasSelector(&far) {
-		far.Workload.Consumers = lists.Filter(far.Workload.Consumers, func(c scenarios.Consumer) bool { return !c.Racks })
+		far.Workload.Consumers = lists.Filter(far.Workload.Consumers, func(c spec.Consumer) bool { return !c.Racks })
 	}
 	traffic := &capacity.CrossZone{Clients: (d.Written + capacity.LoadOf(&far).Read) * (zones - 1) / zones}
 	for _, t := range d.scenario.Topics {

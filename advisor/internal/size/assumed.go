@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // Assumed returns a phrase on each value that the load leaves open. The values are those of the scenario that runs,
 // which the user may have changed. hasFiles says that files have described the cluster.
-func (l Load) Assumed(s *scenarios.Scenario, hasFiles bool) (phrases []string) {
+func (l Load) Assumed(s *spec.Scenario, hasFiles bool) (phrases []string) {
 	add := func(applies bool, format string, args ...any) {
 		if applies {
 			phrases = append(phrases, fmt.Sprintf(format, args...))

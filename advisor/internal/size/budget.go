@@ -6,7 +6,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The budget of a search. It counts events, so that the result does not depend on the machine. A 2 GHz core simulates about

@@ -8,8 +8,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // changeList collects the changes that turn a scenario's cluster into a candidate.
@@ -72,10 +73,10 @@ func (z *sizer) addBrokers(l *changeList, c *candidate, d *demand) {
 }
 
 // removePlacement leaves the replicas to the controller.
-func (l *changeList) removePlacement(s *scenarios.Scenario) {
+func (l *changeList) removePlacement(s *spec.Scenario) {
 	l.removeIf(s.Cluster.OffsetsReplicas != nil, "cluster.offsets_replicas")
 	for _, t := range s.Topics {
-		l.removeIf(t.Replicas != nil, scenarios.OfTopic.Named(t.Name).At("replicas").String())
+		l.removeIf(t.Replicas != nil, spec.OfTopic.Named(t.Name).At("replicas").String())
 	}
 }
 
@@ -100,7 +101,7 @@ func (z *sizer) addMachine(l *changeList, m *price.Machine) {
 		l.update("cluster.network.interface", int64(c.Network.Interface), int64(m.Network), fmt.Sprintf("%dbit", m.Network))
 	}
 	// A speed that was fitted to today's machine says nothing good about another. A file states one for a pod's share of a core.
-	isOfPod := slices.ContainsFunc(z.scenario.OriginsOf("cluster.brokers.cpu_speed"), func(o scenarios.Origin) bool {
+	isOfPod := slices.ContainsFunc(z.scenario.OriginsOf("cluster.brokers.cpu_speed"), func(o spec.Origin) bool {
 		return o.File != "" && o.Measured == ""
 	})
 	l.removeIf(b.CPUSpeed > 100 || b.CPUSpeed > 0 && isOfPod, "cluster.brokers.cpu_speed")
@@ -124,14 +125,14 @@ func (z *sizer) addDisks(l *changeList, c *candidate) {
 	l.update("cluster.disks.capacity", int64(have.Capacity), int64(want.Capacity), sizeText(want.Capacity))
 	l.update("cluster.disks.iops", have.IOPS, want.IOPS, fmt.Sprint(want.IOPS))
 	// The loader fills in a default bandwidth that depends on the machine, so only the text shows whether the scenario states one.
-	isStated := slices.ContainsFunc(z.scenario.Settings(), func(s scenarios.Setting) bool { return s.Path == bandwidthPath })
+	isStated := slices.ContainsFunc(z.scenario.Settings(), func(s yamltree.Setting) bool { return s.Path == bandwidthPath })
 	// That text has the defaults of today's machine too, which must not pass to a machine with other disks.
 	today, next := knownSize(z.scenario.Cluster.Brokers.Machine), knownSize(c.Machine.Name)
 	isDefaultOfBoth := have.Bandwidth == today.VolumeBandwidth && have.Bandwidth == next.VolumeBandwidth
 	isStated = isStated && !isDefaultOfBoth
 	hasTodaysSync := today.SyncLatency > 0 && have.SyncLatency == today.SyncLatency
 	l.removeIf(hasTodaysSync && today.SyncLatency != next.SyncLatency, "cluster.disks.sync_latency")
-	switch isDefault := c.Machine.IsKnown && scenarios.Size(want.Bandwidth) == next.VolumeBandwidth; {
+	switch isDefault := c.Machine.IsKnown && spec.Size(want.Bandwidth) == next.VolumeBandwidth; {
 	case isDefault:
 		l.removeIf(isStated, bandwidthPath)
 	case !isStated || price.Bytes(have.Bandwidth) != want.Bandwidth:
@@ -142,12 +143,12 @@ func (z *sizer) addDisks(l *changeList, c *candidate) {
 const bandwidthPath = "cluster.disks.bandwidth"
 
 // knownSize returns the zero value for any other name.
-func knownSize(name string) scenarios.MachineSize {
-	sizes := scenarios.MachineSizes()
-	if i := slices.IndexFunc(sizes, func(s scenarios.MachineSize) bool { return s.Name == name }); i >= 0 {
+func knownSize(name string) spec.MachineSize {
+	sizes := spec.MachineSizes()
+	if i := slices.IndexFunc(sizes, func(s spec.MachineSize) bool { return s.Name == name }); i >= 0 {
 		return sizes[i]
 	}
-	return scenarios.MachineSize{}
+	return spec.MachineSize{}
 }
 
 const replicaBuffer = "replica.socket.receive.buffer.bytes"
@@ -195,10 +196,10 @@ func sizeText(b price.Bytes) string {
 }
 
 // withChanges returns a scenario with some changes.
-func withChanges(s *scenarios.Scenario, changes []reports.Change) (*scenarios.Scenario, error) {
-	text, err := scenarios.Apply(scenarios.Marshal(s), s.File, settingsOf(changes))
+func withChanges(s *spec.Scenario, changes []reports.Change) (*spec.Scenario, error) {
+	text, err := spec.Apply(spec.Marshal(s), s.File, settingsOf(changes))
 	if err != nil {
 		return nil, err
 	}
-	return scenarios.Load(text, s.File)
+	return spec.Load(text, s.File)
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // This file finds the cure if the clients, and not the brokers, keep a cluster from passing.
@@ -64,7 +64,7 @@ func slowGroup(r *capacity.Result) string {
 }
 
 // clientCures returns the changes to try for a failure without an exhausted resource, the mildest first.
-func clientCures(s *scenarios.Scenario, r *capacity.Result) []Prerequisite {
+func clientCures(s *spec.Scenario, r *capacity.Result) []Prerequisite {
 	switch {
 	case slowGroup(r) != "":
 		return groupCures(s, slowGroup(r))
@@ -78,7 +78,7 @@ func clientCures(s *scenarios.Scenario, r *capacity.Result) []Prerequisite {
 
 // latencyCures let producers send sooner, and then spread their requests over more connections.
 // A broker handles one request of a connection at a time.
-func latencyCures(s *scenarios.Scenario) []Prerequisite {
+func latencyCures(s *spec.Scenario) []Prerequisite {
 	var sooner idea
 	for _, p := range s.Workload.Producers {
 		if p.Settings.LingerMillis > 1 {
@@ -88,9 +88,9 @@ func latencyCures(s *scenarios.Scenario) []Prerequisite {
 	return curesOf("The producers", sooner.changes, slices.Concat(sooner.changes, moreProducers(s)))
 }
 
-func moreProducers(s *scenarios.Scenario) (l changeList) {
+func moreProducers(s *spec.Scenario) (l changeList) {
 	for _, p := range s.Workload.Producers {
-		l.set(scenarios.OfProducer.Named(p.Name).At("count").String(), fmt.Sprint(moreClients*p.Count))
+		l.set(spec.OfProducer.Named(p.Name).At("count").String(), fmt.Sprint(moreClients*p.Count))
 	}
 	return l
 }
@@ -98,7 +98,7 @@ func moreProducers(s *scenarios.Scenario) (l changeList) {
 // moreClients is the factor by which a cure multiplies clients.
 const moreClients = 4
 
-func producerCures(s *scenarios.Scenario) []Prerequisite {
+func producerCures(s *spec.Scenario) []Prerequisite {
 	var buffers, batches idea
 	for _, p := range s.Workload.Producers {
 		if topic := s.Topic(p.Topic); topic != nil {
@@ -125,18 +125,18 @@ func ampleBuffer(partitions, batchBytes int64) int64 {
 }
 
 // withAmpleBuffer returns an assumed producer for so many partitions.
-func withAmpleBuffer(p scenarios.Producer, partitions int64) scenarios.Producer {
+func withAmpleBuffer(p spec.Producer, partitions int64) spec.Producer {
 	const name = "buffer.memory"
 	p.Settings.BufferMemoryBytes = ampleBuffer(partitions, p.Settings.BatchSizeBytes)
-	others := lists.Filter(p.Config, func(kv scenarios.KV) bool { return kv.Name != name })
-	p.Config = slices.Concat(others, []scenarios.KV{{Name: name, Value: fmt.Sprint(p.Settings.BufferMemoryBytes)}})
+	others := lists.Filter(p.Config, func(kv spec.KV) bool { return kv.Name != name })
+	p.Config = slices.Concat(others, []spec.KV{{Name: name, Value: fmt.Sprint(p.Settings.BufferMemoryBytes)}})
 	return p
 }
 
-func groupCures(s *scenarios.Scenario, group string) []Prerequisite {
+func groupCures(s *spec.Scenario, group string) []Prerequisite {
 	var more, most changeList
 	for _, c := range s.Workload.Consumers {
-		partitions, path := partitionsOf(s, &c), scenarios.OfConsumer.Named(c.Name).At("count").String()
+		partitions, path := partitionsOf(s, &c), spec.OfConsumer.Named(c.Name).At("count").String()
 		if c.Group == group && c.Count < partitions {
 			more.set(path, fmt.Sprint(min(moreClients*c.Count, partitions)))
 			most.set(path, fmt.Sprint(partitions))

@@ -10,8 +10,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: each failure gets the cures of the clients that are to blame, the mildest first, and no cure twice.
@@ -52,7 +52,7 @@ type fixed struct {
 	result capacity.Result
 }
 
-func (f *fixed) assessSeeds(s *scenarios.Scenario, o capacity.Options, _ []uint64) ([]*capacity.Assessment, error) {
+func (f *fixed) assessSeeds(s *spec.Scenario, o capacity.Options, _ []uint64) ([]*capacity.Assessment, error) {
 	f.asked, f.scenarios = append(f.asked, o), append(f.scenarios, s)
 	r := f.result
 	r.Drill = o.Drills[0]

@@ -11,12 +11,12 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
-func searchOf(y simulator, s *scenarios.Scenario, o Options) *search {
+func searchOf(y simulator, s *spec.Scenario, o Options) *search {
 	return must(newSizer(y, s, o)).firstSearch()
 }
 
@@ -96,7 +96,7 @@ type batchingToy struct {
 	small, large int64
 }
 
-func (y *batchingToy) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
+func (y *batchingToy) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	y.cores = y.small
 	if s.Workload.Producers[0].Settings.BatchSizeBytes > 100_000 {
 		y.cores = y.large
@@ -394,7 +394,7 @@ func TestZonesOfAStatedLoad(t *testing.T) {
 	if got := must(withZones([]byte(small), "small.yaml", 3)); string(got) != small {
 		t.Errorf("%s", got)
 	}
-	s := must(scenarios.Load(must(withZones([]byte(small+"guessed: [zones, racks]\n"), "small.yaml", 1)), "small.yaml"))
+	s := must(spec.Load(must(withZones([]byte(small+"guessed: [zones, racks]\n"), "small.yaml", 1)), "small.yaml"))
 	if len(s.Cluster.Zones) != 1 || len(s.Cluster.Nodes()) != 6 || !slices.Equal(s.Guessed, []string{"racks"}) {
 		t.Errorf("%d zones, %d nodes, and the guesses %q", len(s.Cluster.Zones), len(s.Cluster.Nodes()), s.Guessed)
 	}

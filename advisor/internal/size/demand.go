@@ -7,14 +7,14 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // demand is a load and its data, without the headroom.
 type demand struct {
 	// scenario has neither a timeline nor history.
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	capacity.Load
 	// retained has the bytes of one copy of each topic on the brokers, and remote those in the object store.
 	retained map[string]int64
@@ -37,13 +37,13 @@ type demand struct {
 	hasSmallPeak bool
 }
 
-func newDemand(s *scenarios.Scenario) *demand {
+func newDemand(s *spec.Scenario) *demand {
 	d := &demand{scenario: drill.InProduction(s), written: map[string]float64{}, remote: map[string]float64{}}
 	d.Load, d.retained = capacity.LoadOf(d.scenario), capacity.Kept(d.scenario)
 	for i, t := range d.scenario.Topics {
 		d.written[t.Name] = d.scenario.WrittenTo(t.Name).Bytes
 		d.remote[t.Name] = capacity.TierOf(d.scenario, &t).Remote
-		d.scenario.Topics[i].History = scenarios.History{}
+		d.scenario.Topics[i].History = spec.History{}
 	}
 	for i := range d.scenario.Workload.Consumers {
 		d.scenario.Workload.Consumers[i].Lag = nil
@@ -53,7 +53,7 @@ func newDemand(s *scenarios.Scenario) *demand {
 	}
 	if len(d.zones) > 1 && slices.ContainsFunc(d.zones, func(zone string) bool { return losesQuorum(&s.Cluster, zone) }) {
 		// No size cures that, so the drills get the quorum of a provider.
-		managed := changeList{{Path: "cluster.managed_by", Value: scenarios.ByMSK}}
+		managed := changeList{{Path: "cluster.managed_by", Value: spec.ByMSK}}
 		managed.removeIf(s.Cluster.Controllers.CombinedWith != nil, "cluster.controllers.combined_with")
 		if assumed, err := withChanges(d.scenario, managed); err == nil {
 			d.scenario, d.assumesQuorum = assumed, true
@@ -92,14 +92,14 @@ func (d *demand) on(brokers int) *demand {
 	return &spread
 }
 
-func losesQuorum(c *scenarios.Cluster, zone string) bool {
-	controllers, failing := c.NodeNames(func(n scenarios.Node) bool { return n.Controller }), c.FailingWith(zone)
+func losesQuorum(c *spec.Cluster, zone string) bool {
+	controllers, failing := c.NodeNames(func(n spec.Node) bool { return n.Controller }), c.FailingWith(zone)
 	lost := lists.Filter(controllers, func(name string) bool { return slices.Contains(failing, name) })
-	return c.ManagedBy != scenarios.ByCompose && 2*len(lost) >= len(controllers)
+	return c.ManagedBy != spec.ByCompose && 2*len(lost) >= len(controllers)
 }
 
-func brokersOf(s *scenarios.Scenario) []scenarios.Node {
-	return slices.DeleteFunc(s.Cluster.Nodes(), func(n scenarios.Node) bool { return n.Controller })
+func brokersOf(s *spec.Scenario) []spec.Node {
+	return slices.DeleteFunc(s.Cluster.Nodes(), func(n spec.Node) bool { return n.Controller })
 }
 
 // brokersMin is the least number of brokers that can hold all replicas, with the same number in each zone.

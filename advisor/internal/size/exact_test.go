@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 var freshSeed = flag.Uint64("fresh-seed", 0, "the first seed of the tests that simulate whole searches; 0 skips those tests")
@@ -45,14 +45,14 @@ func TestRecommendedSizePassesExactRuns(t *testing.T) {
 			c.load.Retention = 4 * time.Minute
 			text, _, err := c.load.Scenario(nil, c.name)
 			smallSegments := changeList{{Path: "topics.events.config.segment.bytes", Value: "16777216"}}
-			s := must(withChanges(must(scenarios.Load(must(text, err), c.name)), smallSegments))
+			s := must(withChanges(must(spec.Load(must(text, err), c.name)), smallSegments))
 			l := realSimulator().Lab
 			r := must(Find(l, s, Options{Seed: 1, Prices: must(price.Parse([]byte(slowPrices), "prices")), IsNew: true, NoSavings: true}))
 			if t.Logf("seeds %d\n%s", seeds, r); r.Recommended == nil {
 				t.Fatal("there is no size")
 			}
 			for _, seed := range seeds {
-				sized := must(scenarios.Load(r.Text, c.name))
+				sized := must(spec.Load(r.Text, c.name))
 				for _, drill := range []capacity.Drill{capacity.DiskSpace, capacity.Peak, capacity.ZoneLost, capacity.Rebuild, capacity.Backfill} {
 					exact := must(capacity.Assess(l, sized, capacity.Options{
 						Seed: seed, Headroom: 1 + r.Headroom, Exact: true, Whole: true, Retained: capacity.Kept(s),

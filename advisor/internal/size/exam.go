@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // depth says how far a drill has to go. All drills of a cluster reach one depth before any goes deeper, because most clusters
@@ -39,7 +39,7 @@ type exam struct {
 	seeds   []uint64
 	subject subject
 	// scenario is that of the subject with the drill's own throttle and with those of the other drills. Both may be nil.
-	scenario                 *scenarios.Scenario
+	scenario                 *spec.Scenario
 	throttle, otherThrottles []reports.Change
 	// lowerThrottles are still to be tried, and unthrottled is the failure for which they were chosen.
 	lowerThrottles []capacity.Cure

@@ -8,16 +8,16 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // addWarnings passes on what the import has left open.
-func (r *Report) addWarnings(s *scenarios.Scenario) {
+func (r *Report) addWarnings(s *spec.Scenario) {
 	for _, n := range s.ImportNotes() {
 		if n.Severity == reports.NoteInfo {
 			continue
@@ -98,7 +98,7 @@ func (x *search) notes(r *Report, today *present) (notes []string) {
 }
 
 // endlessRetentionNote names the topics that no size holds for ever, or is "".
-func endlessRetentionNote(s *scenarios.Scenario) string {
+func endlessRetentionNote(s *spec.Scenario) string {
 	var endless []string
 	for i := range s.Topics {
 		if capacity.GrowsForEver(s, &s.Topics[i]) {

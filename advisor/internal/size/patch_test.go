@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: no edit leaves a running cluster with less capacity than both today's and the recommended one have.
@@ -39,7 +39,7 @@ func TestPatchIsSafeOnTheWay(t *testing.T) {
 		must(0, os.WriteFile("main.tf", fmt.Appendf(nil, cluster, c.brokers, c.machine), 0o600))
 		imported := must(importer.ReadEach([]string{"."}, importer.Options{})).Deployments[0].Scenario
 		text, _, err := Load{Bytes: 1e4}.Scenario(imported, "imported")
-		s := must(scenarios.Load(must(text, err), "imported"))
+		s := must(spec.Load(must(text, err), "imported"))
 		r := must(find(&toy{cores: 18}, s, quickly(c.options)))
 		r.MakePatch(importer.PatchSource{Scenario: s, Root: must(os.Getwd())})
 		if patch := string(r.Patch.Text()); !strings.Contains(patch, c.edited) || strings.Contains(patch, "\n"+c.not) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // This file has what the chosen service offers.
@@ -21,7 +21,7 @@ func (z *sizer) chooseService() (*price.Service, error) {
 	if i := slices.IndexFunc(services, func(s price.Service) bool { return s.Machine(z.todaysMachine()) != nil }); i >= 0 {
 		return &services[i], nil
 	}
-	isSelfManaged := c.ManagedBy != "" && c.ManagedBy != scenarios.ByMSK || !z.hasZonesOfMSK()
+	isSelfManaged := c.ManagedBy != "" && c.ManagedBy != spec.ByMSK || !z.hasZonesOfMSK()
 	if i := slices.IndexFunc(services, func(s price.Service) bool { return !isMSK(&s) }); i >= 0 && isSelfManaged {
 		return &services[i], nil
 	}
@@ -39,7 +39,7 @@ func (z *sizer) isMigration() bool {
 	if z.IsNew || c.ManagedBy == "" || z.service.Machine(c.Brokers.Machine) != nil {
 		return false
 	}
-	return (c.ManagedBy == scenarios.ByMSK) != isMSK(z.service)
+	return (c.ManagedBy == spec.ByMSK) != isMSK(z.service)
 }
 
 // volumeMin is the size of today's volumes, if a platform runs them: none lets a volume shrink.
@@ -56,7 +56,7 @@ func (z *sizer) hasZonesOfMSK() bool {
 }
 
 // onPlatform returns the user's scenario with the service's defaults, if no file has described the brokers.
-func (z *sizer) onPlatform() (*scenarios.Scenario, error) {
+func (z *sizer) onPlatform() (*spec.Scenario, error) {
 	b := &z.scenario.Cluster.Brokers
 	if isMSK(z.service) && !z.hasZonesOfMSK() {
 		return nil, fmt.Errorf("a cluster of %s has %d or %d zones; change the zones, or choose plain machines with --service ec2",
@@ -68,10 +68,10 @@ func (z *sizer) onPlatform() (*scenarios.Scenario, error) {
 		return z.scenario, nil
 	}
 	var defaults changeList
-	for _, kv := range []scenarios.KV{
+	for _, kv := range []spec.KV{
 		{Name: "num.network.threads", Value: mskrules.NetworkThreads}, {Name: "num.replica.fetchers", Value: mskrules.ReplicaFetchers},
 	} {
-		if !slices.ContainsFunc(b.Config, func(stated scenarios.KV) bool { return stated.Name == kv.Name }) {
+		if !slices.ContainsFunc(b.Config, func(stated spec.KV) bool { return stated.Name == kv.Name }) {
 			defaults.set("cluster.brokers.config."+kv.Name, kv.Value)
 		}
 	}

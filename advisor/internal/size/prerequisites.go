@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // This file has the settings without which no size survives the loss of a zone.
 
-func rackAwareness(s *scenarios.Scenario) Prerequisite {
+func rackAwareness(s *spec.Scenario) Prerequisite {
 	changes := changeList{{Path: "cluster.brokers.racks", Value: "true"}}
 	changes.removePlacement(s)
 	return Prerequisite{Changes: changes, Text: "The brokers need rack awareness (broker.rack), and existing topics a reassignment. " +
@@ -64,5 +64,5 @@ func (d *demand) fragileTopics() (names []string) {
 
 // isUnreplicated reports whether the user has chosen to survive no loss of a broker.
 func (d *demand) isUnreplicated() bool {
-	return !slices.ContainsFunc(d.scenario.Topics, func(t scenarios.Topic) bool { return t.ReplicationFactor > 1 })
+	return !slices.ContainsFunc(d.scenario.Topics, func(t spec.Topic) bool { return t.ReplicationFactor > 1 })
 }

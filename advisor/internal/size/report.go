@@ -11,9 +11,9 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Report is the result of a search.
@@ -243,7 +243,7 @@ func (t *trial) text() []byte {
 			s = throttled
 		}
 	}
-	return scenarios.Marshal(s)
+	return spec.Marshal(s)
 }
 
 // describe prices a trial with some traffic at the peak.

@@ -9,14 +9,14 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // reported is a scripted cluster that also shows the use of its cores, and that may not carry compressed records.
 type reported struct{ scripted }
 
-func (c *reported) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
+func (c *reported) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	all, err := c.scripted.assessSeeds(s, o, seeds)
 	cores := int64(wholeBrokers(s)) * s.Cluster.Machine(brokersOf(s)[0]).Cores
 	for _, a := range all {

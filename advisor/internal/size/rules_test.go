@@ -8,8 +8,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a resource that is only half used counts as exhausted where clients queue for it, and nowhere else.
@@ -38,14 +38,14 @@ func TestExhausted(t *testing.T) {
 
 // Goal: whatever makes some brokers or partitions special keeps a cluster from being sliced.
 func TestIsUniform(t *testing.T) {
-	for name, change := range map[string]func(*scenarios.Scenario){
-		"placed offsets": func(s *scenarios.Scenario) { s.Cluster.OffsetsReplicas = [][]int32{{1}} },
-		"combined nodes": func(s *scenarios.Scenario) { s.Cluster.Controllers.CombinedWith = []string{"broker-1"} },
-		"a changelog":    func(s *scenarios.Scenario) { s.Topics[0].Implied = true },
-		"shares":         func(s *scenarios.Scenario) { s.Workload.Producers[0].PartitionShares = []string{"100%"} },
-		"a trace":        func(s *scenarios.Scenario) { s.Workload.Producers[0].Trace = "day.csv" },
-		"two topics":     func(s *scenarios.Scenario) { s.Workload.Producers[0].Topics = []string{"a", "b"} },
-		"a copy":         func(s *scenarios.Scenario) { s.Workload.Consumers[0].CopyTo = "b" },
+	for name, change := range map[string]func(*spec.Scenario){
+		"placed offsets": func(s *spec.Scenario) { s.Cluster.OffsetsReplicas = [][]int32{{1}} },
+		"combined nodes": func(s *spec.Scenario) { s.Cluster.Controllers.CombinedWith = []string{"broker-1"} },
+		"a changelog":    func(s *spec.Scenario) { s.Topics[0].Implied = true },
+		"shares":         func(s *spec.Scenario) { s.Workload.Producers[0].PartitionShares = []string{"100%"} },
+		"a trace":        func(s *spec.Scenario) { s.Workload.Producers[0].Trace = "day.csv" },
+		"two topics":     func(s *spec.Scenario) { s.Workload.Producers[0].Topics = []string{"a", "b"} },
+		"a copy":         func(s *spec.Scenario) { s.Workload.Consumers[0].CopyTo = "b" },
 	} {
 		s := smallWith()
 		change(s)

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -101,8 +101,8 @@ func (i idea) trafficOf(without, with *trial) (before, after *capacity.CrossZone
 	return without.CrossZone, with.CrossZone
 }
 
-func compresses(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return s.Compresses(&p) })
+func compresses(s *spec.Scenario) bool {
+	return slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return s.Compresses(&p) })
 }
 
 // with returns the demand after some changes of its clients. The data of a topic changes as the bytes that it receives do.
@@ -126,8 +126,8 @@ func (d *demand) with(changes []reports.Change) (*demand, error) {
 
 const selector = "replica.selector.class"
 
-func hasSelector(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Cluster.Brokers.Config, func(kv scenarios.KV) bool { return kv.Name == selector })
+func hasSelector(s *spec.Scenario) bool {
+	return slices.ContainsFunc(s.Cluster.Brokers.Config, func(kv spec.KV) bool { return kv.Name == selector })
 }
 
 func (z *sizer) nearestReplica(d *demand) idea {
@@ -137,11 +137,11 @@ func (z *sizer) nearestReplica(d *demand) idea {
 		return i
 	}
 	for _, c := range s.Workload.Consumers {
-		if _, hasRack := c.Settings.Library.Own(clientconfig.RoleConsumer, scenarios.KV{Name: "client.rack", Value: "a"}); !hasRack || c.Share {
+		if _, hasRack := c.Settings.Library.Own(clientconfig.RoleConsumer, spec.KV{Name: "client.rack", Value: "a"}); !hasRack || c.Share {
 			continue
 		}
 		if !c.Racks || !hasSelector(s) {
-			i.changes.set(scenarios.OfConsumer.Named(c.Name).At("racks").String(), "true")
+			i.changes.set(spec.OfConsumer.Named(c.Name).At("racks").String(), "true")
 		}
 	}
 	if len(i.changes) > 0 && !hasSelector(s) {
@@ -150,7 +150,7 @@ func (z *sizer) nearestReplica(d *demand) idea {
 	return i
 }
 
-func (z *sizer) compression(s *scenarios.Scenario) idea {
+func (z *sizer) compression(s *spec.Scenario) idea {
 	i := idea{name: "compression", title: "compression", settings: "compression.type=lz4"}
 	for _, p := range s.Workload.Producers {
 		isRandom := p.Compressibility != nil && *p.Compressibility == 0 || p.Compressibility == nil && z.Compressibility == 0
@@ -158,14 +158,14 @@ func (z *sizer) compression(s *scenarios.Scenario) idea {
 			continue
 		}
 		if p.Compressibility == nil {
-			i.changes.set(scenarios.OfProducer.Named(p.Name).At("compressibility").String(), percentText(z.Compressibility))
+			i.changes.set(spec.OfProducer.Named(p.Name).At("compressibility").String(), percentText(z.Compressibility))
 			i.caveat = fmt.Sprintf("if it removes %s of the bytes (--compressibility)", percentText(z.Compressibility))
 		}
 	}
 	return i
 }
 
-func largerBatches(s *scenarios.Scenario) idea {
+func largerBatches(s *spec.Scenario) idea {
 	const lingerMillis, batchBytes = 50, 256 << 10
 	i := idea{name: "larger_batches", title: "larger batches", savesOnlyMachines: true}
 	i.settings = fmt.Sprintf("at least linger.ms=%d, batch.size=%d", lingerMillis, batchBytes)
@@ -181,10 +181,10 @@ func largerBatches(s *scenarios.Scenario) idea {
 }
 
 // setProperty returns false if the producer's library has no such setting.
-func (i *idea) setProperty(p *scenarios.Producer, name, value string) bool {
-	own, has := p.Settings.Library.Own(clientconfig.RoleProducer, scenarios.KV{Name: name, Value: value})
+func (i *idea) setProperty(p *spec.Producer, name, value string) bool {
+	own, has := p.Settings.Library.Own(clientconfig.RoleProducer, spec.KV{Name: name, Value: value})
 	if has {
-		i.changes.set(scenarios.OfProducer.Named(p.Name).Config(own.Name).String(), own.Value)
+		i.changes.set(spec.OfProducer.Named(p.Name).Config(own.Name).String(), own.Value)
 	}
 	return has
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 const (

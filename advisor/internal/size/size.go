@@ -12,8 +12,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The defaults of Options.
@@ -67,8 +67,8 @@ type Options struct {
 // simulator runs the drills. Tests replace it.
 type simulator interface {
 	// assessSeeds runs the drills with each of some seeds.
-	assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error)
-	roundTripNote(s *scenarios.Scenario, o capacity.Options, r *capacity.Result) string
+	assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error)
+	roundTripNote(s *spec.Scenario, o capacity.Options, r *capacity.Result) string
 	// events counts the work so far.
 	events() uint64
 	isStopped() bool
@@ -76,7 +76,7 @@ type simulator interface {
 
 type labSimulator struct{ *lab.Lab }
 
-func (l labSimulator) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
+func (l labSimulator) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	all, errs, workers := make([]*capacity.Assessment, len(seeds)), make([]error, len(seeds)), l.Workers()
 	for i := range all {
 		own := o
@@ -87,7 +87,7 @@ func (l labSimulator) assessSeeds(s *scenarios.Scenario, o capacity.Options, see
 	return all, cmp.Or(errs...)
 }
 
-func (l labSimulator) roundTripNote(s *scenarios.Scenario, o capacity.Options, r *capacity.Result) string {
+func (l labSimulator) roundTripNote(s *spec.Scenario, o capacity.Options, r *capacity.Result) string {
 	return capacity.RoundTripNote(l.Lab, s, o, r)
 }
 
@@ -100,7 +100,7 @@ func (l labSimulator) events() uint64 {
 func (l labSimulator) isStopped() bool { return l.Stopped() }
 
 // Find searches for the cheapest cluster for the load of a scenario. It is no error if every simulated cluster fails.
-func Find(l *lab.Lab, s *scenarios.Scenario, o Options) (*Report, error) {
+func Find(l *lab.Lab, s *spec.Scenario, o Options) (*Report, error) {
 	return find(labSimulator{l}, s, o)
 }
 
@@ -109,7 +109,7 @@ type sizer struct {
 	Options
 	simulator simulator
 	// scenario is the user's. The changes of a size are relative to it.
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	service  *price.Service
 	machines []*price.Machine
 	// factor is 1 plus the headroom.
@@ -119,7 +119,7 @@ type sizer struct {
 	failedSeeds map[capacity.Drill]uint64
 }
 
-func find(sim simulator, s *scenarios.Scenario, o Options) (*Report, error) {
+func find(sim simulator, s *spec.Scenario, o Options) (*Report, error) {
 	z, err := newSizer(sim, s, o)
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func find(sim simulator, s *scenarios.Scenario, o Options) (*Report, error) {
 	return r, nil
 }
 
-func newSizer(sim simulator, s *scenarios.Scenario, o Options) (z *sizer, err error) {
+func newSizer(sim simulator, s *spec.Scenario, o Options) (z *sizer, err error) {
 	if len(s.Clusters) > 0 {
 		return nil, errors.New("the scenario has several clusters; size one at a time, from a scenario or files that have only that cluster")
 	}
@@ -196,7 +196,7 @@ func newSizer(sim simulator, s *scenarios.Scenario, o Options) (z *sizer, err er
 const month = 30 * 24 * time.Hour
 
 // monthlyGrowth is a factor, and 1 if the growth is unknown.
-func monthlyGrowth(s *scenarios.Scenario) float64 {
+func monthlyGrowth(s *spec.Scenario) float64 {
 	if s.Workload.Growth == nil {
 		return 1
 	}

@@ -10,8 +10,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func must[T any](value T, err error) T {
@@ -37,17 +38,17 @@ type toy struct {
 	outbound   float64
 	roundTrips map[capacity.Drill]string
 	asked      []capacity.Options
-	scenarios  []*scenarios.Scenario
+	scenarios  []*spec.Scenario
 }
 
-func (y *toy) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) (all []*capacity.Assessment, _ error) {
+func (y *toy) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) (all []*capacity.Assessment, _ error) {
 	for _, o.Seed = range seeds {
 		all = append(all, y.assess(s, o))
 	}
 	return all, nil
 }
 
-func (y *toy) assess(s *scenarios.Scenario, o capacity.Options) *capacity.Assessment {
+func (y *toy) assess(s *spec.Scenario, o capacity.Options) *capacity.Assessment {
 	y.asked, y.scenarios = append(y.asked, o), append(y.scenarios, s)
 	brokers := brokersOf(s)
 	used := 100 * o.Headroom / 1.3 * float64(y.cores) / float64(int64(wholeBrokers(s))*s.Cluster.Machine(brokers[0]).Cores)
@@ -78,13 +79,13 @@ func (y *toy) assess(s *scenarios.Scenario, o capacity.Options) *capacity.Assess
 }
 
 // wholeBrokers counts the brokers for which a scenario stands.
-func wholeBrokers(s *scenarios.Scenario) int {
+func wholeBrokers(s *spec.Scenario) int {
 	brokers := len(brokersOf(s))
 	_, _ = fmt.Sscanf(s.Description, sliceDescription, &brokers) // a whole cluster has no such description
 	return brokers
 }
 
-func (y *toy) roundTripNote(_ *scenarios.Scenario, _ capacity.Options, r *capacity.Result) string {
+func (y *toy) roundTripNote(_ *spec.Scenario, _ capacity.Options, r *capacity.Result) string {
 	return y.roundTrips[r.Drill]
 }
 
@@ -106,12 +107,12 @@ workload:
   consumers: [{ name: a, group: a, count: 3, topic: events }]
 `
 
-func smallWith(settings ...string) *scenarios.Scenario {
-	var list []scenarios.Setting
+func smallWith(settings ...string) *spec.Scenario {
+	var list []yamltree.Setting
 	for _, text := range settings {
-		list = append(list, must(scenarios.ParseSetting(text)))
+		list = append(list, must(yamltree.ParseSetting(text)))
 	}
-	return must(scenarios.Load(must(scenarios.Apply([]byte(small), "small.yaml", list)), "small.yaml"))
+	return must(spec.Load(must(spec.Apply([]byte(small), "small.yaml", list)), "small.yaml"))
 }
 
 func quickly(o Options) Options {
@@ -324,7 +325,7 @@ func TestSavings(t *testing.T) {
 		t.Errorf("together they save %.2f:\n%s", saved, r)
 	}
 	for _, setting := range []string{"RackAwareReplicaSelector", "compression.type: lz4", "batch.size: 262144"} {
-		hasSetting := func(s *scenarios.Scenario) bool { return strings.Contains(string(scenarios.Marshal(s)), setting) }
+		hasSetting := func(s *spec.Scenario) bool { return strings.Contains(string(spec.Marshal(s)), setting) }
 		if !slices.ContainsFunc(y.scenarios, hasSetting) {
 			t.Errorf("no run has %s", setting)
 		}
@@ -385,7 +386,7 @@ services:
 
 // Goal: the brokers of a simulated candidate have the hardware that is billed, whatever today's cluster states.
 func TestEveryMachineIsSimulatedAsPriced(t *testing.T) {
-	todays := []*scenarios.Scenario{
+	todays := []*spec.Scenario{
 		smallWith("cluster.brokers.machine=null"),
 		smallWith("cluster.brokers={ nodes: [a, b, a, b], machine: ec2.m5.4xlarge, cores: 3, memory: 60GiB, heap: 20GiB, cpu_speed: 2, "+
 			"overrides: [{ zone: a, machine: ec2.m5.large, memory: 50GiB }] }", "cluster.network.interface=100Mbit",
@@ -407,7 +408,7 @@ func TestEveryMachineIsSimulatedAsPriced(t *testing.T) {
 					got := fmt.Sprint(len(brokers), has.Cores, has.CPUSpeed, int64(has.Memory), int64(has.Interface),
 						has.Disks.Count*int64(has.Disks.Capacity), has.Disks.Count*int64(has.Disks.Bandwidth),
 						has.Disks.PageCache+has.Heap == has.Memory)
-					want := fmt.Sprint(6, m.Cores, scenarios.Hundredths(100), m.Memory, m.Network, c.Capacity, c.diskBandwidth(), true)
+					want := fmt.Sprint(6, m.Cores, spec.Hundredths(100), m.Memory, m.Network, c.Capacity, c.diskBandwidth(), true)
 					if got != want {
 						t.Errorf("%s: got %s, want %s", m.Name, got, want)
 					}
@@ -442,7 +443,7 @@ func TestStatedLoad(t *testing.T) {
 	}
 	for zones, want := range map[int]string{1: "3 3 2", 2: "2 2 1", 3: "3 3 2"} {
 		text, _, err := Load{Bytes: 1e6, AverageRecords: 250, Zones: zones, Groups: new(4)}.Scenario(nil, "load")
-		s := must(scenarios.Load(must(text, err), "load"))
+		s := must(spec.Load(must(text, err), "load"))
 		d := newDemand(s)
 		if got := fmt.Sprint(d.brokersMin(), s.Topics[0].ReplicationFactor, s.MinInsyncReplicas(&s.Topics[0])); got != want {
 			t.Errorf("%d zones: got %s, want %s", zones, got, want)
@@ -533,7 +534,7 @@ func TestAssumedClients(t *testing.T) {
 		"9 4":   {Bytes: 260e6, Partitions: 4},
 	} {
 		text, _, err := l.Scenario(nil, "load")
-		w := must(scenarios.Load(must(text, err), "load")).Workload
+		w := must(spec.Load(must(text, err), "load")).Workload
 		if got := fmt.Sprint(w.Producers[0].Count, w.Consumers[0].Count); got != want {
 			t.Errorf("%+v: got %s producers and consumers, want %s", l, got, want)
 		}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The work of a run grows with the load and with the number of brokers. A slice is a smaller cluster in which each broker has
@@ -24,7 +24,7 @@ const (
 
 // subject is what a drill runs on: a whole cluster, or a slice.
 type subject struct {
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	retained map[string]int64
 	// share is its part of the whole load.
 	share float64
@@ -65,16 +65,16 @@ func sliceOf(whole subject, d *demand) subject {
 }
 
 // isUniform reports whether all brokers are alike, and all partitions of each topic too.
-func isUniform(s *scenarios.Scenario) bool {
+func isUniform(s *spec.Scenario) bool {
 	c, byZone := &s.Cluster, s.Cluster.BrokersByZone()
 	hasUnequalZones := slices.ContainsFunc(byZone, func(ids []int32) bool { return len(ids) != len(byZone[0]) })
 	namesBrokers := c.Brokers.Overrides != nil || c.OffsetsReplicas != nil || c.Controllers.CombinedWith != nil
-	isPlaced := slices.ContainsFunc(s.Topics, func(t scenarios.Topic) bool { return t.Replicas != nil || t.Implied })
-	isSkewed := slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool {
+	isPlaced := slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return t.Replicas != nil || t.Implied })
+	isSkewed := slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool {
 		hasHotKeys := p.Keys.Distribution == "zipf" || p.Keys.Distribution == "hot"
 		return hasHotKeys || p.PartitionShares != nil || p.Trace != "" || len(p.Topics) > 1
 	})
-	copies := slices.ContainsFunc(s.Workload.Consumers, func(c scenarios.Consumer) bool { return c.CopyTo != "" })
+	copies := slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool { return c.CopyTo != "" })
 	return !cmp.Or(hasUnequalZones, namesBrokers, isPlaced, isSkewed, copies)
 }
 
@@ -110,15 +110,15 @@ func sliceWith(whole subject, nodes []string) subject {
 
 // sliceConsumers keeps as many consumers as can get a partition, because a broker's connections decide how hard a backfill reads.
 // Each consumer gets as much slower as it has less to read.
-func sliceConsumers(s *scenarios.Scenario, c *scenarios.Consumer, share float64) {
+func sliceConsumers(s *spec.Scenario, c *spec.Consumer, share float64) {
 	count := min(c.Count, partitionsOf(s, c))
 	work := min(1, share*float64(c.Count)/float64(count))
 	c.Count, c.ProcessingTime = count, time.Duration(float64(c.ProcessingTime)/work)
-	c.CPUSpeed = scenarios.Hundredths(math.Ceil(work * float64(cmp.Or(c.CPUSpeed, 100))))
+	c.CPUSpeed = spec.Hundredths(math.Ceil(work * float64(cmp.Or(c.CPUSpeed, 100))))
 }
 
 // partitionsOf counts the partitions that some consumers read.
-func partitionsOf(s *scenarios.Scenario, c *scenarios.Consumer) (partitions int64) {
+func partitionsOf(s *spec.Scenario, c *spec.Consumer) (partitions int64) {
 	for _, topic := range c.Topics {
 		partitions += s.Topic(topic).Partitions
 	}

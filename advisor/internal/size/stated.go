@@ -12,10 +12,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Load is a load as people state it. Only one of Bytes and Records is required. A zero field is assumed.
@@ -75,17 +76,17 @@ func (l Load) Scenario(base []byte, file string) (text []byte, assumed []string,
 			return nil, nil, err
 		}
 	}
-	s, err := scenarios.Load(base, file)
+	s, err := spec.Load(base, file)
 	if err != nil {
 		return nil, nil, err
 	}
 	if err := st.completeTopic(s); err != nil {
 		return nil, nil, err
 	}
-	if text, err = scenarios.Apply(base, file, st.settings(s)); err != nil {
+	if text, err = spec.Apply(base, file, st.settings(s)); err != nil {
 		return nil, nil, err
 	}
-	if s, err = scenarios.Load(text, file); err != nil {
+	if s, err = spec.Load(text, file); err != nil {
 		return nil, nil, err
 	}
 	return text, l.Assumed(s, hasFiles), nil
@@ -93,7 +94,7 @@ func (l Load) Scenario(base []byte, file string) (text []byte, assumed []string,
 
 // withZones replaces the zones that an import has guessed.
 func withZones(base []byte, file string, zones int) ([]byte, error) {
-	s, err := scenarios.Load(base, file)
+	s, err := spec.Load(base, file)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +118,7 @@ func withZones(base []byte, file string, zones int) ([]byte, error) {
 	if others := lists.Without(s.Guessed, []string{importer.SubjectZones}); len(others) > 0 {
 		l.set("guessed", "["+strings.Join(others, ", ")+"]")
 	}
-	return scenarios.Apply(base, file, settingsOf(l))
+	return spec.Apply(base, file, settingsOf(l))
 }
 
 func (st *statement) completeRate() error {
@@ -196,7 +197,7 @@ func (st *statement) usualFactor() int {
 	return 3
 }
 
-func (st *statement) completeTopic(s *scenarios.Scenario) error {
+func (st *statement) completeTopic(s *spec.Scenario) error {
 	brokers := len(brokersOf(s))
 	st.Zones = len(s.Cluster.BrokersByZone())
 	if st.Groups == nil {
@@ -233,7 +234,7 @@ func (st *statement) clients() (producers, members int) {
 	return producers, min(max(members, producers), st.Partitions, clientsMax)
 }
 
-func (st *statement) settings(s *scenarios.Scenario) []scenarios.Setting {
+func (st *statement) settings(s *spec.Scenario) []yamltree.Setting {
 	clients, members := st.clients()
 	batchBytes := usualBatchBytes
 	if st.Bytes >= largeBatchesFrom {
@@ -270,9 +271,9 @@ func (st *statement) settings(s *scenarios.Scenario) []scenarios.Setting {
 	return settingsOf(l)
 }
 
-func settingsOf(changes []reports.Change) (settings []scenarios.Setting) {
+func settingsOf(changes []reports.Change) (settings []yamltree.Setting) {
 	for _, c := range changes {
-		settings = append(settings, scenarios.Setting(c))
+		settings = append(settings, yamltree.Setting(c))
 	}
 	return settings
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // This file decides which topics a search may tier, and what the object store then holds.
@@ -57,7 +57,7 @@ func (z *sizer) withTiering(d *demand) *demand {
 		}
 		names = append(names, t.Name)
 		for _, kv := range properties {
-			changes.set(scenarios.OfTopic.Named(t.Name).Config(kv.Name).String(), kv.Value)
+			changes.set(spec.OfTopic.Named(t.Name).Config(kv.Name).String(), kv.Value)
 		}
 	}
 	if names == nil {
@@ -71,10 +71,10 @@ func (z *sizer) localRetention() time.Duration {
 }
 
 // tieringOf returns the properties that tier a topic, or nil if it has a local retention already, or cannot have one.
-func (z *sizer) tieringOf(t *scenarios.Topic) (properties []scenarios.KV) {
+func (z *sizer) tieringOf(t *spec.Topic) (properties []spec.KV) {
 	s, local := &t.Settings, z.localRetention().Milliseconds()
 	set := func(name string, value int64) {
-		properties = append(properties, scenarios.KV{Name: name, Value: fmt.Sprint(value)})
+		properties = append(properties, spec.KV{Name: name, Value: fmt.Sprint(value)})
 	}
 	isShort := s.RetentionMillis >= 0 && s.RetentionMillis <= local
 	if t.Implied || isShort || hasRemotePart(s) {
@@ -82,7 +82,7 @@ func (z *sizer) tieringOf(t *scenarios.Topic) (properties []scenarios.KV) {
 	}
 	set("local.retention.ms", local)
 	if !s.Tiering.Enabled {
-		properties = slices.Insert(properties, 0, scenarios.KV{Name: config.RemoteStorageProperty, Value: "true"})
+		properties = slices.Insert(properties, 0, spec.KV{Name: config.RemoteStorageProperty, Value: "true"})
 	}
 	if s.SegmentBytes > mskrules.TieredSegmentBytes || s.SegmentBytes < mskrules.TieredMinimum("segment.bytes") {
 		set("segment.bytes", mskrules.TieredSegmentBytes) // only closed segments leave the disks, and each costs requests
@@ -92,7 +92,7 @@ func (z *sizer) tieringOf(t *scenarios.Topic) (properties []scenarios.KV) {
 		if !isOffered {
 			return nil
 		}
-		if stated := (scenarios.KV{Name: "retention.ms", Value: fmt.Sprint(retention)}); !slices.Contains(t.Config, stated) {
+		if stated := (spec.KV{Name: "retention.ms", Value: fmt.Sprint(retention)}); !slices.Contains(t.Config, stated) {
 			properties = append(properties, stated) // MSK wants it on the topic
 		}
 	}
@@ -192,7 +192,7 @@ func (x *search) addTieredCandidates() {
 
 // tieredProperties returns the further properties of a stated load's topic. On a cluster that is tiered today, the topic is tiered too,
 // and keeps as much on the brokers as the longest local retention in the files.
-func (st *statement) tieredProperties(s *scenarios.Scenario) string {
+func (st *statement) tieredProperties(s *spec.Scenario) string {
 	isTiered := s.Cluster.HasObjectStore() && (s.Cluster.Tiered || capacity.HasUploads(s))
 	ofFiles := max(0, s.Cluster.Brokers.Settings.TopicDefaults.Tiering.LocalRetentionMillis)
 	for _, t := range s.Topics {
@@ -201,7 +201,7 @@ func (st *statement) tieredProperties(s *scenarios.Scenario) string {
 		}
 	}
 	local := cmp.Or(st.LocalRetention.Milliseconds(), ofFiles, capacity.LocalRetentionUsual.Milliseconds())
-	isRefused := s.Cluster.ManagedBy == scenarios.ByMSK && st.Retention < mskrules.TieredRetentionMin
+	isRefused := s.Cluster.ManagedBy == spec.ByMSK && st.Retention < mskrules.TieredRetentionMin
 	if !isTiered || isRefused || local >= st.Retention.Milliseconds() {
 		return ""
 	}

@@ -9,10 +9,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
-func tieringSizer(s *scenarios.Scenario, service string) *sizer {
+func tieringSizer(s *spec.Scenario, service string) *sizer {
 	return must(newSizer(&toy{}, s, withTiering(quickly(Options{IsNew: true, Service: service}))))
 }
 

@@ -11,9 +11,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func withTiering(o Options) Options {
@@ -30,7 +30,7 @@ func TestTieredSize(t *testing.T) {
 			t.Fatalf("%s:\n%s", service, r)
 		}
 		wantText(t, r.String(), ", tiered", "The brokers keep 12 h", "remote.storage.enable=true, local.retention.ms=43200000", "--no-tiering")
-		if !capacity.HasUploads(must(scenarios.Load(r.Text, "size.yaml"))) {
+		if !capacity.HasUploads(must(spec.Load(r.Text, "size.yaml"))) {
 			t.Errorf("the scenario is not tiered:\n%s", r.Text)
 		}
 	}
@@ -83,7 +83,7 @@ func TestWhereTieringIsTried(t *testing.T) {
 // storeFails is a toy whose tiered clusters fail without an exhausted resource.
 type storeFails struct{ toy }
 
-func (y *storeFails) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
+func (y *storeFails) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	y.failure = map[bool]capacity.Failure{true: capacity.UploadsBehind}[o.Drills[0] == capacity.StoreOutage]
 	return y.toy.assessSeeds(s, o, seeds)
 }
@@ -164,7 +164,7 @@ func TestYearsOfRetention(t *testing.T) {
 	}
 }
 
-func tieredToday(settings ...string) *scenarios.Scenario {
+func tieredToday(settings ...string) *spec.Scenario {
 	const of = "topics.events.config."
 	return smallWith(append([]string{
 		brokerConfig + capacity.TieringSwitch + "=true", "cluster.brokers.machine=kafka.m7g.large", "cluster.disks.capacity=500GiB",

@@ -6,9 +6,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Tiering describes the tiered storage of a cluster.
@@ -63,7 +63,7 @@ func (z *sizer) tieringSteps(d *demand) (steps []string) {
 	var kinds []string
 	topics := map[string][]string{}
 	for _, t := range d.scenario.Topics {
-		properties := d.tieringChanges.propertiesBelow(scenarios.OfTopic.Named(t.Name).At("config").String() + ".")
+		properties := d.tieringChanges.propertiesBelow(spec.OfTopic.Named(t.Name).At("config").String() + ".")
 		if properties == "" {
 			continue
 		}

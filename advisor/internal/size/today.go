@@ -9,9 +9,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/price"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // present is today's cluster, after the tuning that it needs.
@@ -26,7 +27,7 @@ type present struct {
 }
 
 // TodaySettings returns the settings that give a scenario so many brokers of a machine, from the prices or from the known sizes.
-func TodaySettings(o Options, brokers int) []scenarios.Setting {
+func TodaySettings(o Options, brokers int) []yamltree.Setting {
 	var l changeList
 	l.set("cluster.brokers.per_zone", removed)
 	l.set("cluster.brokers.count", strconv.Itoa(brokers))
@@ -39,7 +40,7 @@ func TodaySettings(o Options, brokers int) []scenarios.Setting {
 			l.set("cluster.brokers.machine", m.Name)
 			return settingsOf(l)
 		}
-		z, c := &sizer{scenario: &scenarios.Scenario{}, service: &service}, &candidate{Usage: price.Usage{Machine: m}}
+		z, c := &sizer{scenario: &spec.Scenario{}, service: &service}, &candidate{Usage: price.Usage{Machine: m}}
 		if m.Disks == nil {
 			c.Bandwidth = service.Volume.Bandwidth
 		}
@@ -174,7 +175,7 @@ func (z *sizer) hostOfPod() *price.Machine {
 }
 
 // onHost gives pods the network and the volumes of a machine. They keep their cores and their memory.
-func onHost(s *scenarios.Scenario, host *price.Machine) *scenarios.Scenario {
+func onHost(s *spec.Scenario, host *price.Machine) *spec.Scenario {
 	change := reports.Change{Path: "cluster.network.interface", Value: fmt.Sprintf("%dbit", host.Network)}
 	if host.IsKnown {
 		change = reports.Change{Path: "cluster.brokers.machine", Value: host.Name}
@@ -196,7 +197,7 @@ func (z *sizer) todaysCandidate(d *demand, host *price.Machine) *candidate {
 	for i := range z.Prices.Services {
 		m = cmp.Or(m, z.Prices.Services[i].Machine(z.todaysMachine()))
 	}
-	isOtherMachine := func(o scenarios.Override) bool { return o.Machine != "" || o.Cores > 0 || o.Memory > 0 }
+	isOtherMachine := func(o spec.Override) bool { return o.Machine != "" || o.Cores > 0 || o.Memory > 0 }
 	if m == nil || slices.ContainsFunc(c.Brokers.Overrides, isOtherMachine) {
 		return nil
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // scripted is a toy with the further weaknesses that the arguments of a transcript's command name.
@@ -29,7 +29,7 @@ func (c *scripted) number(key string) int64 {
 	return n
 }
 
-func (c *scripted) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
+func (c *scripted) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	all, _ := c.toy.assessSeeds(s, o, seeds)
 	b, d := &s.Cluster.Brokers.Settings, o.Drills[0]
 	for i, a := range all {
@@ -73,7 +73,7 @@ func (c *scripted) assessSeeds(s *scenarios.Scenario, o capacity.Options, seeds 
 			r.Resources = []reports.ResourceUse{{Resource: reports.ResourceDisk, UsedPercent: 80}}
 		}
 	}
-	run := fmt.Sprint(string(scenarios.Marshal(s)), d, o.Models, o.Headroom, seeds)
+	run := fmt.Sprint(string(spec.Marshal(s)), d, o.Models, o.Headroom, seeds)
 	if slices.Contains(c.seen, run) {
 		return all, nil
 	}

@@ -9,9 +9,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/capacity"
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // trial is a cluster with the results of its drills.
@@ -21,7 +22,7 @@ type trial struct {
 	capacity.Assessment
 	demand    *demand
 	changes   changeList
-	scenario  *scenarios.Scenario
+	scenario  *spec.Scenario
 	throttles []Throttle
 	rigor     rigor
 	// seeds is the fewest seeds with which it has passed a drill that loses brokers.
@@ -151,7 +152,7 @@ func (z *sizer) runDrills(t *trial, factor float64) {
 }
 
 // isAffordable reports whether one drill of a whole cluster fits the time and the memory of a search.
-func isAffordable(s *scenarios.Scenario) bool {
+func isAffordable(s *spec.Scenario) bool {
 	const brokersMax, bytesMax = 90, 15e9
 	return len(brokersOf(s)) <= brokersMax && capacity.MovedBytes(s) <= bytesMax
 }
@@ -213,7 +214,7 @@ func (t *trial) record(e *exam) {
 	}
 }
 
-func newThrottle(s *scenarios.Scenario, r *capacity.Result, changes []reports.Change) Throttle {
+func newThrottle(s *spec.Scenario, r *capacity.Result, changes []reports.Change) Throttle {
 	t := Throttle{Drill: r.Drill, Changes: changes}
 	switch r.Drill {
 	case capacity.Rebuild:
@@ -235,7 +236,7 @@ func (z *sizer) simulatedP99Max() time.Duration {
 
 // reasonOf leaves out the place in a scenario that the user never sees.
 func reasonOf(err error) string {
-	if inFile := new(scenarios.Error); errors.As(err, &inFile) {
+	if inFile := new(yamltree.Error); errors.As(err, &inFile) {
 		return drill.Reason(inFile)
 	}
 	return err.Error()

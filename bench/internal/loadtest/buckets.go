@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
 // Buckets counts latencies in microseconds, within 0.4 %. It is for where there are many: one for each second, or set of tags.

@@ -13,7 +13,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
-	"github.com/windtunnel/windtunnel/internal/stuck"
+	"github.com/windtunnel/windtunnel/internal/check/stuck"
 )
 
 // Subscription describes a consumer.

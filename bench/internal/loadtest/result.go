@@ -14,7 +14,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
-	"github.com/windtunnel/windtunnel/internal/percentile"
+	"github.com/windtunnel/windtunnel/internal/check/percentile"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

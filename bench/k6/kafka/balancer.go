@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/grafana/sobek"
-	"github.com/windtunnel/windtunnel/internal/wait"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // partitioner honors a record's own partition and uses the balancer for others. The hashes are those of

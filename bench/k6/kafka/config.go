@@ -19,9 +19,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/internal/properties"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 const (

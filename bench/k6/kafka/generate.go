@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/grafana/sobek"
-	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
-	"github.com/windtunnel/windtunnel/internal/wait"
-	"github.com/windtunnel/windtunnel/linearizability"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"go.k6.io/k6/js/promises"
+
+	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
+	"github.com/windtunnel/windtunnel/linearizability"
 )
 
 // Generated is what became of generated records; latencies are milliseconds from

@@ -9,7 +9,7 @@ import (
 
 	"github.com/grafana/sobek"
 
-	"github.com/windtunnel/windtunnel/internal/keystore"
+	"github.com/windtunnel/windtunnel/internal/kafka/keystore"
 )
 
 type jksConfig struct {

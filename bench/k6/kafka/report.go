@@ -16,9 +16,9 @@ import (
 	"go.k6.io/k6/metrics"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
-	"github.com/windtunnel/windtunnel/internal/charset"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -77,7 +77,7 @@ func (r *run) report(exit error) {
 		r.warn(result, exit)
 		return
 	}
-	fmt.Fprint(os.Stderr, "\n", charset.For(os.Stderr, reports.Brief(result, false)))
+	fmt.Fprint(os.Stderr, "\n", textlayout.ForTerminal(os.Stderr, reports.Brief(result, false)))
 	if err := part.Write(dir, result); err != nil {
 		r.logger.Errorf("%s: %s", reportVariable, strings.ReplaceAll(err.Error(), "--out", reportVariable))
 		return

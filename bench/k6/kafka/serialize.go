@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"github.com/windtunnel/windtunnel/bench/k6/internal/serde"
-	"github.com/windtunnel/windtunnel/internal/confluent"
+	"github.com/windtunnel/windtunnel/internal/kafka/confluent"
 )
 
 // The values of xk6-kafka's constants.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/bench/load"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 const (

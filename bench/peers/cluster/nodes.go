@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 const (

@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/internal/shards"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 const (

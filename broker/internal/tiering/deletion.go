@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // abandonedAfter is how long an upload may go without a renewal. By then no request of a dead leader can still create its object.

@@ -13,20 +13,20 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/broker/conn"
 	"github.com/windtunnel/windtunnel/broker/coordinator"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/security"
+	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/quota"
-	"github.com/windtunnel/windtunnel/broker/security"
-	"github.com/windtunnel/windtunnel/broker/security/acl"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/clock"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // TopicCreator requests a topic from the controller.

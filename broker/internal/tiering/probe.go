@@ -1,7 +1,7 @@
 package tiering
 
 import (
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // UploadState says what the next upload of a log waits for. It changes nothing.

@@ -19,7 +19,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 	"github.com/windtunnel/windtunnel/netsim"
 )
 

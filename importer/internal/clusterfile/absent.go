@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Files of which nothing can be read may be about Kafka all the same. This file finds the place that tells the most.

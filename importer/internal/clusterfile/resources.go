@@ -12,9 +12,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/spelling"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/spelling"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 var (

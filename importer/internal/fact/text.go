@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/shell"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // MarkUnresolved marks a part of a text that an expression of Helm or Terraform would have supplied.
@@ -30,7 +30,7 @@ var topicName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,249}$`)
 func IsTopicName(name string) bool { return topicName.MatchString(name) && name != "." && name != ".." }
 
 // Quoted returns a name as one word of a shell's command.
-func Quoted(name string) string { return shell.Word(name) }
+func Quoted(name string) string { return textlayout.ShellWord(name) }
 
 func SplitNames(text string) []string {
 	return strings.FieldsFunc(text, func(c rune) bool { return c == ',' || c == ';' || c == ' ' || c == '\n' })

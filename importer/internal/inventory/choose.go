@@ -11,7 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // A repository often has several clusters and environments. They are never mixed: the user chooses one.

@@ -5,7 +5,7 @@ package inventory
 import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 

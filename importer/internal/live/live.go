@@ -6,10 +6,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // Reading is what a running cluster has reported.

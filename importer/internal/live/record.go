@@ -10,10 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/traffic"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/traffic"
 )
 
 // Recorder writes a trace of a cluster's traffic. It fetches records as a consumer without a

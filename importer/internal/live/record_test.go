@@ -6,10 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/traffic"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/traffic"
 )
 
 // Goal: an empty recording names what happened, and blames permissions only if a broker did.

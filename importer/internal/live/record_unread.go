@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 var errNoResponse = errors.New("no response in time")

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"golang.org/x/tools/txtar"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: a topic that the brokers create gets a producer exactly if the files let it be weak, and no declared topic stands for it.
@@ -64,7 +65,7 @@ func TestWhenTransactionsGetAProbe(t *testing.T) {
 		{3, "transaction.state.log.min.isr: '${ISR:-3}'", "acks=all", false},
 	} {
 		s := checkedScenario(t, "k.yaml", fmt.Sprintf(cluster, c.brokers, c.config), "producer.properties", c.producer+"\n")
-		if slices.ContainsFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Name == "transactions" }) != c.want {
+		if slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return p.Name == "transactions" }) != c.want {
 			t.Errorf("%+v", c)
 		}
 	}
@@ -76,7 +77,7 @@ func TestComputedAcks(t *testing.T) {
 		s := checkedScenario(t, "requirements.txt", "kafka-python==2.0.2\n",
 			"a.py", "from kafka import KafkaProducer\nKafkaProducer("+arguments+")\n")
 		p := s.Workload.Producers[0]
-		hasOtherAll := slices.ContainsFunc(p.Config, func(kv scenarios.KV) bool { return kv.Name != "acks" && kv.Value == "-1" })
+		hasOtherAll := slices.ContainsFunc(p.Config, func(kv spec.KV) bool { return kv.Name != "acks" && kv.Value == "-1" })
 		if (p.Settings.Acks < 0) != (want == "all") || hasOtherAll {
 			t.Errorf("%s: got %v", arguments, p.Config)
 		}
@@ -109,7 +110,7 @@ func producersOf(t *testing.T, outage Outage) (names []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "imported")
+	s, err := spec.Load(text, "imported")
 	if err != nil {
 		t.Fatal(err)
 	}

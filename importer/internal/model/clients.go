@@ -8,9 +8,9 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -42,7 +42,7 @@ func (m *model) declaredProducers() (list []client) {
 }
 
 func (m *model) checkProducer(c client) client {
-	load := func(c client, list []config.KV) (*scenarios.Scenario, error) {
+	load := func(c client, list []config.KV) (*spec.Scenario, error) {
 		c.config = list
 		entry := probeProducer()
 		c.addTo(entry)

@@ -8,9 +8,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/live"
 	"github.com/windtunnel/windtunnel/importer/internal/live/prometheus"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Cluster is what was read from a cluster and from files.
@@ -87,7 +87,7 @@ func (c *Cluster) Write(outage Outage) (Written, error) {
 	entries := m.entries()
 	m.addNamedPaths(entries)
 	root := m.tree(entries)
-	s, err := scenarios.Load(yamltree.Print(root), "the imported scenario")
+	s, err := spec.Load(yamltree.Print(root), "the imported scenario")
 	if err != nil {
 		return Written{}, fmt.Errorf(notWritable, err)
 	}

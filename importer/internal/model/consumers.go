@@ -7,11 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The loader's limits.
@@ -31,7 +32,7 @@ type consumer struct {
 	// processing is 0 for a group that keeps up.
 	processing time.Duration
 	// lags has the partitions in which the group is behind.
-	lags []scenarios.Lag
+	lags []spec.Lag
 	// config is the protocol that the group uses.
 	config []config.KV
 	// groupConfig is what the brokers hold for the group.

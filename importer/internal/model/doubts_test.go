@@ -5,16 +5,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // certaintyOf says whether the value at a path is certain, assumed or unknown.
 func certaintyOf(s *imported, path string) string {
 	origins := s.OriginsOf(path)
 	switch {
-	case slices.ContainsFunc(origins, func(o scenarios.Origin) bool { return o.Unknown }):
+	case slices.ContainsFunc(origins, func(o spec.Origin) bool { return o.Unknown }):
 		return "unknown"
-	case slices.ContainsFunc(origins, func(o scenarios.Origin) bool { return o.Subject != "" }):
+	case slices.ContainsFunc(origins, func(o spec.Origin) bool { return o.Subject != "" }):
 		return "assumed"
 	}
 	return "certain"

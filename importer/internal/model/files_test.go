@@ -7,6 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"golang.org/x/tools/txtar"
+
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
@@ -14,12 +18,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/live"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"golang.org/x/tools/txtar"
 )
 
 func fromFiles(t *testing.T, options userfile.Options, names ...string) *Cluster {
@@ -108,7 +109,7 @@ func TestFilesCompleteALiveCluster(t *testing.T) {
 	c.files = fromFiles(t, userfile.Options{}, "topics.txt", "producer.properties").files
 	s, text := load(t, c, Outage{})
 	p := s.Workload.Producers[0]
-	if s.Topic("orders").Partitions != 1 || p.Rate.Count != 100 || !slices.Contains(p.Config, scenarios.KV{Name: "acks", Value: "1"}) ||
+	if s.Topic("orders").Partitions != 1 || p.Rate.Count != 100 || !slices.Contains(p.Config, spec.KV{Name: "acks", Value: "1"}) ||
 		!strings.Contains(text, "topics.txt:3: orders has 3 partitions here and 1") {
 		t.Errorf("it is imported as:\n%s", text)
 	}

@@ -7,11 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/importer/internal/live"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/importer/internal/live"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // snapshot has the brokers 10, 20 and 30 in racks with awkward names, and topics of one partition on 20 and 10.
@@ -30,13 +31,13 @@ func snapshot(seconds, records int64, topics ...string) *survey.Snapshot {
 	return s
 }
 
-func load(t *testing.T, c *Cluster, outage Outage) (*scenarios.Scenario, string) {
+func load(t *testing.T, c *Cluster, outage Outage) (*spec.Scenario, string) {
 	t.Helper()
 	text, _, err := c.Scenario(outage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "imported")
+	s, err := spec.Load(text, "imported")
 	if err != nil {
 		t.Fatal(err)
 	}

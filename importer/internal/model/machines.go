@@ -7,9 +7,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // machine is a broker's hardware in the scenario. What is zero keeps the simulator's default.
@@ -159,7 +159,7 @@ func (c machine) disks() *yamltree.Node {
 // fitDisks drops the size of a disk that is smaller than what the broker really holds.
 func (m *model) fitDisks() {
 	held := make([]int64, len(m.nodes))
-	var layout scenarios.Cluster
+	var layout spec.Cluster
 	for _, n := range m.nodes {
 		layout.Brokers.Nodes = append(layout.Brokers.Nodes, n.zone)
 	}
@@ -167,7 +167,7 @@ func (m *model) fitDisks() {
 		if t.replicas == nil && t.history > 0 { // the controller gives a broker in a small zone more replicas, and any broker one more
 			const rounding = 1e-9
 			partitions := int64(t.partitions)
-			for i, share := range layout.ReplicaShares(&scenarios.Topic{Partitions: partitions, ReplicationFactor: int64(t.factor)}) {
+			for i, share := range layout.ReplicaShares(&spec.Topic{Partitions: partitions, ReplicationFactor: int64(t.factor)}) {
 				held[i] += (t.history/partitions + 1) * int64(math.Ceil(share*float64(partitions)-rounding))
 			}
 		}

@@ -7,15 +7,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/importer/internal/live"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/importer/internal/fact"
+	"github.com/windtunnel/windtunnel/importer/internal/inventory"
+	"github.com/windtunnel/windtunnel/importer/internal/live"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: a load keeps its skew only where the skew is more than 5 % and more than chance.
@@ -52,7 +53,7 @@ func TestLagAndProcessingTime(t *testing.T) {
 		s, text := load(t, &Cluster{Reading: live.Reading{Before: lagging(c.age-10, written, read),
 			After: lagging(c.age, written, read)}}, Outage{})
 		got := s.Workload.Consumers[0]
-		if lag := append(got.Lag, scenarios.Lag{})[0].Records; lag != c.lag || got.ProcessingTime != c.each {
+		if lag := append(got.Lag, spec.Lag{})[0].Records; lag != c.lag || got.ProcessingTime != c.each {
 			t.Errorf("%+v is imported as:\n%s", c, text)
 		}
 	}
@@ -87,7 +88,7 @@ func ownConfig(pairs string) survey.Config {
 // Goal: a history has three digits of the log's size, a record fits its topic, and a disk that is too small has no capacity.
 func TestSizes(t *testing.T) {
 	rates := []int64{100, 100}
-	for disk, want := range map[int64]scenarios.Size{60e6: 60e6, 40e6: 0} {
+	for disk, want := range map[int64]spec.Size{60e6: 60e6, 40e6: 0} {
 		c := &Cluster{Reading: live.Reading{Before: lagging(1224, rates, rates), After: lagging(1234, rates, rates)}}
 		c.Topics = map[string]survey.Config{"t": ownConfig("max.message.bytes=400 retention.bytes=23000000 segment.bytes=2000000")}
 		machine := inventory.Machine{DiskBytes: fact.Fact[int64]{Value: disk}}

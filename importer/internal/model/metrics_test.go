@@ -13,23 +13,23 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/live/prometheus"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func peakOf(topics ...prometheus.Topic) *prometheus.Load {
 	return &prometheus.Load{Topics: topics, Brokers: 3, HasBytesIn: true, HasBytesOut: true, Average: 0.5, Window: 5 * time.Minute}
 }
 
-func scenarioOfPeak(t rapid.TB, load *prometheus.Load) *scenarios.Scenario {
+func scenarioOfPeak(t rapid.TB, load *prometheus.Load) *spec.Scenario {
 	c := FromFiles(&inventory.Description{})
 	c.SetMetrics(load)
 	text, _, err := c.Scenario(Outage{None: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "peak")
+	s, err := spec.Load(text, "peak")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,9 +54,9 @@ func TestPeakIsNeverUnderstated(t *testing.T) {
 		}
 		s := scenarioOfPeak(t, load)
 		for _, seen := range load.Topics {
-			p := s.Workload.Producers[slices.IndexFunc(s.Workload.Producers, func(p scenarios.Producer) bool { return p.Writes(seen.Name) })]
+			p := s.Workload.Producers[slices.IndexFunc(s.Workload.Producers, func(p spec.Producer) bool { return p.Writes(seen.Name) })]
 			rate := float64(p.Rate.Count) / p.Rate.Per.Seconds()
-			readers := lists.Filter(s.Workload.Consumers, func(c scenarios.Consumer) bool { return slices.Contains(c.Topics, seen.Name) })
+			readers := lists.Filter(s.Workload.Consumers, func(c spec.Consumer) bool { return slices.Contains(c.Topics, seen.Name) })
 			bytes := rate * float64(p.MessageSize+batchHeaderBytes+recordFramingBytes)
 			if rate < 0.98*seen.Records || bytes < 0.98*seen.BytesIn {
 				t.Errorf("%+v has %g records and %g bytes", seen, rate, bytes)
@@ -104,7 +104,7 @@ func TestHistoryOfPeak(t *testing.T) {
 		t.Errorf("got %+v", h)
 	}
 	seen.StoredBytes = 90e12
-	if s := scenarioOfPeak(t, peakOf(seen)); !slices.ContainsFunc(s.Notes, func(n scenarios.Note) bool { return n.Severity == "gap" }) {
+	if s := scenarioOfPeak(t, peakOf(seen)); !slices.ContainsFunc(s.Notes, func(n spec.Note) bool { return n.Severity == "gap" }) {
 		t.Errorf("no gap among %v", s.Notes)
 	}
 }

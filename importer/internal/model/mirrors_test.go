@@ -7,10 +7,11 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
+
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: the files of MirrorMaker 2 give the clusters, and the properties that take effect in Kafka. The rest is named, every value has
@@ -36,7 +37,7 @@ func TestMirrors(t *testing.T) {
 	})
 }
 
-func mirrorsOf(s *scenarios.Scenario) string {
+func mirrorsOf(s *spec.Scenario) string {
 	var out strings.Builder
 	for i := range s.Clusters {
 		at := s.OriginsOf("clusters." + s.Clusters[i].Name)[0]

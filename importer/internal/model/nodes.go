@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 const controllersMax = 9

@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 const (
@@ -109,12 +109,12 @@ func (m *model) isBehind(lag, written int64, seconds float64) bool {
 }
 
 // lagsOf returns the partitions in which a group is further behind than the pauses between its commits explain.
-func (m *model) lagsOf(g survey.Group, topics []string) (lags []scenarios.Lag) {
+func (m *model) lagsOf(g survey.Group, topics []string) (lags []spec.Lag) {
 	for _, topic := range topics {
 		for p := range int32(m.topic(topic).partitions) {
 			written, _ := m.writtenTo(topic, p)
 			if _, known := g.Committed(topic, p); known && m.isBehind(g.Lag[topic][p].Lag, written, commitSeconds) {
-				lags = append(lags, scenarios.Lag{Topic: topic, Partition: int64(p), Records: m.recordsIn(topic, p, g.Lag[topic][p].Lag)})
+				lags = append(lags, spec.Lag{Topic: topic, Partition: int64(p), Records: m.recordsIn(topic, p, g.Lag[topic][p].Lag)})
 			}
 		}
 	}
@@ -147,7 +147,7 @@ func (m *model) fitLags() {
 				c.lags[j].Records, cut = room, append(cut, c.group)
 			}
 		}
-		c.lags = slices.DeleteFunc(c.lags, func(lag scenarios.Lag) bool { return lag.Records == 0 })
+		c.lags = slices.DeleteFunc(c.lags, func(lag spec.Lag) bool { return lag.Records == 0 })
 	}
 	m.noteAbout(fact.Info, "The scenario leaves out some or all of the lag of these groups, for which their topics' history has no room", cut)
 }

@@ -9,17 +9,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/importer/internal/live"
-	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/runner"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/importer/internal/live"
+	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 // lagging has a topic t with a rate for each partition, and a group of one member that commits a rate in each.
@@ -71,7 +72,7 @@ func TestSkewAndLagSurviveTheSimulation(t *testing.T) {
 				After: lagging(age, c.written, c.read)}}, Outage{})
 			healthy, _, _ := strings.Cut(text, "\ntimeline:")
 			// The threshold has each partition's records counted.
-			s, err := scenarios.Load([]byte(healthy+"\nexpect: { thresholds: { produce_latency: { per_partition: max<=1m } } }\n"), "healthy")
+			s, err := spec.Load([]byte(healthy+"\nexpect: { thresholds: { produce_latency: { per_partition: max<=1m } } }\n"), "healthy")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -102,7 +103,7 @@ func TestSkewAndLagSurviveTheSimulation(t *testing.T) {
 func TestSmallLagGetsAHistory(t *testing.T) {
 	written, read := []int64{0, 50}, []int64{0, 10}
 	s, text := load(t, &Cluster{Reading: live.Reading{Before: lagging(5, written, read), After: lagging(10, written, read)}}, Outage{})
-	if want := []scenarios.Lag{{Topic: "t", Partition: 1, Records: 400}}; !slices.Equal(s.Workload.Consumers[0].Lag, want) {
+	if want := []spec.Lag{{Topic: "t", Partition: 1, Records: 400}}; !slices.Equal(s.Workload.Consumers[0].Lag, want) {
 		t.Errorf("it is imported as:\n%s", text)
 	}
 }
@@ -130,7 +131,7 @@ func TestQuotas(t *testing.T) {
 			quota("client-id", nil, "producer_byte_rate"), quota("client-id", new("app"), "consumer_byte_rate"),
 			quota("client-id", new("etl"), "producer_byte_rate"), quota("user", new("hunter2"), "producer_byte_rate"),
 		}}}, Outage{})
-	want := []scenarios.Quota{{Client: "<default>", ProducerByteRate: 5000}, {Client: "slow", ConsumerByteRate: 5000}}
+	want := []spec.Quota{{Client: "<default>", ProducerByteRate: 5000}, {Client: "slow", ConsumerByteRate: 5000}}
 	if !slices.Equal(s.Quotas, want) || !strings.Contains(text, "etl") || strings.Contains(text, "hunter2") {
 		t.Errorf("it is imported as:\n%s", text)
 	}
@@ -172,7 +173,7 @@ func TestRequestsThatHang(t *testing.T) {
 // Goal: the result of an imported scenario begins its warnings with what was guessed.
 func TestGuessesReachTheReport(t *testing.T) {
 	s, _ := load(t, fromFiles(t, userfile.Options{}, "topics.txt"), Outage{})
-	s.Timeline, s.Expect, s.Duration = nil, scenarios.Expect{}, time.Second
+	s.Timeline, s.Expect, s.Duration = nil, spec.Expect{}, time.Second
 	outcome, err := runner.Run(s, runner.Options{Seed: 1})
 	if err != nil {
 		t.Fatal(err)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 type origin = fact.Origin

@@ -9,15 +9,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/importer/internal/filetest"
-	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"golang.org/x/tools/txtar"
 	"pgregory.net/rapid"
+
+	"github.com/windtunnel/windtunnel/importer/internal/filetest"
+	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 type imported struct {
-	*scenarios.Scenario
+	*spec.Scenario
 	text    string
 	summary []string
 	values  map[string]string
@@ -36,7 +37,7 @@ func importSample(t *testing.T, input string) *imported {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, input)
 	}
-	s, err := scenarios.Load(text, "imported")
+	s, err := spec.Load(text, "imported")
 	must(t, err)
 	out := &imported{s, string(text), summary, map[string]string{}}
 	for _, setting := range s.Settings() {
@@ -114,7 +115,7 @@ func unexplained(before, after *imported) (paths []string) {
 				now = append(now, after.OriginsOf(part)...)
 			}
 		}
-		isMarked := slices.ContainsFunc(now, func(o scenarios.Origin) bool { return o.Assumed+o.Default != "" })
+		isMarked := slices.ContainsFunc(now, func(o spec.Origin) bool { return o.Assumed+o.Default != "" })
 		if !isMarked && placesOf(was) == placesOf(now) && !slices.ContainsFunc(now, isFormula) {
 			paths = append(paths, fmt.Sprintf("%s: %q instead of %q", path, after.values[path], before.values[path]))
 		}
@@ -128,12 +129,12 @@ var isOfNodes = regexp.MustCompile(`^cluster\.(zones|brokers\.(nodes|overrides|c
 var formula = regexp.MustCompile(`\w\(.*\b(var|local)\.`)
 
 // isFormula reports whether the line of an origin computes its value from other lines, with a function of Terraform.
-func isFormula(o scenarios.Origin) bool {
+func isFormula(o spec.Origin) bool {
 	text, err := os.ReadFile(o.File)
 	return err == nil && o.Line > 0 && formula.MatchString(strings.Split(string(text), "\n")[o.Line-1])
 }
 
-func placesOf(origins []scenarios.Origin) (text string) {
+func placesOf(origins []spec.Origin) (text string) {
 	for _, o := range origins {
 		text += fmt.Sprintln(o.File, o.Line, o.Column, o.Assumed)
 	}

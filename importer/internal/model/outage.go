@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 func (m *model) addTimeline(outage Outage) error {
@@ -95,9 +95,9 @@ func (m *model) describe(failing []string) {
 func (t *topic) minISR() int { return min(int(t.settings.MinInsyncReplicas), t.factor) }
 
 // worstOutage returns the zone whose loss hurts most. A live cluster without racks loses a broker instead.
-func (m *model) worstOutage(s *scenarios.Scenario) (zones []string, brokers []int32) {
+func (m *model) worstOutage(s *spec.Scenario) (zones []string, brokers []int32) {
 	ofZone := len(m.zones) > 1 || !m.isLive()
-	worst := s.WorstBroker(scenarios.Failure{OfZone: ofZone, DoubtsQuorum: m.isAssumed(pathControllerZones)})
+	worst := s.WorstBroker(spec.Failure{OfZone: ofZone, DoubtsQuorum: m.isAssumed(pathControllerZones)})
 	if ofZone {
 		return []string{worst.Zone}, nil
 	}
@@ -111,7 +111,7 @@ func (m *model) lacksRacks() bool {
 }
 
 // placeAgainst places the topics that the outage could miss by luck.
-func (m *model) placeAgainst(s *scenarios.Scenario, failing string) {
+func (m *model) placeAgainst(s *spec.Scenario, failing string) {
 	first := slices.IndexFunc(m.nodes, func(n node) bool { return n.zone == failing })
 	var pinned []string
 	for _, t := range m.topicList {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // probe is a small scenario with which the loader is asked whether it accepts some settings.
@@ -23,7 +23,7 @@ type probe struct {
 // probeTopic is the one topic of a probe.
 const probeTopic = "t"
 
-func (p probe) load() (*scenarios.Scenario, error) {
+func (p probe) load() (*spec.Scenario, error) {
 	workload := block().Add("producers", yamltree.List(cmp.Or(p.producer, probeProducer())))
 	if p.consumer != nil {
 		workload.Add("consumers", yamltree.List(p.consumer))
@@ -35,7 +35,7 @@ func (p probe) load() (*scenarios.Scenario, error) {
 		Add("cluster", p.cluster).
 		Add("topics", block().Add(probeTopic, topic)).
 		Add("workload", workload)
-	return scenarios.Load(yamltree.Print(root), "probe")
+	return spec.Load(yamltree.Print(root), "probe")
 }
 
 func probeProducer() *yamltree.Node {
@@ -49,7 +49,7 @@ func probeProducer() *yamltree.Node {
 
 // reasonOf returns the loader's message without the place in the probe, and without the offending text.
 func reasonOf(err error) string {
-	if e, ok := errors.AsType[*scenarios.Error](err); ok {
+	if e, ok := errors.AsType[*yamltree.Error](err); ok {
 		return strings.TrimSuffix(e.Message, ".")
 	}
 	if e, ok := errors.AsType[*config.Error](err); ok {

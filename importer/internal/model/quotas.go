@@ -3,10 +3,11 @@ package model
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // byteRateMax is the loader's limit.

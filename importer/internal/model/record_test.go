@@ -8,15 +8,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/windtunnel/windtunnel/importer/internal/live"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/traffic"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/traffic"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 func must(t testing.TB, err error) {
@@ -66,7 +67,7 @@ func TestRecording(t *testing.T) {
 		t.Fatalf("%d offsets, unread: %v:\n%s", read, r.UnreadReasons(), text)
 	}
 	packed := &s.Workload.Producers[1]
-	want := []scenarios.KV{{Name: "acks", Value: "1"}, {Name: "linger.ms", Value: "20"}, {Name: "compression.type", Value: "gzip"}}
+	want := []spec.KV{{Name: "acks", Value: "1"}, {Name: "linger.ms", Value: "20"}, {Name: "compression.type", Value: "gzip"}}
 	if packed.Topic != "packed" || !slices.Equal(packed.Config, want) || !strings.Contains(text, "compressibility: 100%") {
 		t.Errorf("it is imported as:\n%s", text)
 	}

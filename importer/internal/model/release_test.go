@@ -5,11 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/importer/internal/live"
-	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/importer/internal/live"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // versionsOf is the response of a broker of a release, in a cluster whose metadata.version is that of another.

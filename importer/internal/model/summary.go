@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func (m *model) found() string {
@@ -45,7 +45,7 @@ func (m *model) found() string {
 }
 
 // summary says what was found, what is not settled, and what was guessed that can change a verdict.
-func (m *model) summary(s *scenarios.Scenario) []string {
+func (m *model) summary(s *spec.Scenario) []string {
 	lines := []string{m.found()}
 	load := append(m.loadSummary(), m.fit.Warnings...)
 	notes := slices.DeleteFunc(s.ImportNotes(), func(n reports.Note) bool { return slices.Contains(load, n.Text) })

@@ -8,8 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // addTiering follows addTopics. It keeps the tiered storage that the input describes in full, and reports the rest.

@@ -8,15 +8,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/live/prometheus"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // The loader's limits. Past them the quietest topics are left out.
@@ -30,7 +31,7 @@ type topic struct {
 	name               string
 	partitions, factor int
 	// replicas has the scenario's broker numbers for each partition, the preferred leader first. It is nil if the controller places them.
-	replicas        scenarios.Assignment
+	replicas        spec.Assignment
 	config          []config.KV
 	settings        config.Topic
 	stored, written survey.Volume
@@ -47,7 +48,7 @@ type topic struct {
 	uneven, loaded bool
 }
 
-func (t *topic) compacted() bool { return (&scenarios.Topic{Settings: t.settings}).Compacted() }
+func (t *topic) compacted() bool { return (&spec.Topic{Settings: t.settings}).Compacted() }
 
 // activity orders the topics from the quietest to the busiest.
 func (t *topic) activity() float64 {
@@ -290,8 +291,8 @@ func (m *model) addHistory() {
 			size = roundDown(partitions * (limit + t.settings.SegmentBytes)) // the brokers are about to delete the rest
 		}
 		t.keepHistoryLocal()
-		history := scenarios.History{Size: scenarios.Size(size), Age: t.historyAge}
-		planned := scenarios.Topic{Partitions: partitions, Settings: t.settings, History: history}
+		history := spec.History{Size: spec.Size(size), Age: t.historyAge}
+		planned := spec.Topic{Partitions: partitions, Settings: t.settings, History: history}
 		ownSegments := size / max(planned.HistorySegmentBytes(), recordBytes) * int64(t.factor)
 		shared := slices.ContainsFunc(m.consumers, func(c consumer) bool { return c.share && slices.Contains(c.topics, t.name) })
 		if shared || size > historyBytesMax || segments+ownSegments > historySegmentsMax || records+size/recordBytes > historyRecordsMax {

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func (s *imported) isUnknown(path string) bool {
-	return slices.ContainsFunc(s.Origins, func(o scenarios.Origin) bool { return o.Unknown && slices.Contains(o.Of, path) })
+	return slices.ContainsFunc(s.Origins, func(o spec.Origin) bool { return o.Unknown && slices.Contains(o.Of, path) })
 }
 
 // Goal: a value that could not be evaluated is marked as unknown, and gets a usual value in place of Kafka's default of 1.

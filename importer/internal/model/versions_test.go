@@ -8,12 +8,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // checkedScenario returns what a check would run for some files, which are pairs of a name and a text.
-func checkedScenario(t *testing.T, files ...string) *scenarios.Scenario {
+func checkedScenario(t *testing.T, files ...string) *spec.Scenario {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for pair := range slices.Chunk(files, 2) {
@@ -29,7 +29,7 @@ func checkedScenario(t *testing.T, files ...string) *scenarios.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := scenarios.Load(text, "imported")
+	s, err := spec.Load(text, "imported")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func checkedScenario(t *testing.T, files ...string) *scenarios.Scenario {
 }
 
 // severityOf returns the severity of the note that has some words, or "".
-func severityOf(s *scenarios.Scenario, words string) string {
+func severityOf(s *spec.Scenario, words string) string {
 	for _, n := range s.ImportNotes() {
 		if strings.Contains(n.Text, words) {
 			return string(n.Severity)
@@ -83,7 +83,7 @@ func TestLatestByDefault(t *testing.T) {
 	const cluster = "{ kind: Kafka, spec: { kafka: { replicas: 3 } } }"
 	for properties, want := range map[string]bool{"": false, "group.id=a": true, "group.id=a\nauto.offset.reset=earliest": false} {
 		c := checkedScenario(t, "k.yaml", cluster, "consumer.properties", properties).Workload.Consumers[0]
-		if slices.Contains(c.Config, scenarios.KV{Name: "auto.offset.reset", Value: "latest"}) != want {
+		if slices.Contains(c.Config, spec.KV{Name: "auto.offset.reset", Value: "latest"}) != want {
 			t.Errorf("%q: the consumer has %v", properties, c.Config)
 		}
 	}

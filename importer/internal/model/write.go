@@ -12,9 +12,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // tree returns the scenario without its opening comment.
@@ -47,8 +47,8 @@ func (m *model) tree(entries []*entry) *yamltree.Node {
 }
 
 // load returns the scenario so far, as the loader reads it.
-func (m *model) load() (*scenarios.Scenario, error) {
-	return scenarios.Load(yamltree.Print(m.tree(m.entries())), "the imported scenario")
+func (m *model) load() (*spec.Scenario, error) {
+	return spec.Load(yamltree.Print(m.tree(m.entries())), "the imported scenario")
 }
 
 // block returns a mapping with one key on each line.
@@ -249,7 +249,7 @@ func (s *sharedProperties) node(list []config.KV) *yamltree.Node {
 	return first
 }
 
-func assignment(replicas scenarios.Assignment) *yamltree.Node {
+func assignment(replicas spec.Assignment) *yamltree.Node {
 	partitions := yamltree.List()
 	for _, brokers := range replicas {
 		list := yamltree.List()
@@ -323,7 +323,7 @@ func (m *model) replayTree(r *replay) *yamltree.Node {
 	entry := block().
 		Add("name", yamltree.Text(r.name)).
 		Add("count", whole(len(m.zones))).
-		Add("executor", yamltree.Text(scenarios.ExecutorReplay)).
+		Add("executor", yamltree.Text(spec.ExecutorReplay)).
 		Add("trace", yamltree.Text(m.recording.File)).
 		Add("loop", yamltree.Text("true"))
 	if len(m.replays) > 1 {

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -48,12 +48,12 @@ type change struct {
 	// tested is the change as the scenario had it.
 	tested reports.Change
 	// at is the address of Path, without the name of a cluster.
-	at          scenarios.Address
+	at          spec.Address
 	kind        kind
 	owner, name string
 	isProperty  bool
 	// config is what the scenario sets for the owner.
-	config []scenarios.KV
+	config []spec.KV
 	dialect
 	// topics are those of a producer.
 	topics []string
@@ -73,7 +73,7 @@ type change struct {
 }
 
 // parseCures also returns the number of zones that have brokers after all cures.
-func parseCures(s *scenarios.Scenario, cures [][]reports.Change) (parsed [][]change, zones int) {
+func parseCures(s *spec.Scenario, cures [][]reports.Change) (parsed [][]change, zones int) {
 	shape := layoutOf(s)
 	for _, cure := range cures {
 		parsed = append(parsed, parseChanges(s, shape, cure))
@@ -81,16 +81,16 @@ func parseCures(s *scenarios.Scenario, cures [][]reports.Change) (parsed [][]cha
 	return parsed, len(distinct(shape[brokers]))
 }
 
-func parseChanges(s *scenarios.Scenario, shape layout, cure []reports.Change) (list []change) {
+func parseChanges(s *spec.Scenario, shape layout, cure []reports.Change) (list []change) {
 	for _, raw := range cure {
 		at, site := s.ParseAddress(raw.Path), ""
-		if at.Kind == scenarios.OfCluster {
+		if at.Kind == spec.OfCluster {
 			site, at.Owner = at.Owner, ""
 		}
 		var parsed []change
-		if i := slices.IndexFunc(s.Clusters, func(c scenarios.Cluster) bool { return c.Name == site }); i > 0 {
+		if i := slices.IndexFunc(s.Clusters, func(c spec.Cluster) bool { return c.Name == site }); i > 0 {
 			parsed = parseOfTarget(&s.Clusters[i], at, raw.Value)
-		} else if isHistory := at.Kind == scenarios.OfTopic && strings.HasPrefix(at.Key, "history."); !isHistory {
+		} else if isHistory := at.Kind == spec.OfTopic && strings.HasPrefix(at.Key, "history."); !isHistory {
 			parsed = shape.translate(changeAt(s, at, raw.Value))
 		}
 		for _, c := range parsed {
@@ -104,7 +104,7 @@ func parseChanges(s *scenarios.Scenario, shape layout, cure []reports.Change) (l
 	return list
 }
 
-func changeAt(s *scenarios.Scenario, at scenarios.Address, value string) change {
+func changeAt(s *spec.Scenario, at spec.Address, value string) change {
 	c := change{Change: reports.Change{Path: at.String(), Value: value}, at: at, kind: ofCluster, config: s.Cluster.Brokers.Config}
 	c.name, c.isProperty = at.Name(), at.Property != ""
 	if slices.Contains([]kind{ofTopic, ofGroup, ofProducer, ofConsumer, ofMirror}, kind(at.Kind)) {
@@ -149,12 +149,12 @@ func changeAt(s *scenarios.Scenario, at scenarios.Address, value string) change 
 // isFlaw reports whether a change is of a key that the files either have as true, or lack.
 func (c change) isFlaw() bool { return c.name == ephemeral || c.name == oneBootstrap }
 
-var clusterAddress = scenarios.Address{Kind: scenarios.OfCluster}
+var clusterAddress = spec.Address{Kind: spec.OfCluster}
 
 // section is the key of the cluster that has the change's own key, such as brokers. It is empty for any other change.
 func (c change) section() string {
 	above, isBelow := strings.CutSuffix(c.at.Key, "."+c.name)
-	if c.at.Kind != scenarios.OfCluster || !isBelow {
+	if c.at.Kind != spec.OfCluster || !isBelow {
 		return ""
 	}
 	return above
@@ -166,7 +166,7 @@ func (c change) isOfAllBrokers() bool { return c.at == clusterAddress.At(brokers
 // layout has the zone of each broker and of each controller.
 type layout map[string][]string
 
-func layoutOf(s *scenarios.Scenario) layout {
+func layoutOf(s *spec.Scenario) layout {
 	l := layout{}
 	for _, n := range s.Cluster.Nodes() {
 		if n.Controller {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/importer/internal/library"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -19,13 +19,13 @@ func (c change) statedDefault(others []change) (value string, isKnown bool) {
 	}
 	config := slices.Clone(c.config)
 	for _, other := range others {
-		config = slices.DeleteFunc(config, func(kv scenarios.KV) bool { return c.areSame(kv.Name, other.name) })
+		config = slices.DeleteFunc(config, func(kv spec.KV) bool { return c.areSame(kv.Name, other.name) })
 		if other.Value != removed {
-			config = append(config, scenarios.KV{Name: other.name, Value: other.Value})
+			config = append(config, spec.KV{Name: other.name, Value: other.Value})
 		}
 	}
 	value = c.documentedDefault()
-	stated := append(slices.Clone(config), scenarios.KV{Name: c.name, Value: value})
+	stated := append(slices.Clone(config), spec.KV{Name: c.name, Value: value})
 	return value, value != "" && c.runsAlike(config, stated) && !c.runsAlike(c.config, stated)
 }
 
@@ -44,7 +44,7 @@ func (c change) documentedDefault() string {
 }
 
 // runsAlike reports whether the change's library accepts two configurations, and has the same settings with both.
-func (c change) runsAlike(a, b []scenarios.KV) bool {
+func (c change) runsAlike(a, b []spec.KV) bool {
 	if c.role == clientconfig.RoleConsumer {
 		first, firstErr := c.library.ParseConsumer(a, false)
 		second, secondErr := c.library.ParseConsumer(b, false)

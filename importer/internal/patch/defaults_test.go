@@ -7,18 +7,18 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
 // Goal: a default stands for a removal only if it does the same, beside the cure's other changes. The defaults are Kafka 4.0's.
 func TestStatedDefault(t *testing.T) {
 	const producer, consumer = clientconfig.RoleProducer, clientconfig.RoleConsumer
-	pairs := func(text string) (list []scenarios.KV) {
+	pairs := func(text string) (list []spec.KV) {
 		for word := range strings.FieldsSeq(text) {
 			name, value, _ := strings.Cut(word, "=")
-			list = append(list, scenarios.KV{Name: name, Value: value})
+			list = append(list, spec.KV{Name: name, Value: value})
 		}
 		return list
 	}
@@ -99,7 +99,7 @@ func TestStatedDefaultOfAnotherLibrary(t *testing.T) {
 	const name = "max_poll_interval_ms"
 	for _, isProperty := range []bool{true, false} {
 		c := change{
-			Change: reports.Change{Value: removed}, name: name, isProperty: isProperty, config: []scenarios.KV{{Name: name, Value: "60000"}},
+			Change: reports.Change{Value: removed}, name: name, isProperty: isProperty, config: []spec.KV{{Name: name, Value: "60000"}},
 			dialect: dialect{must(clientconfig.ParseLibrary("kafka-python")), clientconfig.RoleConsumer},
 		}
 		if got, isKnown := c.statedDefault([]change{c}); isKnown != isProperty || isKnown && got != "300000" {

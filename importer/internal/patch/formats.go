@@ -7,10 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"github.com/windtunnel/windtunnel/internal/lists"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/windtunnel/windtunnel/importer/internal/inventory"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
 )
 
 // This file knows where each format takes a setting that the user has left out.

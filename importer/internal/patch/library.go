@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/library"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -19,11 +19,11 @@ import (
 type language struct {
 	home, comment string
 	// line gets a setting whose value has the library's syntax.
-	line func(kind, scenarios.KV) string
+	line func(kind, spec.KV) string
 }
 
-func assignLine(format string) func(kind, scenarios.KV) string {
-	return func(_ kind, kv scenarios.KV) string { return fmt.Sprintf(format, kv.Name, kv.Value) }
+func assignLine(format string) func(kind, spec.KV) string {
+	return func(_ kind, kv spec.KV) string { return fmt.Sprintf(format, kv.Name, kv.Value) }
 }
 
 var ofPython = language{"the client's arguments", "# ", assignLine("%s=%s,")}
@@ -73,19 +73,19 @@ func (c change) comment(text string) string {
 // line returns "" for a change that is no property.
 func (c change) line() string {
 	language, isCode := languages[c.library.String()]
-	kv := scenarios.KV{Name: c.name, Value: c.Value}
+	kv := spec.KV{Name: c.name, Value: c.Value}
 	switch key, isKey := clientKeys[c.name+"="+c.Value]; {
 	case isKey && isCode:
-		kv = scenarios.KV{Name: key.property, Value: key.variable}
+		kv = spec.KV{Name: key.property, Value: key.variable}
 	case isKey && c.role != 0:
-		kv = scenarios.KV{Name: key.property, Value: key.value}
+		kv = spec.KV{Name: key.property, Value: key.value}
 	case !c.isProperty:
 		return ""
 	case c.kind == ofMirror:
 		return c.mirrorLine()
 	}
 	own := c.spell(kv)
-	written := scenarios.KV{Name: own.Name, Value: library.Spell(c.library, own)}
+	written := spec.KV{Name: own.Name, Value: library.Spell(c.library, own)}
 	if !c.isProperty { // the value is a variable
 		written = own
 	}
@@ -98,7 +98,7 @@ func (c change) line() string {
 		return c.comment("process at most " + own.Value + " records at a time")
 	case strings.HasSuffix(kv.Name, "Rebalance.Strategy"): // sarama's deprecated field wins over its successor
 		return "config.Consumer.Group.Rebalance.Strategy = nil; " + language.line(c.kind, written)
-	case kv == scenarios.KV{Name: "Producer.Idempotent", Value: "true"}: // Config.Validate refuses it otherwise
+	case kv == spec.KV{Name: "Producer.Idempotent", Value: "true"}: // Config.Validate refuses it otherwise
 		return language.line(c.kind, written) + " " + c.comment("needs sarama 1.20, and a config.Version of V0_11_0_0 or later")
 	case own.Name == "group.protocol":
 		return c.comment("use the group protocol " + strconv.Quote(own.Value))
@@ -107,7 +107,7 @@ func (c change) line() string {
 }
 
 // spell returns a setting as the real library takes it. A scenario also accepts Java's names, and other spellings.
-func (c change) spell(kv scenarios.KV) scenarios.KV {
+func (c change) spell(kv spec.KV) spec.KV {
 	family := c.library.Family
 	isNamed := func(s clientconfig.OwnSetting) bool { return slices.Contains(s.Names, kv.Name) }
 	if c.library.IsJava() || family == clientconfig.Librdkafka && slices.ContainsFunc(c.library.Settings(c.role), isNamed) {
@@ -117,7 +117,7 @@ func (c change) spell(kv scenarios.KV) scenarios.KV {
 	return own
 }
 
-func franzLine(_ kind, kv scenarios.KV) string {
+func franzLine(_ kind, kv spec.KV) string {
 	if kv.Value == "false" {
 		return "// remove kgo." + kv.Name + "()"
 	}
@@ -136,7 +136,7 @@ const (
 	retryOptions = "retry: { ...options.retry, "
 )
 
-func kafkaJSLine(of kind, kv scenarios.KV) string {
+func kafkaJSLine(of kind, kv spec.KV) string {
 	name, isOfRetry := strings.CutPrefix(kv.Name, "retry.")
 	option := name + ": " + kv.Value
 	if isOfRetry {

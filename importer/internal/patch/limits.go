@@ -12,9 +12,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Limits says what the platform of a scenario's cluster lets a user change. A nil Limits permits every change.
@@ -131,7 +131,7 @@ func (l *locator) limitOf(c change, zones int) (limit inventory.Limit) {
 func (l *locator) losesRecordsAtRestart(c change) bool {
 	isOfNodes := func(k key) bool { return k.kind == ofCluster || k.kind == ofNodes }
 	isEphemeral := func(n inventory.Node) bool { return n.Broker && n.Ephemeral.Value }
-	hasOneReplica := func(t scenarios.Topic) bool { return t.ReplicationFactor == 1 }
+	hasOneReplica := func(t spec.Topic) bool { return t.ReplicationFactor == 1 }
 	if l.first == nil || c.isBrokerCount() || !slices.ContainsFunc(l.first.pools, isEphemeral) {
 		return false
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func mskFile(arguments string) string {
@@ -80,9 +80,9 @@ func TestInValues(t *testing.T) {
 		{".=out.rendered", "num.io.threads", "8", "", 0},
 		{"values.yaml=plan.rendered", "num.io.threads", "4", "", 0},
 	} {
-		s := &scenarios.Scenario{ImportedFrom: &scenarios.Import{Paths: []string{c.path}}}
+		s := &spec.Scenario{ImportedFrom: &spec.Import{Paths: []string{c.path}}}
 		_, output, _ := strings.Cut(c.path, "=")
-		if file, line := InValues(s, output, scenarios.KV{Name: c.name, Value: c.value}); file != c.file || line != c.line {
+		if file, line := InValues(s, output, spec.KV{Name: c.name, Value: c.value}); file != c.file || line != c.line {
 			t.Errorf("%+v: got %s:%d", c, file, line)
 		}
 	}
@@ -127,8 +127,8 @@ func TestEntryOfSeveralClients(t *testing.T) {
 	entry := strings.TrimSuffix(acksAll, ".acks=all")
 	for name, text := range map[string]string{"b.properties": "acks=1\n", "c.properties": "acks=1\r"} {
 		write(name, text)
-		s.Origins = append(s.Origins, scenarios.Origin{Of: []string{entry}, File: name, Default: "Java"},
-			scenarios.Origin{Of: []string{entry + ".acks"}, File: name, Line: 1})
+		s.Origins = append(s.Origins, spec.Origin{Of: []string{entry}, File: name, Default: "Java"},
+			spec.Origin{Of: []string{entry + ".acks"}, File: name, Line: 1})
 	}
 	s.ImportedFrom.Paths = []string{"."}
 	p := Make(Source{Scenario: s}, cureOf(acksAll))
@@ -191,7 +191,7 @@ func TestCuresOutOfOrder(t *testing.T) {
 func TestOptionsOfKafkaJS(t *testing.T) {
 	var lines []string
 	for _, name := range []string{"retry.retries", "retry.retries", "maxInFlightRequests", "retry.retries", "maxInFlightRequests"} {
-		lines = addOption(lines, kafkaJSLine(ofProducer, scenarios.KV{Name: name, Value: "1"}))
+		lines = addOption(lines, kafkaJSLine(ofProducer, spec.KV{Name: name, Value: "1"}))
 	}
 	const want = "kafka.producer({ ...options, retry: { ...options.retry, retries: 1 }, maxInFlightRequests: 1 })"
 	if strings.Join(lines, "") != want {

@@ -8,29 +8,30 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/platform/mirrormaker"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"go.yaml.in/yaml/v3"
 )
 
 // This file has the changes of a scenario with several clusters: those of a mirror, and those of the clusters after the first.
 
 // namedPath gives an address in the cluster the name of one of several clusters.
-func namedPath(name string, at scenarios.Address) string {
-	if at.Kind == scenarios.OfCluster {
+func namedPath(name string, at spec.Address) string {
+	if at.Kind == spec.OfCluster {
 		at.Owner = cmp.Or(at.Owner, name)
 	}
 	return at.String()
 }
 
 // parseOfTarget parses a change of a cluster after the first as if that were the only cluster.
-func parseOfTarget(target *scenarios.Cluster, at scenarios.Address, value string) []change {
-	alone := &scenarios.Scenario{Cluster: *target}
+func parseOfTarget(target *spec.Cluster, at spec.Address, value string) []change {
+	alone := &spec.Scenario{Cluster: *target}
 	list := parseChanges(alone, layoutOf(alone), []reports.Change{{Path: at.String(), Value: value}})
 	for i := range list {
 		list[i].site = target.Name
@@ -54,9 +55,9 @@ func filterText(patterns []string) string {
 }
 
 // inMirror completes a change of a mirror. Its keys topics and groups are properties of MirrorMaker 2 too.
-func (c change) inMirror(m *scenarios.Mirror) change {
+func (c change) inMirror(m *spec.Mirror) change {
 	c.config = append(slices.Clip(m.Config),
-		scenarios.KV{Name: "topics", Value: filterText(m.Topics)}, scenarios.KV{Name: "groups", Value: filterText(m.Groups)})
+		spec.KV{Name: "topics", Value: filterText(m.Topics)}, spec.KV{Name: "groups", Value: filterText(m.Groups)})
 	c.flow = mirrorconfig.Flow{Source: m.From, Target: m.To}
 	c.name = c.flow.Canonical(c.name)
 	for _, kv := range m.Config {

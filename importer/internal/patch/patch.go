@@ -10,14 +10,14 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Source is a scenario, and what it takes to read its files again.
 type Source struct {
-	Scenario *scenarios.Scenario
+	Scenario *spec.Scenario
 	// Root is the top of the user's tree. The patch's paths are relative to Root, and no file outside it is edited.
 	Root string
 	// Variables are those of --var, which a scenario does not record.

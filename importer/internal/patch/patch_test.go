@@ -10,13 +10,15 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/windtunnel/windtunnel/importer/internal/clusterfile"
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/model"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 func must[T any](value T, err error) T {
@@ -30,19 +32,19 @@ func write(name, text string) { must(0, os.WriteFile(name, []byte(text), 0o600))
 
 func read(name string) string { return string(must(os.ReadFile(name))) }
 
-func scenarioOf(d *inventory.Description) *scenarios.Scenario {
+func scenarioOf(d *inventory.Description) *spec.Scenario {
 	text, _, err := model.FromFiles(d).Scenario(model.Outage{None: true})
-	return must(scenarios.Load(must(text, err), "imported"))
+	return must(spec.Load(must(text, err), "imported"))
 }
 
-func importOf(paths ...string) *scenarios.Scenario {
+func importOf(paths ...string) *spec.Scenario {
 	return scenarioOf(must(clusterfile.Read(paths, userfile.Options{})))
 }
 
 // cureOf reads changes between semicolons.
 func cureOf(text string) (cure []reports.Change) {
 	for word := range strings.SplitSeq(text, ";") {
-		cure = append(cure, reports.Change(must(scenarios.ParseSetting(strings.TrimSpace(word)))))
+		cure = append(cure, reports.Change(must(yamltree.ParseSetting(strings.TrimSpace(word)))))
 	}
 	return cure
 }
@@ -78,7 +80,7 @@ func TestTranscripts(t *testing.T) {
 			d, err := filetest.Read(t, "-- "+files)
 			var src Source
 			if c.Cmd == "scenario" {
-				src.Scenario = must(scenarios.Load([]byte(read("s.yaml")), "s.yaml"))
+				src.Scenario = must(spec.Load([]byte(read("s.yaml")), "s.yaml"))
 			} else {
 				src.Scenario = scenarioOf(must(d, err))
 			}

@@ -16,8 +16,9 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -46,13 +47,13 @@ func newSample(t *testing.T, input string, restyle func(string) string) *sample 
 
 // changes replaces, inserts and removes values of each kind of owner.
 func (s *sample) changes(millis int) (list []reports.Change) {
-	add := func(entry string, config []scenarios.KV, words string) {
+	add := func(entry string, config []spec.KV, words string) {
 		for _, c := range cureOf(words) {
-			if !slices.Contains(config, scenarios.KV{Name: c.Path, Value: c.Value}) {
+			if !slices.Contains(config, spec.KV{Name: c.Path, Value: c.Value}) {
 				list = append(list, reports.Change{Path: entry + ".config." + c.Path, Value: c.Value})
 			}
 		}
-		config = slices.DeleteFunc(slices.Clone(config), func(kv scenarios.KV) bool { // a product's default has no line to remove
+		config = slices.DeleteFunc(slices.Clone(config), func(kv spec.KV) bool { // a product's default has no line to remove
 			o := s.Scenario.OriginsOf(entry + ".config." + kv.Name)[0]
 			return o.Default != "" || o.Assumed != "" && o.Column == 0 && strings.HasPrefix(entry, "workload.")
 		})
@@ -82,7 +83,7 @@ func (s *sample) changes(millis int) (list []reports.Change) {
 func spelled(l clientconfig.Library, role clientconfig.Role, words string) string {
 	var list []string
 	for _, c := range cureOf(words) {
-		if kv, has := l.Own(role, scenarios.KV{Name: c.Path, Value: c.Value}); has {
+		if kv, has := l.Own(role, spec.KV{Name: c.Path, Value: c.Value}); has {
 			list = append(list, kv.Name+"="+kv.Value)
 		}
 	}
@@ -107,14 +108,14 @@ func (s *sample) readsBack(c reports.Change) bool {
 }
 
 // changesNoClient reports whether a change leaves the settings of all clients as they are, as the removal of a stated default does.
-func changesNoClient(s *scenarios.Scenario, c reports.Change) bool {
-	text := must(scenarios.Apply(scenarios.Marshal(s), s.File, []scenarios.Setting{{Path: c.Path, Value: c.Value}}))
-	changed, err := scenarios.Load(text, s.File)
+func changesNoClient(s *spec.Scenario, c reports.Change) bool {
+	text := must(spec.Apply(spec.Marshal(s), s.File, []yamltree.Setting{{Path: c.Path, Value: c.Value}}))
+	changed, err := spec.Load(text, s.File)
 	return err == nil &&
-		slices.EqualFunc(s.Workload.Producers, changed.Workload.Producers, func(a, b scenarios.Producer) bool {
+		slices.EqualFunc(s.Workload.Producers, changed.Workload.Producers, func(a, b spec.Producer) bool {
 			return reflect.DeepEqual(a.Settings, b.Settings)
 		}) &&
-		slices.EqualFunc(s.Workload.Consumers, changed.Workload.Consumers, func(a, b scenarios.Consumer) bool {
+		slices.EqualFunc(s.Workload.Consumers, changed.Workload.Consumers, func(a, b spec.Consumer) bool {
 			return reflect.DeepEqual(a.Settings, b.Settings)
 		})
 }

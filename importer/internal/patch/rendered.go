@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // valuesKeys has the keys under which charts take the settings that are no properties, by the settings' names in a scenario.
@@ -23,7 +23,7 @@ var (
 
 // InValues returns the place of a setting in the user's values, if a file is the output of Helm that stands for those values.
 // The line is 0 unless exactly one line has the setting's name and value. The path is empty if the values cannot be found.
-func InValues(s *scenarios.Scenario, file string, setting scenarios.KV) (path string, line int) {
+func InValues(s *spec.Scenario, file string, setting spec.KV) (path string, line int) {
 	source := sourceOf(s, file)
 	if source == "" || !helmOutput.MatchString(textOf(file)) {
 		return "", 0
@@ -48,7 +48,7 @@ func InValues(s *scenarios.Scenario, file string, setting scenarios.KV) (path st
 }
 
 // sourceOf returns the file or the chart for which an output stands, or "".
-func sourceOf(s *scenarios.Scenario, output string) string {
+func sourceOf(s *spec.Scenario, output string) string {
 	if s.ImportedFrom == nil {
 		return ""
 	}
@@ -70,7 +70,7 @@ func textOf(name string) string {
 }
 
 // states accepts any spelling of the name, such as minInsyncReplicas or KAFKA_CFG_MIN_INSYNC_REPLICAS.
-func states(line string, setting scenarios.KV) bool {
+func states(line string, setting spec.KV) bool {
 	parts := valuesLine.FindStringSubmatch(line)
 	if parts == nil || parts[2] != setting.Value {
 		return false

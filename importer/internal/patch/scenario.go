@@ -7,10 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
+	"github.com/windtunnel/windtunnel/reports"
 )
 
 // editScenario edits a scenario's own file, so that it loads as it would with --set for each change.
@@ -22,11 +24,11 @@ func editScenario(t *tree, name string, changes []reports.Change) error {
 	if err != nil {
 		return err
 	}
-	var settings []scenarios.Setting
+	var settings []yamltree.Setting
 	for _, c := range changes {
-		settings = append(settings, scenarios.Setting(c))
+		settings = append(settings, yamltree.Setting(c))
 	}
-	applied, err := scenarios.Apply([]byte(f.text), name, settings)
+	applied, err := spec.Apply([]byte(f.text), name, settings)
 	if err != nil {
 		return fmt.Errorf("the changes do not fit %s as it is on the disk", name)
 	}
@@ -46,7 +48,7 @@ func editScenario(t *tree, name string, changes []reports.Change) error {
 
 // valuesOf returns nil for a text that does not load.
 func valuesOf(text, name string) map[string]string {
-	s, err := scenarios.Load([]byte(text), name)
+	s, err := spec.Load([]byte(text), name)
 	if err != nil {
 		return nil
 	}
@@ -65,7 +67,7 @@ type scenarioEdit struct {
 }
 
 func (d scenarioEdit) apply(c reports.Change) *file {
-	steps := scenarios.Follow([]byte(d.text), scenarios.Setting(c))
+	steps := spec.Follow([]byte(d.text), yamltree.Setting(c))
 	if d.root == nil || len(steps) == 0 {
 		return d.file
 	}
@@ -84,7 +86,7 @@ func (d scenarioEdit) apply(c reports.Change) *file {
 	return newFile(d.name, chosen.applyTo(d.text))
 }
 
-func (d scenarioEdit) set(steps []scenarios.SettingStep, value string) []edit {
+func (d scenarioEdit) set(steps []yamltree.Step, value string) []edit {
 	nodes, taken := d.walk(steps)
 	last := nodes[len(nodes)-1]
 	var missing []string
@@ -107,7 +109,7 @@ func (d scenarioEdit) set(steps []scenarios.SettingStep, value string) []edit {
 }
 
 // walk takes the steps that the text has. It returns the nodes from the root to the value of the last one.
-func (d scenarioEdit) walk(steps []scenarios.SettingStep) (nodes []*yaml.Node, taken int) {
+func (d scenarioEdit) walk(steps []yamltree.Step) (nodes []*yaml.Node, taken int) {
 	nodes = []*yaml.Node{d.root}
 	for _, step := range steps {
 		last := nodes[len(nodes)-1]
@@ -129,7 +131,7 @@ func (d scenarioEdit) walk(steps []scenarios.SettingStep) (nodes []*yaml.Node, t
 }
 
 // nodesOf returns the nodes from the root to the value of a step. The place of a list's entry is that of its first key.
-func (d document) nodesOf(step scenarios.SettingStep) []*yaml.Node {
+func (d document) nodesOf(step yamltree.Step) []*yaml.Node {
 	nodes := d.pathTo(d.offset(step.Line, step.Column))
 	above := nodes[:len(nodes)-1]
 	if len(above) == 0 || above[len(above)-1].Kind != yaml.MappingNode {

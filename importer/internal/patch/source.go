@@ -8,8 +8,8 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -95,7 +95,7 @@ func keepFormatted(f *file, edited string) string {
 }
 
 // placesInCode returns "" for a client of a configuration file.
-func placesInCode(s *scenarios.Scenario, client scenarios.Address) string {
+func placesInCode(s *spec.Scenario, client spec.Address) string {
 	var places []string
 	for _, o := range s.OriginsOf(client.Kind.Named(client.Owner).At("config").String()) {
 		if userfile.IsProgram(o.File) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // A cure has up to three stages: the patch, the manual steps, and the edits that are safe only after those steps.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func strimziWith(kafka, more string) string {
@@ -73,7 +73,7 @@ func TestInstead(t *testing.T) {
 	}
 	const text = "name: a\nduration: 1m\ncluster: { zones: 3, controllers: 3, brokers: 3, managed_by: msk }\n" +
 		"topics: { t: { partitions: 1, replication.factor: 3 } }\n"
-	written := NewLimits(Source{Scenario: must(scenarios.Load([]byte(text), "s.yaml"))})
+	written := NewLimits(Source{Scenario: must(spec.Load([]byte(text), "s.yaml"))})
 	timeout := cureOf("cluster.brokers.config.replica.socket.timeout.ms=10000")
 	if !written.Refuses(timeout) || written.Refuses(cureOf("topics.t.config.segment.ms=600000")) {
 		t.Error("MSK refuses only the property of the brokers")

@@ -8,21 +8,21 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // locator finds the values of the files that stand behind the paths of a scenario.
 type locator struct {
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	// first is the reading before any edit.
 	first *reading
 	// changed has the new value of each path of all cures.
 	changed map[string]string
 	// keysAt has the results of clientKeysAt.
-	keysAt map[scenarios.Address][]key
+	keysAt map[spec.Address][]key
 }
 
 // keysOf returns nothing for a change that no file can state.
@@ -77,7 +77,7 @@ func (l *locator) topicKeys(c change) []key {
 	if t := l.scenario.Topic(c.owner); t != nil && t.Implied && len(l.scenario.Clusters) > 0 { // a mirror creates it
 		return nil
 	}
-	isLeftOut := func(t scenarios.Topic) bool {
+	isLeftOut := func(t spec.Topic) bool {
 		return !t.Implied && l.changed[factorPath(t.Name)] != c.Value && l.inheritsFactor(t.Name)
 	}
 	if c.name == factor && l.inheritsFactor(c.owner) && !slices.ContainsFunc(l.scenario.Topics, isLeftOut) {
@@ -97,13 +97,13 @@ func (l *locator) topicKeys(c change) []key {
 	return keys
 }
 
-func factorPath(topic string) string { return scenarios.OfTopic.Named(topic).At(factor).String() }
+func factorPath(topic string) string { return spec.OfTopic.Named(topic).At(factor).String() }
 
 func (l *locator) inheritsFactor(topic string) bool {
 	if i := l.topicIndex(topic); i >= 0 {
 		return l.first.Topics[i].Factor.At == origin{} && !l.first.Topics[i].Observed
 	}
-	isUnstated := func(o scenarios.Origin) bool { return o.Assumed+o.Default != "" }
+	isUnstated := func(o spec.Origin) bool { return o.Assumed+o.Default != "" }
 	return slices.ContainsFunc(l.scenario.OriginsOf(factorPath(topic)), isUnstated)
 }
 
@@ -117,8 +117,8 @@ func (l *locator) isAutomatic(c change) bool {
 	return isSpread || c.owner == controllers && l.first.Cluster.ManagedBy == inventory.ByMSK
 }
 
-func isAt(origins []scenarios.Origin, at origin) bool {
-	return slices.ContainsFunc(origins, func(o scenarios.Origin) bool { return int(o.Line) == at.Line && o.File == printable(at.File) })
+func isAt(origins []spec.Origin, at origin) bool {
+	return slices.ContainsFunc(origins, func(o spec.Origin) bool { return int(o.Line) == at.Line && o.File == printable(at.File) })
 }
 
 func (l *locator) clientKeys(c change) (keys []key) {
@@ -220,7 +220,7 @@ func (c change) canonical(value string) string {
 		return fmt.Sprint(length.Milliseconds())
 	}
 	if c.role != 0 {
-		if java, _, _ := c.role.Translate([]scenarios.KV{{Name: c.name, Value: value}}); len(java) > 0 {
+		if java, _, _ := c.role.Translate([]spec.KV{{Name: c.name, Value: value}}); len(java) > 0 {
 			value = java[0].Value
 		}
 	}
@@ -246,7 +246,7 @@ func (l *locator) testedValue(c change) string {
 	case c.name == racks:
 		return strconv.FormatBool(l.scenario.Cluster.HasRacks())
 	}
-	if i := slices.IndexFunc(c.config, func(kv scenarios.KV) bool { return c.areSame(kv.Name, c.name) }); i >= 0 {
+	if i := slices.IndexFunc(c.config, func(kv spec.KV) bool { return c.areSame(kv.Name, c.name) }); i >= 0 {
 		return c.config[i].Value
 	}
 	return removed
@@ -272,9 +272,9 @@ func (l *locator) reach(c change) string {
 }
 
 // clientKeysAt keeps its results, because each changed client is compared with each other client.
-func (l *locator) clientKeysAt(at scenarios.Address) []key {
+func (l *locator) clientKeysAt(at spec.Address) []key {
 	if l.keysAt == nil {
-		l.keysAt = map[scenarios.Address][]key{}
+		l.keysAt = map[spec.Address][]key{}
 	}
 	keys, isKnown := l.keysAt[at]
 	if !isKnown {
@@ -309,7 +309,7 @@ func (l *locator) otherClients(c change) string {
 
 // confirmInLog is for a value that a log has shown, and that the files did not have. Whatever has set that value may win over the edit.
 func (l *locator) confirmInLog(c change) string {
-	if slices.ContainsFunc(l.scenario.OriginsOf(c.Path), func(o scenarios.Origin) bool { return o.Measured != "" && o.File != "" }) {
+	if slices.ContainsFunc(l.scenario.OriginsOf(c.Path), func(o spec.Origin) bool { return o.Measured != "" && o.File != "" }) {
 		return "Code, a variable or a dynamic configuration can override this edit. After you deploy it, check the new log."
 	}
 	return ""

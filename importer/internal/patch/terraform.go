@@ -9,7 +9,8 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
-	"github.com/windtunnel/windtunnel/internal/lists"
+
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 func isHCL(f *file) bool {

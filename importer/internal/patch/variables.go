@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // hasOtherUses reports whether an edit changes a variable that also sets something which the import does not read, such as

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/tuning"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/explain/tuning"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // described returns the sentences that package tuning has for a change.
@@ -39,7 +39,7 @@ func (c change) sentence() string {
 		value = fmt.Sprintf("%.0f", length.Seconds())
 	}
 	other := "Change what the scenario calls " + c.Path + " to {value}."
-	if c.at.Kind == scenarios.OfQuota {
+	if c.at.Kind == spec.OfQuota {
 		other = "Set the quota " + c.name + " to {value}, with kafka-configs (" + c.Path + " in the scenario)."
 	}
 	return strings.ReplaceAll(cmp.Or(c.described().Step, other), "{value}", value)
@@ -123,7 +123,7 @@ func joinEqual(snippets []Snippet) (joined []Snippet) {
 }
 
 // Snippets returns a cure without regard to the user's files. A step in words is a comment.
-func Snippets(s *scenarios.Scenario, cure []reports.Change) (list []Snippet) {
+func Snippets(s *spec.Scenario, cure []reports.Change) (list []Snippet) {
 	for _, c := range parseChanges(s, layoutOf(s), cure) {
 		list = addLine(list, c.home(), cmp.Or(c.line(), c.comment(strings.ReplaceAll(c.withSite(c.sentence()), "{owner}", c.owner))))
 	}

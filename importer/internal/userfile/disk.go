@@ -11,9 +11,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/buildoutput"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // Disk has the files that imports have read. It forgets a file that cannot concern Kafka, so a large tree takes little memory.
@@ -69,7 +68,7 @@ func isSkipped(dir string) bool {
 	isReport := IsRegular(filepath.Join(dir, "report.html")) &&
 		(IsRegular(filepath.Join(dir, "check.json")) || IsRegular(filepath.Join(dir, "result.json")))
 	isPackage := strings.Contains(filepath.ToSlash(dir), "src/main/java/") || strings.Contains(filepath.ToSlash(dir), "src/main/kotlin/")
-	return isOfTests || isReport || buildoutput.Is(dir) || slices.Contains(skippedDirectories, name) && !isPackage
+	return isOfTests || isReport || fileio.IsBuildOutput(dir) || slices.Contains(skippedDirectories, name) && !isPackage
 }
 
 // hasFormat reports whether a file below a directory goes to the readers of configuration. Any other file is only searched.

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // LoadAll returns each file once. A file that is both in a directory and named counts as named.

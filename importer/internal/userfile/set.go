@@ -13,7 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/configlog"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Request is the arguments of Read, without the variables, which may be secrets.

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // setting is a group of names that configure the same part of Kafka. A name is evidence enough, because a client's configuration often

@@ -25,8 +25,8 @@ var skippedDirectories = []string{".git", "testdata", "bin", "data", "dist", "re
 // fragments are included in generated pages under docs/, where their links are checked.
 var fragments = []string{
 	"cmd/brokerctl/internal/cli/walkthrough.md",
-	"scenarios/internal/tools/calibrate/method.md",
-	"scenarios/internal/model/spec/reference_intro.md",
+	"internal/dev/calibrate/method.md",
+	"internal/scenario/spec/reference_intro.md",
 }
 
 // page is what the tests need of one Markdown file.

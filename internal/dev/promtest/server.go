@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // Server is a running Prometheus.

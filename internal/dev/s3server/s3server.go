@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // The only bucket, and the only keys. The keys cannot create a bucket.

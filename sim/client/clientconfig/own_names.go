@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // This file reads the settings of a library other than Java's, as its users write them.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/windtunnel/windtunnel/advisor/internal/lab"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -37,12 +37,12 @@ const Events = 1000
 // Toy is a system with one figure.
 type Toy struct {
 	// Stall is in seconds.
-	Stall func(s *scenarios.Scenario, seed uint64) float64
+	Stall func(s *spec.Scenario, seed uint64) float64
 	// Cause and Candidates are those of every failing run.
 	Cause      reports.Cause
 	Candidates []reports.Candidate
 	// Amend may be nil. It changes the result of each run.
-	Amend func(*scenarios.Scenario, *reports.Result)
+	Amend func(*spec.Scenario, *reports.Result)
 }
 
 // Candidate returns one with a step for each value.
@@ -55,7 +55,7 @@ func Candidate(grounds reports.Grounds, path string, values ...string) reports.C
 }
 
 // Run is a pool.Engine.
-func (t *Toy) Run(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func (t *Toy) Run(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	stall := t.Stall(s, o.Seed)
 	x := reports.Threshold{
 		Name: "produce_unavailability max<=10s", Phase: "during", Held: stall <= Limit, Value: &stall, Limit: Limit, Unit: reports.UnitSeconds,

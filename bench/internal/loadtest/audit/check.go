@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/extsort"
+	"github.com/windtunnel/windtunnel/internal/system/extsort"
 	"github.com/windtunnel/windtunnel/linearizability"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/windtunnel/windtunnel/internal/logread"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/check/logread"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // Reading says how to read a topic for its check.

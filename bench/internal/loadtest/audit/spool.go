@@ -6,7 +6,7 @@ import (
 	"iter"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/memory"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
 )
 
 // Spool is the temporary file that ledgers share. The zero value is ready.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/avro"
 	"github.com/twmb/avro/atype"
 
-	"github.com/windtunnel/windtunnel/internal/confluent"
+	"github.com/windtunnel/windtunnel/internal/kafka/confluent"
 )
 
 // avroCodec decodes with the library, and walks the schema itself to encode. The library chooses a union's branch by Go type,

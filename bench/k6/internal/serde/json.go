@@ -10,7 +10,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/windtunnel/windtunnel/internal/confluent"
+	"github.com/windtunnel/windtunnel/internal/kafka/confluent"
 )
 
 // JSON is the codec for JSON. Its zero value has no schema, and accepts any value.

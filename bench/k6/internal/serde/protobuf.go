@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"github.com/windtunnel/windtunnel/internal/confluent"
+	"github.com/windtunnel/windtunnel/internal/kafka/confluent"
 )
 
 // Protobuf says how to use a .proto file.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/confluent"
+	"github.com/windtunnel/windtunnel/internal/kafka/confluent"
 )
 
 // Goal: values get the bytes that Avro's specification gives them, and bad values and bytes get errors.

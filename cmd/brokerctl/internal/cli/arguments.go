@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // exactly wants the named arguments, no more and no fewer.

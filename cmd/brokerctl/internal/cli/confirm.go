@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/shell"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // addConfirmFlag marks a command that can lose data.
@@ -66,7 +66,7 @@ func (a *App) confirmation(cmd *cobra.Command, brokers []string) ops.Confirm {
 func confirmFlags(names []string) string {
 	flags := make([]string, len(names))
 	for i, name := range names {
-		flags[i] = "--confirm " + shell.Word(name)
+		flags[i] = "--confirm " + textlayout.ShellWord(name)
 	}
 	return strings.Join(flags, " ")
 }

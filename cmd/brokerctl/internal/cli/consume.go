@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // formatTail prints a line for each record, with long values cut, as

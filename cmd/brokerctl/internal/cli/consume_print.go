@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/layout"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // The layouts of consume's text formats. Tail's order is Heroku's: topic,

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 func (a *App) featureCommand() *cobra.Command {

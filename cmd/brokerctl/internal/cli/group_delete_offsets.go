@@ -3,12 +3,13 @@ package cli
 import (
 	"slices"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/survey"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 type forgottenRow struct {

@@ -4,10 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 type groupMember struct {

@@ -4,10 +4,11 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/spf13/cobra"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 type offsetReset struct {

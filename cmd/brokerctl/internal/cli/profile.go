@@ -5,11 +5,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/secret"
 	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 func (a *App) profileCommand() *cobra.Command {

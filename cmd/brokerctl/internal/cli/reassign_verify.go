@@ -3,10 +3,11 @@ package cli
 import (
 	"slices"
 
+	"github.com/spf13/cobra"
+
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/spf13/cobra"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // What has become of a partition that a plan moves.

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // remoteColumns follow the local size of a tiered replica.

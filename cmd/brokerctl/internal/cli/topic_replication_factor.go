@@ -3,9 +3,10 @@ package cli
 import (
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/placement"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/placement"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 func (a *App) topicReplicationFactorCommand() *cobra.Command {

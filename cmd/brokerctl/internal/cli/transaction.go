@@ -6,14 +6,15 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 func (a *App) transactionCommand() *cobra.Command {

@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/sameorigin"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
 
 // contentPolicy lets a page load nothing but the console's own files and run no inline script.
@@ -19,7 +18,7 @@ const contentPolicy = "default-src 'self'; base-uri 'none'; form-action 'self'; 
 
 // protect checks the Host, the Origin and the password or token of every request.
 func (c *Console) protect(next http.Handler) http.Handler {
-	next = sameorigin.Protect(next, c.ownHost)
+	next = loopback.ProtectOrigin(next, c.ownHost)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
 		header.Set("Content-Security-Policy", contentPolicy)
@@ -27,7 +26,7 @@ func (c *Console) protect(next http.Handler) http.Handler {
 		header.Set("Referrer-Policy", "same-origin")
 		header.Set("Cache-Control", "no-store")
 		_, password, _ := r.BasicAuth()
-		switch host := sameorigin.HostName(r); {
+		switch host := loopback.HostName(r); {
 		case !c.ownHost(host):
 			http.Error(w, fmt.Sprintf("Refused: %q is not a name of this console. If it should be, add it with --allow-host.", host), http.StatusForbidden)
 		case c.options.Password != "" && !equalSecrets(password, c.options.Password):

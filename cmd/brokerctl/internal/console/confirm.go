@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // The fields that a confirmation adds to the form of a change.

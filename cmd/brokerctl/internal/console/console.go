@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
 )
 
 // Options configure a console.

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/windtunnel/windtunnel/internal/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
 )
 
 // fixture is a console for franz-go's fake cluster. It polls only when a test says so.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // serveRecord downloads the whole key, value or headers of one record, which a page may show only in part.

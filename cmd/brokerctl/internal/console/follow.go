@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // Following a topic needs no consumer. Each poll notes the end offsets, and a tab asks for the

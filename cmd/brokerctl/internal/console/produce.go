@@ -8,9 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // produce writes one record with acks=all and idempotence.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // recordQuery is the form above the records.

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/lists"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // A scan ends when it has a page of records or has passed one of these limits. The page then offers to go on.

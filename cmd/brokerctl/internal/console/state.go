@@ -11,7 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // state is what one poll found. It is not modified once it is published.

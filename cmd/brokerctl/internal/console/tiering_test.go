@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // Goal: the page of a tiered topic counts the remote bytes of each partition once, and does not show 0 for brokers that report none.

@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 func (c *Console) createTopic(ch *change) (outcome, error) {

@@ -5,10 +5,11 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 type topicsView struct {

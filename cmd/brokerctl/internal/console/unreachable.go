@@ -14,9 +14,9 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
 // Without a majority of the controllers, no broker is fenced and no leader is elected. The metadata then goes on

@@ -10,10 +10,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/ops"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // effect is the condition of a partition after a failure, the worst last.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
 )
 
 // Goal: the prediction follows Kafka's rules for the ISR, elections and the controller quorum.

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 const (

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/survey"
-	"github.com/windtunnel/windtunnel/internal/wait"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // Lags describes groups by name.

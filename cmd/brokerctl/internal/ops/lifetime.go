@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // The topic properties that say how long records live.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // partitionsMax bounds a list of partitions, as Kafka clusters are.

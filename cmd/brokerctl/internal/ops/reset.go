@@ -9,10 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/problem"
-	"github.com/windtunnel/windtunnel/internal/shell"
-	"github.com/windtunnel/windtunnel/internal/survey"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/survey"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // Reset says where a group's offsets go, and of which partitions.
@@ -89,7 +89,7 @@ func (s *Session) ResetOffsets(group string, f Reset) ([]ResetRow, error) {
 		}
 		if len(lag.Members) > 0 {
 			return nil, problem.Refused("group %q has %s that would overwrite the reset; brokerctl group describe %s lists what to stop first",
-				group, plural.Of(len(lag.Members), "member"), shell.Word(group))
+				group, plural.Of(len(lag.Members), "member"), textlayout.ShellWord(group))
 		}
 		rows, err = s.planReset(lag, f)
 		f.Preview, f.Topics = rows, topicsOf(rows) // after a wait for the operator, commit exactly the offsets that were confirmed

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"github.com/windtunnel/windtunnel/internal/connect"
-	"github.com/windtunnel/windtunnel/internal/problem"
+	"github.com/windtunnel/windtunnel/internal/kafka/connect"
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // Session is a connection to a cluster for the length of one command or one web request.

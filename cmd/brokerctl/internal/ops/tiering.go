@@ -10,8 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/windtunnel/windtunnel/internal/remotelog"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // RemoteStorage is the topic property that switches tiered storage on.

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/problem"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+
+	"github.com/windtunnel/windtunnel/internal/kafka/problem"
 )
 
 // LookupTopics finds topics by name, or all when none is named. A topic that does

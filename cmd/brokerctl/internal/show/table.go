@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // column is one field of a row's struct.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // Bytes is a number of bytes: a plain number in JSON, 1.5 GiB in text.

@@ -17,8 +17,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker"
 	"github.com/windtunnel/windtunnel/broker/host"
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/sameorigin"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
 
 const (
@@ -120,7 +119,7 @@ func refuseForeignHosts(next http.Handler, bound net.Addr) http.Handler {
 	}
 	machine, _ := os.Hostname() // without a name, only localhost and addresses pass
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		name := sameorigin.HostName(r)
+		name := loopback.HostName(r)
 		isAddress := net.ParseIP(name) != nil
 		if !isAddress && !loopback.IsHost(name) && !strings.EqualFold(name, machine) {
 			http.Error(w, "Refused: this port is on loopback, so the Host header must be localhost or an address.", http.StatusForbidden)

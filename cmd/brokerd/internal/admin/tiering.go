@@ -4,7 +4,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/partition"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 const ofLedPartitions = ", of the partitions that this broker leads."

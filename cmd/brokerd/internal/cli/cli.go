@@ -21,7 +21,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logs"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/server"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/settings"
-	"github.com/windtunnel/windtunnel/internal/build"
+	"github.com/windtunnel/windtunnel/internal/system/build"
 )
 
 // Exit statuses.

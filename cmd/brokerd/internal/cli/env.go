@@ -7,9 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/devca"
-	"github.com/windtunnel/windtunnel/internal/shell"
 	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/devca"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 const envHelp = `env prints the variables that connect a client to a dev-cluster, under the names
@@ -50,7 +51,7 @@ func (a *App) env(data, format string) error {
 	var text strings.Builder
 	set := func(name, value string) {
 		if format == "shell" {
-			fmt.Fprintf(&text, "export %s=%s\n", name, shell.Word(value))
+			fmt.Fprintf(&text, "export %s=%s\n", name, textlayout.ShellWord(value))
 		} else { // PEM and URLs have no quote, backslash or dollar sign
 			fmt.Fprintf(&text, "%s=\"%s\"\n", name, value)
 		}
@@ -79,10 +80,10 @@ func (a *App) env(data, format string) error {
 // consoleCommand is the command line that opens the web console on a cluster. certificates
 // is devca's directory, or empty without TLS.
 func consoleCommand(brokers []string, certificates string) string {
-	command := "brokerctl console --brokers " + shell.Word(strings.Join(brokers, ","))
+	command := "brokerctl console --brokers " + textlayout.ShellWord(strings.Join(brokers, ","))
 	if certificates != "" {
 		for _, flag := range [][2]string{{"--tls-ca", devca.CAFile}, {"--tls-cert", devca.ClientFile}, {"--tls-key", devca.ClientKeyFile}} {
-			command += " " + flag[0] + " " + shell.Word(filepath.Join(certificates, flag[1]))
+			command += " " + flag[0] + " " + textlayout.ShellWord(filepath.Join(certificates, flag[1]))
 		}
 	}
 	return command

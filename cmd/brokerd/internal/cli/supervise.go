@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/host"
-	"github.com/windtunnel/windtunnel/internal/shell"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 )
 
 // startInterval is the least time between two starts of a node, also of one that ends at once.
@@ -66,7 +66,7 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 				c.running--
 				continue
 			}
-			next := "restart it with brokerd --config " + shell.Word(e.member.config())
+			next := "restart it with brokerd --config " + textlayout.ShellWord(e.member.config())
 			if c.restart {
 				next = "restarting it"
 			}
@@ -167,6 +167,6 @@ func (c *cluster) announce() {
 	}
 	// Programs parse stdout, so the hints for people go to stderr.
 	_, _ = fmt.Fprintf(c.app.Stderr, "Open the web console with: %s\nConnect your shell with:   eval \"$(brokerd env --data %s)\"\n",
-		consoleCommand(addresses(c.members), certificates), shell.Word(dir))
+		consoleCommand(addresses(c.members), certificates), textlayout.ShellWord(dir))
 	_, _ = fmt.Fprintf(c.app.Stdout, "bootstrap.servers=%s\n", strings.Join(addresses(c.members), ","))
 }

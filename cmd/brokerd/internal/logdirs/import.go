@@ -16,7 +16,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/log"
-	"github.com/windtunnel/windtunnel/internal/remotelog"
+	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // Import puts the logs of topics that one data directory holds in place of the

@@ -9,8 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/units"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // limit is a static setting that decides what a broker deletes. Synonyms such as log.retention.hours count as the one that is named here.
@@ -93,14 +93,14 @@ func readableMillis(n int64) string {
 	case n == 0:
 		return "0ms"
 	}
-	return units.Format(n*int64(time.Millisecond), units.Durations)
+	return quantity.Format(n*int64(time.Millisecond), quantity.Durations)
 }
 
 func readableBytes(n int64) string {
 	if n < 0 {
 		return "unlimited"
 	}
-	return units.Format(n, units.Sizes)
+	return quantity.Format(n, quantity.Sizes)
 }
 
 // limitValues holds the known values of limits, by name.

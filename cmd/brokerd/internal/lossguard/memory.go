@@ -11,8 +11,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 // MemoryFile is in the data directory. Older releases ignore it.

@@ -14,7 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/host"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // Guard keeps a broker from changing a wrong store. Brokers delete their copies of what a leader has uploaded, so an upload to a store

@@ -17,7 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/logdirs"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/lossguard"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 const propertiesFile = "meta.properties"

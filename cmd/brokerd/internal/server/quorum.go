@@ -14,8 +14,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/controller"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/loopback"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
 
 const (

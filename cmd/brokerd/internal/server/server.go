@@ -28,8 +28,8 @@ import (
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/lossguard"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/tlsfiles"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // Options are what a node is started with.

@@ -14,7 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/objectstore"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // S3Opener returns the store of a location that begins with s3://.

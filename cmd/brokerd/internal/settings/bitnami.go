@@ -12,9 +12,9 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
-	"github.com/windtunnel/windtunnel/internal/jaas"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/jaas"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 // Bitnami's image writes more properties than its KAFKA_CFG_* variables name, and Compose files rely on them.

@@ -10,8 +10,8 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/broker/security/sasl"
-	"github.com/windtunnel/windtunnel/internal/jaas"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/jaas"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 // saslUse is one mechanism on one listener.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"github.com/windtunnel/windtunnel/internal/properties"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
 )
 
 // ImageSecrets is where Apache Kafka's container image expects keystores and their passwords.

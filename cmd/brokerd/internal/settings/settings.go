@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"github.com/windtunnel/windtunnel/internal/properties"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
+	"github.com/windtunnel/windtunnel/internal/kafka/properties"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // Given is a property and where it was given.

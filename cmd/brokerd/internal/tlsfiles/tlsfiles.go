@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/keystore"
+	"github.com/windtunnel/windtunnel/internal/kafka/keystore"
 )
 
 // Files is what one listener's properties name, as last read.

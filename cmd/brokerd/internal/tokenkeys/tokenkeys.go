@@ -15,8 +15,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/security/jwt"
-	"github.com/windtunnel/windtunnel/internal/secret"
-	"github.com/windtunnel/windtunnel/internal/wait"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/advisor"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -68,9 +68,9 @@ type checkOnKafka struct {
 	runs   int // so far
 }
 
-func (*checkOnKafka) Check(s *scenarios.Scenario) error { return real.CheckForKafka(s) }
+func (*checkOnKafka) Check(s *spec.Scenario) error { return real.CheckForKafka(s) }
 
-func (k *checkOnKafka) Run(s *scenarios.Scenario, title string) (*reports.Result, error) {
+func (k *checkOnKafka) Run(s *spec.Scenario, title string) (*reports.Result, error) {
 	k.status.say("")
 	defer k.status.say("")
 	if !k.flags.quiet {
@@ -95,7 +95,7 @@ func (k *checkOnKafka) Run(s *scenarios.Scenario, title string) (*reports.Result
 		return nil, errors.New("the run has failed (with --out, its logs are kept): " + reason)
 	}
 	result.Seed, result.Replay = o.Seed, "simrun"+k.flags.againstText()+" "+shellQuote(filepath.Join(dir, pool.FileScenario))
-	return result, pool.WriteReport(dir, &pool.Job{Source: scenarios.Marshal(s)}, &runner.Outcome{Result: result})
+	return result, pool.WriteReport(dir, &pool.Job{Source: spec.Marshal(s)}, &runner.Outcome{Result: result})
 }
 
 // newDirectory returns the directory of the next run.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/memory"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 const checkHelp = `check runs the standard drills on a model of your cluster, such as a broker crash, a zone outage

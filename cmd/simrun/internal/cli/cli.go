@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/charset"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -80,7 +80,7 @@ func (a *App) Main(args []string) int {
 
 // print writes text for people to stdout, in the characters that their terminal has.
 func (a *App) print(format string, args ...any) {
-	a.printData("%s", charset.For(a.Stdout, fmt.Sprintf(format, args...)))
+	a.printData("%s", textlayout.ForTerminal(a.Stdout, fmt.Sprintf(format, args...)))
 }
 
 // printData writes JSON, YAML or a script to stdout, unchanged. Main reports a failure to do so.
@@ -92,7 +92,7 @@ func (a *App) printData(format string, args ...any) {
 
 // warn writes to stderr, without secrets; a failure there cannot be reported.
 func (a *App) warn(format string, args ...any) {
-	_, _ = io.WriteString(a.Stderr, charset.For(a.Stderr, a.secrets.HideValues(fmt.Sprintf(format, args...))))
+	_, _ = io.WriteString(a.Stderr, textlayout.ForTerminal(a.Stderr, a.secrets.HideValues(fmt.Sprintf(format, args...))))
 }
 
 // errComplained says that everything about an error has been printed.
@@ -101,7 +101,7 @@ var errComplained = errors.New("already printed")
 // complain prints an error. One in a scenario opens with file, line and column,
 // which is where editors look for them.
 func (a *App) complain(err error) {
-	var inFile *scenarios.Error
+	var inFile *yamltree.Error
 	switch {
 	case errors.Is(err, errComplained):
 	case errors.As(err, &inFile):

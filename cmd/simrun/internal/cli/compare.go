@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -154,7 +154,7 @@ func comparisonOf(groups []*reportGroup) *reports.Comparison {
 func differingSettings(groups []*reportGroup) (paths []string, values []map[string]string) {
 	listed := map[string]bool{"name": true, "description": true, "seed": true, "runs": true} // not what is simulated
 	for _, g := range groups {
-		s, err := scenarios.Load([]byte(g.text), filepath.Join(g.firstDir, pool.FileScenario))
+		s, err := spec.Load([]byte(g.text), filepath.Join(g.firstDir, pool.FileScenario))
 		if err != nil {
 			return nil, nil
 		}

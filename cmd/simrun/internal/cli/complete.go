@@ -3,8 +3,9 @@ package cli
 import (
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/spf13/cobra"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // completeFlag registers the completion of a flag's value, if the command has that flag.
@@ -30,7 +31,7 @@ func completeSettingPath(_ *cobra.Command, args []string, prefix string) (paths 
 	if err != nil {
 		return nil, directive
 	}
-	s, err := scenarios.Load(src.text, src.name)
+	s, err := spec.Load(src.text, src.name)
 	if err != nil {
 		return nil, directive
 	}

@@ -13,11 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -234,7 +234,7 @@ func (x *execution) runProgram(ctx context.Context, run programRun) (*reports.Re
 	if run.dir.Path == "" {
 		return res, nil
 	}
-	text := scenarios.WithoutSecrets(run.text, x.app.secrets.Values()...)
+	text := spec.WithoutSecrets(run.text, &x.app.secrets)
 	return res, pool.WriteReport(run.dir.Path, &pool.Job{Source: text}, &runner.Outcome{Result: res})
 }
 

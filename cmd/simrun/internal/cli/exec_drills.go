@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/advisor"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // drillFlags describe a program in place of a scenario file.
@@ -129,7 +129,7 @@ func (a *App) execDrills(command []string, f *execFlags) error {
 
 func (a *App) loadDrill(name string, text []byte) (loaded, error) {
 	one, err := a.scenarioFlags.apply(source{name: name, text: text})
-	if wrong, is := errors.AsType[*scenarios.Error](err); is {
+	if wrong, is := errors.AsType[*yamltree.Error](err); is {
 		line := strings.Split(string(text), "\n")[min(max(0, wrong.Line-1), bytes.Count(text, []byte("\n")))]
 		if len(a.scenarioFlags.settings) == 0 { // the user has seen no file, but each key has the name of its flag
 			return one, fmt.Errorf("a flag has a wrong value (%s): %s", strings.TrimLeft(line, " -"), wrong.Message)

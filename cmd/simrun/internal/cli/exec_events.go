@@ -7,8 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/sameorigin"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
 
 // eventBytesMax bounds an event that is posted.
@@ -47,5 +46,5 @@ func eventsOf(v Visit) http.Handler {
 	}
 	mux.HandleFunc("DELETE /{$}", end)
 	mux.HandleFunc("DELETE /{event}", end)
-	return sameorigin.Protect(mux, loopback.IsHost)
+	return loopback.ProtectOrigin(mux, loopback.IsHost)
 }

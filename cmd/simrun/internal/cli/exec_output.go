@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // outputTail keeps the end of a process's standard output and standard error.

@@ -16,8 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/secret"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // shutdownGrace is how long a program may take to exit after SIGTERM. Then it is killed.
@@ -25,7 +25,7 @@ const shutdownGrace = 10 * time.Second
 
 // userProgram is the command of simrun exec.
 type userProgram struct {
-	settings       scenarios.Program // the zero value without a program section
+	settings       spec.Program // the zero value without a program section
 	stdin          io.Reader
 	stdout, stderr io.Writer
 	secrets        *secret.Set // hidden in what is kept of the output
@@ -150,7 +150,7 @@ func clusterVariable(cluster string) string {
 	return "KAFKA_BOOTSTRAP_SERVERS_" + strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToUpper(cluster))
 }
 
-func checkClusterVariables(s *scenarios.Scenario) error {
+func checkClusterVariables(s *spec.Scenario) error {
 	owners := map[string]string{}
 	for i := range s.Clusters {
 		name := s.Clusters[i].Name
@@ -177,6 +177,6 @@ func (u *userProgram) shutDown(tree *processTree) {
 }
 
 // supervises reports whether a scenario starts, stops or hits the program.
-func supervises(s *scenarios.Scenario) bool {
-	return s.Program != nil || slices.ContainsFunc(s.Timeline, func(e scenarios.Event) bool { return s.IsProgram(&e.Target) })
+func supervises(s *spec.Scenario) bool {
+	return s.Program != nil || slices.ContainsFunc(s.Timeline, func(e spec.Event) bool { return s.IsProgram(&e.Target) })
 }

@@ -8,12 +8,12 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/wait"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // watchReady tells the run when a command that is about to start has met program.ready.
-func watchReady(ctx context.Context, ready *scenarios.Ready, cmd *exec.Cmd, v Visit) {
+func watchReady(ctx context.Context, ready *spec.Ready, cmd *exec.Cmd, v Visit) {
 	switch {
 	case ready.Output != "":
 		cmd.Stdout = io.MultiWriter(&textWatch{text: []byte(ready.Output), found: v.Ready}, cmd.Stdout)

@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
-	"github.com/windtunnel/windtunnel/internal/wait"
-	"github.com/windtunnel/windtunnel/scenarios"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
 // A real run waits most of the time, but needs the processors while its brokers and its program start. So runs begin one
@@ -29,7 +30,7 @@ type execSchedule struct {
 }
 
 // scheduleFor allows fewer runs on Apache Kafka, whose restarts take whole cores.
-func (f *execFlags) scheduleFor(s *scenarios.Scenario) execSchedule {
+func (f *execFlags) scheduleFor(s *spec.Scenario) execSchedule {
 	const coresPerCluster = 2
 	schedule := scheduleOf(s, f.jobs)
 	if f.against == againstKafka && f.jobs == 0 {
@@ -39,7 +40,7 @@ func (f *execFlags) scheduleFor(s *scenarios.Scenario) execSchedule {
 }
 
 // scheduleOf runs one at a time, unless --jobs says otherwise, where the scenario shows that runs would share something.
-func scheduleOf(s *scenarios.Scenario, jobs jobsFlag) execSchedule {
+func scheduleOf(s *spec.Scenario, jobs jobsFlag) execSchedule {
 	switch {
 	case jobs > 0:
 		return execSchedule{most: int(jobs)}

@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // Goal: a program is told where the brokers are, and how it ends counts.
@@ -163,7 +163,7 @@ func TestVerifyCommand(t *testing.T) {
 		`echo looking; echo 3 rows differ >&2; exit 1`:            "true ended with exit status 1: 3 rows differ",
 		`exit 127`: "false ended with exit status 127",
 	} {
-		u := &userProgram{settings: scenarios.Program{Verify: command}, stderr: io.Discard}
+		u := &userProgram{settings: spec.Program{Verify: command}, stderr: io.Discard}
 		if got := fmt.Sprint(u.verify(t.Context(), []string{"one:1"}, "state")); got != want {
 			t.Errorf("%s: %s", command, got)
 		}
@@ -176,7 +176,7 @@ func TestClusterVariables(t *testing.T) {
 	if got != "[KAFKA_BOOTSTRAP_SERVERS_A=three:3 KAFKA_BOOTSTRAP_SERVERS_EU_WEST=one:1,two:2]" {
 		t.Error(got)
 	}
-	if checkClusterVariables(&scenarios.Scenario{Clusters: []scenarios.Cluster{{Name: "a"}, {Name: "A"}}}) == nil {
+	if checkClusterVariables(&spec.Scenario{Clusters: []spec.Cluster{{Name: "a"}, {Name: "A"}}}) == nil {
 		t.Error("a and A share a variable")
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -115,7 +115,7 @@ type seedFlag struct {
 }
 
 // or returns the seed, or the scenario's if none was given.
-func (s *seedFlag) or(scenario *scenarios.Scenario) uint64 {
+func (s *seedFlag) or(scenario *spec.Scenario) uint64 {
 	if s.given {
 		return s.value
 	}
@@ -132,7 +132,7 @@ func (s *seedFlag) String() string {
 }
 
 func (s *seedFlag) Set(text string) error {
-	value, err := scenarios.ParseSeed(text)
+	value, err := spec.ParseSeed(text)
 	if err != nil {
 		return err
 	}

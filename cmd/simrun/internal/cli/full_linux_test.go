@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 )
 
 // A result that could not be printed is not a success.

@@ -17,10 +17,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/quantity"
-	"github.com/windtunnel/windtunnel/internal/seeded"
-	"github.com/windtunnel/windtunnel/internal/seeded/overlay"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded/overlay"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )

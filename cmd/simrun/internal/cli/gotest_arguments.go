@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // testArguments is the command line of simrun test, divided between simrun and go test.

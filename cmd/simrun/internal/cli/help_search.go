@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
@@ -73,7 +74,7 @@ func helpTopics(root *cobra.Command) (topics []helpTopic) {
 	}
 	for _, name := range scenarios.Shipped() {
 		text, _ := scenarios.ReadShipped(name) // the name is of an embedded file
-		if s, err := scenarios.Load(text, name); err == nil {
+		if s, err := spec.Load(text, name); err == nil {
 			topics = append(topics, helpTopic{line: "simrun " + name + ": " + s.Description})
 		}
 	}

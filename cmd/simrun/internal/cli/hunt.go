@@ -11,13 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/advisor"
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -70,7 +71,7 @@ func (a *App) huntCommand() *cobra.Command {
 			one, err := a.load(args[0])
 			if err == nil && one.scenario.Fast {
 				a.warn("simrun: a hunt always runs in exact mode, so fast mode is switched off\n")
-				a.scenarioFlags.settings = append(a.scenarioFlags.settings, scenarios.Setting{Path: "fast", Value: "false"})
+				a.scenarioFlags.settings = append(a.scenarioFlags.settings, yamltree.Setting{Path: "fast", Value: "false"})
 				one, err = a.load(args[0])
 			}
 			if err != nil {
@@ -208,7 +209,7 @@ func openHuntShard(one loaded, plan *huntPlan, f *huntFlags) (*pool.Journal, err
 	}
 	return openShard(f.out, f.shard, pool.ShardHeader{
 		Kind: kindHunt, Build: build.ID(), Plan: encoded,
-		Scenarios: []pool.ShardScenario{{File: one.name, Text: string(scenarios.WithoutSecrets(one.text))}},
+		Scenarios: []pool.ShardScenario{{File: one.name, Text: string(spec.WithoutSecrets(one.text, nil))}},
 		Options: []string{
 			"--budget " + shellQuote(plan.Budget), "--faults " + strings.Join(plan.Faults, ","), "--gap " + f.gap.String(),
 			"--seed " + reports.SeedText(plan.Seed), fmt.Sprintf("--runs %d", f.runs),

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )
 

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )
 

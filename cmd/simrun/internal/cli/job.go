@@ -3,8 +3,8 @@ package cli
 import (
 	"fmt"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -19,7 +19,7 @@ func jobsOf(all []loaded, f *runFlags) ([]pool.Job, error) {
 		if uint64(len(jobs))+count > runsMax {
 			return nil, fmt.Errorf("too many runs for one command; the limit is %d", runsMax)
 		}
-		text := scenarios.WithoutSecrets(one.text)
+		text := spec.WithoutSecrets(one.text, nil)
 		for i := range count {
 			jobs = append(jobs, pool.Job{
 				File: one.name, Source: text, Seed: first + i, Name: one.scenario.Name, Scenario: index,
@@ -31,7 +31,7 @@ func jobsOf(all []loaded, f *runFlags) ([]pool.Job, error) {
 }
 
 // seedsOf returns the range of seeds that the flags select for a scenario.
-func (f *runFlags) seedsOf(s *scenarios.Scenario) (first, count uint64) {
+func (f *runFlags) seedsOf(s *spec.Scenario) (first, count uint64) {
 	first, count = uint64(s.Seed), f.runs.count
 	if f.seed.given {
 		first = f.seed.value

@@ -6,7 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/textlayout"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
@@ -63,7 +64,7 @@ func (a *App) listCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				s, err := scenarios.Load(text, name)
+				s, err := spec.Load(text, name)
 				if err != nil {
 					return err
 				}
@@ -83,7 +84,7 @@ func (a *App) schemaCommand() *cobra.Command {
 		Short: "Print the JSON Schema of scenario files, for editors",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			_, err := a.Stdout.Write(scenarios.Schema())
+			_, err := a.Stdout.Write(spec.Schema())
 			return err
 		},
 	}

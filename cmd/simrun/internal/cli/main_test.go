@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -52,21 +53,21 @@ type toyWorld struct{}
 
 func (toyWorld) CheckJava() error { return nil }
 
-func (toyWorld) Shorten(s *scenarios.Scenario) (*scenarios.Scenario, string) {
+func (toyWorld) Shorten(s *spec.Scenario) (*spec.Scenario, string) {
 	short := *s
 	short.Duration /= 2
 	short.Expect.Minimums.Acked /= 2
 	return &short, "half of it"
 }
 
-func (toyWorld) Check(_ context.Context, s *scenarios.Scenario, o WorldOptions) error {
+func (toyWorld) Check(_ context.Context, s *spec.Scenario, o WorldOptions) error {
 	if o.Kafka && s.Name == "impossible" {
 		return errors.New("not on Kafka")
 	}
 	return nil
 }
 
-func (toyWorld) Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error) {
+func (toyWorld) Run(ctx context.Context, s *spec.Scenario, o WorldOptions) (*reports.Result, error) {
 	if s.Description == "waits" {
 		o.Progress("0 acked")
 		<-ctx.Done()
@@ -127,7 +128,7 @@ func (toyVisit) End(number int) error {
 
 // toyEngine runs 100 events, 10 ms of virtual time apart. The scenario's
 // description tells it what else to do.
-func toyEngine(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error) {
+func toyEngine(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
 	const events, between = 100, 10 * time.Millisecond
 	behaviour := s.Description
 	out := &runner.Outcome{Files: map[string][]byte{"window.html": []byte("a picture")}}
@@ -161,7 +162,7 @@ func toyEngine(s *scenarios.Scenario, o runner.Options) (*runner.Outcome, error)
 			_, _ = fmt.Fprintf(o.TraceTo, "%d.%09d broker-1 %s\n", at/time.Second, at%time.Second, what)
 		}
 		if event%20 == 0 && event <= events {
-			out.Checkpoints = append(out.Checkpoints, sim.Checkpoint{Events: event, Time: clock.Instant(at + scenarios.WarmUp), Hash: hash})
+			out.Checkpoints = append(out.Checkpoints, sim.Checkpoint{Events: event, Time: clock.Instant(at + spec.WarmUp), Hash: hash})
 		}
 		r.Events, r.VirtualSeconds = event, at.Seconds()
 		if !o.Progress(runner.Progress{Events: event, Virtual: at, Total: events * between, Acked: int64(event)}) && behaviour != "deaf" {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 

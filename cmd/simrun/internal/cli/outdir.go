@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -63,7 +63,7 @@ func (a *App) noteInput(words ...string) {
 }
 
 // noteTraces records the traces that a scenario replays.
-func (a *App) noteTraces(s *scenarios.Scenario) {
+func (a *App) noteTraces(s *spec.Scenario) {
 	for i := range s.Workload.Producers {
 		a.noteInput(s.TracePath(&s.Workload.Producers[i]))
 	}

@@ -9,8 +9,8 @@ import (
 	"runtime"
 	"runtime/pprof"
 
-	"github.com/windtunnel/windtunnel/internal/memory"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 )
 
 // recording is what is written while a run lasts, beside its result: the trace

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/windtunnel/windtunnel/internal/charset"
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
@@ -52,7 +52,7 @@ func (d *display) progress(index int, p pool.Progress) {
 		Scenario: d.jobs[index].Name, Seed: d.jobs[index].Seed, Run: index + 1, Runs: len(d.jobs), Events: p.Events,
 		VirtualSeconds: p.Virtual.Seconds(), TotalSeconds: p.Total.Seconds(), CPUSeconds: p.CPUSeconds, Acked: p.Acked,
 	})
-	line = charset.For(d.w, line)
+	line = textlayout.ForTerminal(d.w, line)
 	if d.inPlace {
 		_, _ = fmt.Fprintf(d.w, "\r%s\x1b[K", line) // as warn
 		d.shown = true

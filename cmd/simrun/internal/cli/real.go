@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
@@ -67,7 +67,7 @@ func (a *App) worldDirs(name string, f *runFlags) (simulated, real output.Dir) {
 const dirCluster = "cluster"
 
 // runInWorld runs a scenario on real processes. If a report is wanted, their data and logs become a part of it.
-func (a *App) runInWorld(ctx context.Context, s *scenarios.Scenario, o WorldOptions, report output.Dir) (*reports.Result, error) {
+func (a *App) runInWorld(ctx context.Context, s *spec.Scenario, o WorldOptions, report output.Dir) (*reports.Result, error) {
 	if err := report.CheckFiles(); err != nil { // the cluster's files are about to be recorded as ours
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (a *App) bothWorlds(one loaded, f *runFlags, both *reports.Summary) error {
 	}
 	text := one.text
 	if note != "" {
-		text = scenarios.Marshal(short) // what both worlds have run
+		text = spec.Marshal(short) // what both worlds have run
 	}
 	return a.writeWorlds(&pool.Job{File: one.name, Source: text, Seed: seed, Name: short.Name}, simulated, real, note, f)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -55,13 +55,13 @@ func (a *App) replay(dir string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	s, err := scenarios.Load(text, path)
+	s, err := spec.Load(text, path)
 	if err != nil {
 		return err
 	}
 	if want.Build == "" { // builds that do not record themselves have only this behaviour
 		s.Cluster.Behavior = config.BehaviorWindtunnel.String()
-		text = scenarios.Marshal(s)
+		text = spec.Marshal(s)
 	}
 	j := pool.Job{Name: s.Name, File: path, Source: text, Seed: want.Seed, Replay: "simrun replay " + shellQuote(dir), Out: f.out}
 	if want.Partial {

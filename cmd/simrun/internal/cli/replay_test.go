@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/internal/build"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/system/build"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

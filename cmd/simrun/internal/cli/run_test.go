@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
@@ -106,7 +107,7 @@ func TestBadInput(t *testing.T) {
 // The loader's errors are shown as they are, all of them, and nothing runs.
 func TestValidate(t *testing.T) {
 	good := scenarioFile(t, "good", "pass")
-	const broken = "../../../../scenarios/internal/model/spec/testdata/broken/"
+	const broken = "../../../../internal/scenario/spec/testdata/broken/"
 	var golden string
 	for _, name := range []string{"property-unknown", "alias"} {
 		text, err := os.ReadFile(broken + name + ".err")
@@ -134,7 +135,7 @@ func TestLibrary(t *testing.T) {
 		t.Errorf("%d lines for %d scenarios", got, want)
 	}
 	schema := simrun(t, "schema")
-	if diff := cmp.Diff(ended{exitPass, string(scenarios.Schema()), ""}, schema, cmp.AllowUnexported(ended{})); diff != "" {
+	if diff := cmp.Diff(ended{exitPass, string(spec.Schema()), ""}, schema, cmp.AllowUnexported(ended{})); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -13,8 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/sameorigin"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
 	"github.com/windtunnel/windtunnel/scenarios/serve"
 )
 
@@ -190,8 +189,8 @@ const atOnce = time.Millisecond
 // protectServed has the guard of the events URL. Since this API also returns records, it refuses a foreign host name
 // too: after DNS rebinding, a page's GET has no Origin.
 func protectServed(next http.Handler) http.Handler {
-	return sameorigin.Protect(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !loopback.IsHost(sameorigin.HostName(r)) {
+	return loopback.ProtectOrigin(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !loopback.IsHost(loopback.HostName(r)) {
 			http.Error(w, "Refused: the Host header is not a loopback address.", http.StatusForbidden)
 			return
 		}

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/build"
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/build"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -23,7 +23,7 @@ const (
 func shardHeader(kind string, all []loaded, f *runFlags, jobs int) pool.ShardHeader {
 	h := pool.ShardHeader{Kind: kind, Build: build.ID(), Units: jobs}
 	for _, one := range all {
-		h.Scenarios = append(h.Scenarios, pool.ShardScenario{File: one.name, Text: string(scenarios.WithoutSecrets(one.text))})
+		h.Scenarios = append(h.Scenarios, pool.ShardScenario{File: one.name, Text: string(spec.WithoutSecrets(one.text, nil))})
 		first, count := f.seedsOf(one.scenario)
 		h.Options = append(h.Options, fmt.Sprintf("--seed %s --runs %d", reports.SeedText(first), count))
 	}

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/plural"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/shrink"
 )
 
@@ -39,7 +39,7 @@ func (a *App) shrinkCommand() *cobra.Command {
 				return err
 			}
 			if seed.given {
-				one.scenario.Seed = scenarios.Seed(seed.value)
+				one.scenario.Seed = spec.Seed(seed.value)
 			}
 			if out == "" {
 				out = bareName(one.name) + ".small.yaml"
@@ -92,7 +92,7 @@ func (a *App) shrink(one loaded, reason, path string, quiet bool) error {
 }
 
 // pinTraces makes the paths of replayed traces absolute, so that a scenario written to another directory finds them.
-func pinTraces(s *scenarios.Scenario) (err error) {
+func pinTraces(s *spec.Scenario) (err error) {
 	for i := range s.Workload.Producers {
 		if p := &s.Workload.Producers[i]; p.Trace != "" && err == nil {
 			p.Trace, err = filepath.Abs(s.TracePath(p))
@@ -102,9 +102,9 @@ func pinTraces(s *scenarios.Scenario) (err error) {
 }
 
 // smallest returns the smallest scenario that it finds with the same failure, and how that one fails.
-func (a *App) smallest(s *scenarios.Scenario, failure shrink.Failure, quiet bool) (*scenarios.Scenario, shrink.Failure) {
+func (a *App) smallest(s *spec.Scenario, failure shrink.Failure, quiet bool) (*spec.Scenario, shrink.Failure) {
 	runs, shown, best := 0, time.Now(), s
-	small := shrink.Shrink(s, uint64(s.Seed), func(candidate *scenarios.Scenario, _ uint64) bool {
+	small := shrink.Shrink(s, uint64(s.Seed), func(candidate *spec.Scenario, _ uint64) bool {
 		if a.stop.stopped() || !shrink.KeepsFailover(s, candidate) {
 			return false
 		}
@@ -125,7 +125,7 @@ func (a *App) smallest(s *scenarios.Scenario, failure shrink.Failure, quiet bool
 }
 
 // failures runs a scenario and returns why it does not pass; none if it does.
-func (a *App) failures(s *scenarios.Scenario) ([]shrink.Failure, error) {
+func (a *App) failures(s *spec.Scenario) ([]shrink.Failure, error) {
 	result, err := a.Engine.Simulate(s, func(uint64) bool { return !a.stop.stopped() })
 	if err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ func describeFailure(f shrink.Failure, indent string) string {
 }
 
 // sizes says how large a scenario is.
-func sizes(s *scenarios.Scenario) string {
+func sizes(s *spec.Scenario) string {
 	return fmt.Sprintf("%s, %s, %s, %s", plural.Of(len(s.Timeline), "event"),
 		plural.Of(len(s.Workload.Producers)+len(s.Workload.Consumers), "client group"), plural.Of(len(s.Cluster.Nodes()), "node"),
 		s.Duration)

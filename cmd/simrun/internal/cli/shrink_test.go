@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // Goal: what is written fails for the same reason, with the seed that was asked for, and is as small as that allows.
@@ -18,7 +18,7 @@ func TestShrink(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s, err := scenarios.Load(text, path); err != nil || len(s.Cluster.Nodes()) != 2 {
+	if s, err := spec.Load(text, path); err != nil || len(s.Cluster.Nodes()) != 2 {
 		t.Errorf("%v\n%s", err, text)
 	}
 }

@@ -13,11 +13,12 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/importer"
-	"github.com/windtunnel/windtunnel/internal/memory"
-	"github.com/windtunnel/windtunnel/internal/output"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/memory"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 const sizeHelp = `size says whether today's cluster can stay, and finds the fewest brokers within 5% of the
@@ -156,7 +157,7 @@ func (a *App) runSize(cmd *cobra.Command, f *sizeFlags, paths []string) (err err
 	} else if err != nil {
 		return err
 	}
-	if sized, err := scenarios.Load(report.Text, in.name); err == nil && in.assumed != nil { // partitions and buffers follow the brokers
+	if sized, err := spec.Load(report.Text, in.name); err == nil && in.assumed != nil { // partitions and buffers follow the brokers
 		in.assumed = f.load.Assumed(sized, len(paths) > 0)
 	}
 	report.Measured, report.Assumed, report.Notes = in.measured, in.assumed, append(report.Notes, in.notes...)
@@ -214,11 +215,11 @@ func (a *App) loadForSize(cmd *cobra.Command, f *sizeFlags, paths []string) (in 
 	if in.text, _, err = f.load.Scenario(in.text, in.name); err != nil {
 		return in, err
 	}
-	setsTopics := slices.ContainsFunc(settings.settings, func(s scenarios.Setting) bool {
+	setsTopics := slices.ContainsFunc(settings.settings, func(s yamltree.Setting) bool {
 		return strings.HasPrefix(s.Path, "topics") && !strings.Contains(s.Path, ".config")
 	})
 	in.assumesPartitions = f.load.Partitions == 0 && !setsTopics
-	setsClients := slices.ContainsFunc(settings.settings, func(s scenarios.Setting) bool { return strings.HasPrefix(s.Path, "workload") })
+	setsClients := slices.ContainsFunc(settings.settings, func(s yamltree.Setting) bool { return strings.HasPrefix(s.Path, "workload") })
 	f.options.AssumesClients = !setsClients && !setsTopics
 	if f.load.todaysBrokers > 0 {
 		settings.settings = slices.Concat(f.options.TodaySettings(f.load.todaysBrokers), settings.settings)

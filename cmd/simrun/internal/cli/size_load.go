@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/advisor"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 // loadFlags state a load without any file.

@@ -15,9 +15,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/windtunnel/windtunnel/broker/config"
-	"github.com/windtunnel/windtunnel/internal/fileio"
-	"github.com/windtunnel/windtunnel/scenarios"
-	"github.com/windtunnel/windtunnel/scenarios/hunt"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/search/hunt"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -76,7 +77,7 @@ func readBounded(name string) ([]byte, error) {
 // loaded is a scenario that can be run.
 type loaded struct {
 	source
-	scenario *scenarios.Scenario
+	scenario *spec.Scenario
 	flags    string // the scenario flags that were applied, each with a leading space
 }
 
@@ -113,7 +114,7 @@ func (a *App) warnOfOverloads(one loaded) {
 }
 
 // warningsOf lists what a user should know about a valid scenario before it runs.
-func warningsOf(s *scenarios.Scenario) []string { return s.Warnings() }
+func warningsOf(s *spec.Scenario) []string { return s.Warnings() }
 
 // load reads a scenario and applies the scenario flags to it.
 func (a *App) load(name string) (loaded, error) {
@@ -153,19 +154,19 @@ func (f *scenarioFlags) flagSet() *pflag.FlagSet {
 	set.SortFlags = false
 	set.Var(&f.settings, "set", "override a key or Kafka property, such as topics.orders.config.min.insync.replicas=2 (repeatable)")
 	set.Func("scale", "run a scale model, `1/N`: divide the load and all capacities by N, and keep topology and timeouts; auto picks N", func(text string) error {
-		f.settings = append(f.settings, scenarios.Setting{Path: "scale", Value: text})
+		f.settings = append(f.settings, yamltree.Setting{Path: "scale", Value: text})
 		return nil
 	})
 	set.BoolFunc("fast",
 		"finish several times sooner by sending records in bursts while the cluster is steady; every record is still checked",
 		func(text string) error {
-			f.settings = append(f.settings, scenarios.Setting{Path: "fast", Value: text})
+			f.settings = append(f.settings, yamltree.Setting{Path: "fast", Value: text})
 			return nil
 		})
 	set.BoolFunc("exact", "run with exact timing, even if the scenario has fast: true", func(text string) error {
 		exact, err := strconv.ParseBool(text)
 		if exact {
-			f.settings = append(f.settings, scenarios.Setting{Path: "fast", Value: "false"})
+			f.settings = append(f.settings, yamltree.Setting{Path: "fast", Value: "false"})
 		}
 		return err
 	})
@@ -183,12 +184,12 @@ func (f *scenarioFlags) flagSet() *pflag.FlagSet {
 }
 
 // everyPartition is what --porcupine stands for.
-var everyPartition = scenarios.Setting{Path: "checks.porcupine", Value: "100%"}
+var everyPartition = yamltree.Setting{Path: "checks.porcupine", Value: "100%"}
 
 // apply returns the scenario with the flags applied. They become part of its text, so child
 // processes and the copy in a report need not know about them.
 func (f *scenarioFlags) apply(src source) (loaded, error) {
-	if i := slices.Index(f.settings, scenarios.Setting{Path: "scale", Value: "auto"}); i >= 0 {
+	if i := slices.Index(f.settings, yamltree.Setting{Path: "scale", Value: "auto"}); i >= 0 {
 		return f.applyBestScale(src, i)
 	}
 	one := loaded{source: src}
@@ -211,9 +212,9 @@ func (f *scenarioFlags) apply(src source) (loaded, error) {
 		if f.forHunt {
 			_, one.text, err = hunt.Load(src.text, src.name, f.settings)
 		} else {
-			one.text, err = scenarios.Apply(src.text, src.name, f.settings)
+			one.text, err = spec.Apply(src.text, src.name, f.settings)
 		}
-		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
+		if wrong := new(yamltree.SettingError); errors.As(err, &wrong) {
 			return loaded{}, fmt.Errorf("%s: %w", src.name, err)
 		}
 		if err != nil {
@@ -224,18 +225,18 @@ func (f *scenarioFlags) apply(src source) (loaded, error) {
 		one.scenario, _, err = hunt.Load(one.text, src.name, nil)
 		return one, err
 	}
-	one.scenario, err = scenarios.Load(one.text, src.name)
+	one.scenario, err = spec.Load(one.text, src.name)
 	return one, err
 }
 
 // settingsFlag collects each --set.
-type settingsFlag []scenarios.Setting
+type settingsFlag []yamltree.Setting
 
 func (s *settingsFlag) Type() string   { return "PATH=VALUE" }
 func (s *settingsFlag) String() string { return "" }
 
 func (s *settingsFlag) Set(text string) error {
-	setting, err := scenarios.ParseSetting(text)
+	setting, err := yamltree.ParseSetting(text)
 	if err == nil {
 		*s = append(*s, setting)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/scenarios"
 )
 
@@ -66,7 +67,7 @@ func (a *App) showCommand() *cobra.Command {
 				return fmt.Errorf("%w (simrun list shows all)", err)
 			}
 			one, err := a.scenarioFlags.apply(source{args[0], text})
-			a.printData("%s", scenarios.WithoutSecrets(one.text))
+			a.printData("%s", spec.WithoutSecrets(one.text, nil))
 			return err
 		},
 	}

@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/windtunnel/windtunnel/internal/output"
+	"github.com/windtunnel/windtunnel/internal/system/output"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
 )
 
@@ -136,7 +136,7 @@ func (p *sweepPlan) label(variant int) string {
 const refusalsListedMax = 10
 
 // loadVariants loads every variant, and prints each distinct error and warning once.
-func (a *App) loadVariants(src source, grid [][]scenarios.Setting, plan *sweepPlan) ([]loaded, error) {
+func (a *App) loadVariants(src source, grid [][]yamltree.Setting, plan *sweepPlan) ([]loaded, error) {
 	var variants []loaded
 	var refusals []string
 	warned := map[string]bool{}
@@ -156,7 +156,7 @@ func (a *App) loadVariants(src source, grid [][]scenarios.Setting, plan *sweepPl
 			continue
 		}
 		text, _, _ := strings.Cut(err.Error(), "\n")
-		if wrong := new(scenarios.SettingError); errors.As(err, &wrong) {
+		if wrong := new(yamltree.SettingError); errors.As(err, &wrong) {
 			text = wrong.Setting.Path + wrong.Message // a wrong path is wrong with every value
 		}
 		if !slices.Contains(refusals, text) && len(refusals) < refusalsListedMax {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // variantsMax bounds the grid of a sweep.
@@ -81,13 +81,13 @@ func splitValues(list string) (values []string) {
 }
 
 // grid returns every combination of values. The last axis changes fastest.
-func (v varyFlag) grid() [][]scenarios.Setting {
-	grid := [][]scenarios.Setting{nil}
+func (v varyFlag) grid() [][]yamltree.Setting {
+	grid := [][]yamltree.Setting{nil}
 	for _, axis := range v {
-		var larger [][]scenarios.Setting
+		var larger [][]yamltree.Setting
 		for _, settings := range grid {
 			for _, value := range axis.values {
-				larger = append(larger, append(slices.Clone(settings), scenarios.Setting{Path: axis.path, Value: value}))
+				larger = append(larger, append(slices.Clone(settings), yamltree.Setting{Path: axis.path, Value: value}))
 			}
 		}
 		grid = larger
@@ -100,7 +100,7 @@ func (v varyFlag) options() (options []string) {
 	for _, axis := range v {
 		var values []string
 		for _, value := range axis.values {
-			values = append(values, scenarios.Setting{Path: axis.path, Value: value}.Shown().Value)
+			values = append(values, yamltree.Setting{Path: axis.path, Value: value}.Shown().Value)
 		}
 		options = append(options, "--vary "+shellQuote(axis.path+"="+strings.Join(values, ",")))
 	}

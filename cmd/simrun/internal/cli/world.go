@@ -4,19 +4,19 @@ import (
 	"context"
 	"os/exec"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 // World is the real one: Shorten makes a scenario short enough to wait for, and
 // Run carries it out on real processes.
 type World interface {
-	Shorten(s *scenarios.Scenario) (short *scenarios.Scenario, note string)
+	Shorten(s *spec.Scenario) (short *spec.Scenario, note string)
 	// CheckJava says what to install on a machine that cannot run Apache Kafka.
 	CheckJava() error
 	// Check returns what prevents a run, before any process starts.
-	Check(ctx context.Context, s *scenarios.Scenario, o WorldOptions) error
-	Run(ctx context.Context, s *scenarios.Scenario, o WorldOptions) (*reports.Result, error)
+	Check(ctx context.Context, s *spec.Scenario, o WorldOptions) error
+	Run(ctx context.Context, s *spec.Scenario, o WorldOptions) (*reports.Result, error)
 }
 
 // WorldOptions are what a real run needs besides its scenario.

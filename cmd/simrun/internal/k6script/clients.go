@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
 )
 
@@ -88,7 +88,7 @@ const (
 	perMillion         = 1e6
 )
 
-func (out *script) addClients(s *scenarios.Scenario) {
+func (out *script) addClients(s *spec.Scenario) {
 	out.leaveOut("The clients' libraries and zones are ignored: every client uses franz-go, on the machine where you start k6.")
 	for i := range s.Workload.Producers {
 		out.addProducer(s, &s.Workload.Producers[i])
@@ -100,14 +100,14 @@ func (out *script) addClients(s *scenarios.Scenario) {
 
 func millis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
 
-func perSecond(r scenarios.Rate) float64 {
+func perSecond(r spec.Rate) float64 {
 	if r.Count == 0 {
 		return 0
 	}
 	return float64(r.Count) / r.Per.Seconds()
 }
 
-func (out *script) addProducer(s *scenarios.Scenario, p *scenarios.Producer) {
+func (out *script) addProducer(s *spec.Scenario, p *spec.Producer) {
 	path := "workload.producers." + p.Name
 	if p.Trace != "" {
 		out.leaveOut("%s is left out, because k6 cannot replay a trace of recorded traffic. Give that producer a rate or stages.", path)
@@ -138,7 +138,7 @@ func (out *script) addProducer(s *scenarios.Scenario, p *scenarios.Producer) {
 }
 
 // loadOf returns the load of one of several topics.
-func loadOf(p *scenarios.Producer, topics float64) load {
+func loadOf(p *spec.Producer, topics float64) load {
 	l := load{N: int64(math.Ceil(float64(p.Records) / topics)), Rate: perSecond(p.Rate) / topics, Size: int64(p.MessageSize)}
 	for _, next := range p.Stages {
 		l.Stages = append(l.Stages, stage{next.Duration.String(), perSecond(next.Target) / topics})
@@ -166,7 +166,7 @@ var balancers = map[clientconfig.Placement]string{
 	clientconfig.PlaceByCRC32: "balancer_crc32", clientconfig.PlaceByFNV1a: "balancer_hash", clientconfig.PlaceInTurn: "balancer_roundrobin",
 }
 
-func producerConfigOf(p *scenarios.Producer) producerConfig {
+func producerConfigOf(p *spec.Producer) producerConfig {
 	// franz-go's limits for the time-outs of a request.
 	const timeoutMillisMin, overheadMillis = 100, 1000
 	c := &p.Settings
@@ -193,7 +193,7 @@ var assignors = map[clientconfig.Assignor]string{
 	clientconfig.AssignorSticky: "group_balancer_cooperative_sticky", clientconfig.AssignorCooperativeSticky: "group_balancer_cooperative_sticky",
 }
 
-func (out *script) addConsumer(s *scenarios.Scenario, c *scenarios.Consumer) {
+func (out *script) addConsumer(s *spec.Scenario, c *spec.Consumer) {
 	path := "workload.consumers." + c.Name
 	if c.Share {
 		out.leaveOut("%s is left out, because k6 cannot join a share group. To use a consumer group, remove the key 'share'.",

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"text/template"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
-	"github.com/windtunnel/windtunnel/scenarios"
 )
 
 //go:embed script.js.tmpl
@@ -55,7 +55,7 @@ type topic struct {
 var legalPrefix = regexp.MustCompile(`^[A-Za-z0-9._-]{0,100}$`)
 
 // Write returns the script of a scenario. With an empty prefix it uses the scenario's own topic names.
-func Write(s *scenarios.Scenario, prefix string) (*Script, error) {
+func Write(s *spec.Scenario, prefix string) (*Script, error) {
 	if !legalPrefix.MatchString(prefix) {
 		return nil, fmt.Errorf("--topic-prefix %q: a topic's name may contain only letters, digits, dots, dashes and underscores", prefix)
 	}
@@ -96,7 +96,7 @@ func (out *script) leaveOut(format string, args ...any) {
 // eventsListedMax bounds the events that are named.
 const eventsListedMax = 10
 
-func (out *script) addFaults(s *scenarios.Scenario) {
+func (out *script) addFaults(s *spec.Scenario) {
 	for i := range s.Timeline[:min(len(s.Timeline), eventsListedMax)] {
 		e := &s.Timeline[i]
 		out.leaveOut("This k6 script does not inject the timeline's %s at %s. Cause that event yourself, and run k6 with DRILL=true.",
@@ -125,7 +125,7 @@ func (out *script) addFaults(s *scenarios.Scenario) {
 // brokerDefaults are the brokers' settings that decide about loss. A topic can have them under the same names.
 var brokerDefaults = []string{"min.insync.replicas", "unclean.leader.election.enable"}
 
-func (out *script) addTopics(s *scenarios.Scenario) {
+func (out *script) addTopics(s *spec.Scenario) {
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		one := topic{Name: t.Name, Partitions: t.Partitions, ReplicationFactor: t.ReplicationFactor, Config: map[string]string{}}
@@ -143,7 +143,7 @@ func (out *script) addTopics(s *scenarios.Scenario) {
 }
 
 // leaveOutKeys names the scenario's keys below a path, except the carried ones. One that ends in a dot stands for all below it.
-func (out *script) leaveOutKeys(s *scenarios.Scenario, path string, carried ...string) {
+func (out *script) leaveOutKeys(s *spec.Scenario, path string, carried ...string) {
 	var keys []string
 	for _, setting := range s.Settings() {
 		key, below := strings.CutPrefix(setting.Path, path)

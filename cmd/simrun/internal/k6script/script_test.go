@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 const scenario = `name: shop
@@ -24,7 +24,7 @@ expect:
 
 // Goal: what a scenario says is in the script, or is named as left out.
 func TestScript(t *testing.T) {
-	s, err := scenarios.Load([]byte(scenario), "shop.yaml")
+	s, err := spec.Load([]byte(scenario), "shop.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestScript(t *testing.T) {
 // Goal: every counterpart is of a metric that scenarios have.
 func TestEveryCounterpartExists(t *testing.T) {
 	known := map[string]bool{}
-	for _, m := range scenarios.Metrics() {
+	for _, m := range spec.Metrics() {
 		known[m.Name] = true
 	}
 	for name := range counterparts {

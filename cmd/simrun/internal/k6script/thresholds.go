@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/bench/results"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 // thresholds are k6's, by metric.
@@ -47,7 +47,7 @@ var statistics = map[string]string{
 	"min": "min", "max": "max", "mean": "avg",
 }
 
-func (out *script) addThresholds(s *scenarios.Scenario) {
+func (out *script) addThresholds(s *spec.Scenario) {
 	x := &s.Expect
 	out.Always, out.Healthy, out.Drill = thresholds{}, thresholds{}, thresholds{}
 	for _, a := range x.Thresholds {
@@ -83,7 +83,7 @@ func (out *script) addThresholds(s *scenarios.Scenario) {
 	}
 }
 
-func (out *script) addThreshold(a scenarios.Assertion, section string, to thresholds) {
+func (out *script) addThreshold(a spec.Assertion, section string, to thresholds) {
 	metric, limit, ok := out.translate(a)
 	if !ok {
 		out.skipAlways(fmt.Sprintf("expect.%s: %s", section, a), strings.HasSuffix(a.Metric, "_unavailability"))
@@ -107,7 +107,7 @@ func (out *script) skipAlways(name string, outage bool) {
 	out.SkippedInDrill = append(out.SkippedInDrill, one)
 }
 
-func (out *script) translate(a scenarios.Assertion) (metric, limit string, ok bool) {
+func (out *script) translate(a spec.Assertion) (metric, limit string, ok bool) {
 	c, ok := counterparts[a.Metric]
 	if !ok || c.consumes && len(out.Consumers) == 0 {
 		return "", "", false
@@ -116,7 +116,7 @@ func (out *script) translate(a scenarios.Assertion) (metric, limit string, ok bo
 	switch {
 	case c.statistic == "value": // the longest of all partitions and groups, which bounds any other statistic from above
 		statistic = c.statistic
-		ok = (a.Series == "" || a.Series == "per_partition") && (a.Stat == "max" || a.Compare <= scenarios.LessOrEqual)
+		ok = (a.Series == "" || a.Series == "per_partition") && (a.Stat == "max" || a.Compare <= spec.LessOrEqual)
 		if ok && a.Stat != "max" {
 			out.leaveOut("k6 has no percentile over partitions, so k6 applies the threshold %s to the worst partition.", a)
 		}
@@ -129,7 +129,7 @@ func (out *script) translate(a scenarios.Assertion) (metric, limit string, ok bo
 		ok = false
 	}
 	value := float64(a.Limit)
-	if a.Unit == scenarios.UnitDuration {
+	if a.Unit == spec.UnitDuration {
 		value = float64(a.Limit) / float64(time.Millisecond)
 	}
 	return metric, fmt.Sprintf("%s%s%s", statistic, a.Compare, strconv.FormatFloat(value, 'f', -1, 64)), ok && statistic != ""

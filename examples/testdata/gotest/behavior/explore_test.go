@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"pgregory.net/rapid"
 
-	"github.com/windtunnel/windtunnel/internal/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded"
 	"github.com/windtunnel/windtunnel/scenarios/kafkatest"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/segmentio/kafka-go"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/windtunnel/windtunnel/internal/seeded"
+	"github.com/windtunnel/windtunnel/internal/run/program/seeded"
 	"github.com/windtunnel/windtunnel/scenarios/kafkatest"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/compose"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // ReadCompose reads the services of Compose's files.

@@ -14,8 +14,8 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
 )
 
 // Reader reads the containers of Compose and of Kubernetes.

@@ -3,7 +3,7 @@ package container
 import (
 	"github.com/windtunnel/windtunnel/importer/internal/deployment/kube"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // WorkloadLimits is for pods that no operator manages.

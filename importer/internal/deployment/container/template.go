@@ -10,7 +10,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/helm"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Only Helm can render the workloads of a chart. But a single broker is a risk whatever the rest of its template says.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // tool is a ready-made program that is a client of Kafka, and that no scenario has.

@@ -11,7 +11,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // workloads reads the StatefulSets, Deployments, Jobs and Pods that run Kafka's images.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Goal: the readers report what each format means, and where. The comment above a case has the format's rule.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // unevenFactor times the mean is the load of a broker that an even placement understates.

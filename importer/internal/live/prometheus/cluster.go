@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/reports"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Declared is what the files say about the identity of their cluster. What is unknown is empty.

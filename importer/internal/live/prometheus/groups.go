@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // exporterTolerance is how far an exporter's records may be from the brokers', which do not count the markers of transactions.

@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/plural"
-	"github.com/windtunnel/windtunnel/internal/quantity"
+	"github.com/windtunnel/windtunnel/internal/text/plural"
+	"github.com/windtunnel/windtunnel/internal/text/quantity"
 )
 
 const (

@@ -24,7 +24,7 @@ import (
 	"github.com/prometheus/common/model"
 	"golang.org/x/oauth2"
 
-	"github.com/windtunnel/windtunnel/internal/fileio"
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 const (

@@ -6,12 +6,13 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/deployment/container"
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
 )
 
 // This file knows how each generation of the chart passes properties to the brokers, and so where the values take a new one.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The facts in this file are from the history of bitnami/kafka in github.com/bitnami/charts, from version 7.1.1 to 32.4.4.

@@ -19,7 +19,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/model"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 func read(in io.Reader) (*inventory.Description, error) {
@@ -37,10 +37,10 @@ func meaning(t *testing.T, text string) string {
 	return place.ReplaceAllString(strings.ReplaceAll(filetest.Describe(t, d), "java@", "java-"), "")
 }
 
-func scenarioOf(t *testing.T, d *inventory.Description) (s *scenarios.Scenario, printed string) {
+func scenarioOf(t *testing.T, d *inventory.Description) (s *spec.Scenario, printed string) {
 	text, summary, err := model.FromFiles(d).Scenario(model.Outage{})
 	if err == nil {
-		s, err = scenarios.Load(text, "scenario")
+		s, err = spec.Load(text, "scenario")
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
 	"github.com/windtunnel/windtunnel/importer/internal/platform"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
 )
 
 // This file reads the mm2.properties of a dedicated MirrorMaker 2 (KIP-382).

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/importer/internal/inventory"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
 )
 
 // The lists are those of MSK's developer guide.

@@ -14,7 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/cloud"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/mskrules"
+	"github.com/windtunnel/windtunnel/internal/kafka/mskrules"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/library"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // collector gathers the entries of one client's configuration, in the order in which the program writes them.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // index finds the definition of a name among the programs of a tree. It parses a file only when that is needed.

@@ -13,7 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/library"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/program"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // This file reads the topics that programs create with an admin client.

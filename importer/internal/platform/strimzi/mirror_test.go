@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/importer/internal/filetest"
-	"github.com/windtunnel/windtunnel/internal/mirrorconfig"
+	"github.com/windtunnel/windtunnel/internal/kafka/mirrorconfig"
 )
 
 // Goal: a patch edits a mirror as YAML, and gives a property the key that KafkaMirrorMaker2 has for it.

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/kafkaenv"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/kafka/kafkaenv"
 )
 
 // Compose's own library is not used: its model has no lines or columns, which every value needs here.

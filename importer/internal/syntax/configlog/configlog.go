@@ -7,7 +7,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Log is the configurations that a text has.

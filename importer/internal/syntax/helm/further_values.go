@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // This file names each script and release that gives a chart of the user's further values. Which of them deploys production,

@@ -8,12 +8,13 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // A chart is a program, and only Helm can run it. This file fills in plain values, follows conditions on them, and names the rest.

@@ -6,11 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Chart is a chart named kafka whose values a platform can read without the chart's templates.

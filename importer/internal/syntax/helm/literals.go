@@ -9,7 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 var (

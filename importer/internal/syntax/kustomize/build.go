@@ -7,12 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"go.yaml.in/yaml/v3"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // kustomizeBuild builds one overlay, with its steps in the order of kustomize build.

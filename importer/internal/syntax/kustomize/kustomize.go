@@ -12,7 +12,7 @@ import (
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/kubernetes"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // This file finds the overlays of Kustomize, and chooses among them. Kustomize's own library does not build them here,

@@ -6,8 +6,9 @@ import (
 	"regexp"
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/lists"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // A root's defaults often describe a cluster for development, and a pipeline supplies the values of production. Such a default,

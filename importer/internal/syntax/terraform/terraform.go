@@ -13,12 +13,13 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
+
 	"github.com/windtunnel/windtunnel/importer/internal/fact"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/cloud"
 	"github.com/windtunnel/windtunnel/importer/internal/syntax/tree"
 	"github.com/windtunnel/windtunnel/importer/internal/userfile"
-	"github.com/windtunnel/windtunnel/internal/lists"
-	"github.com/zclconf/go-cty/cty"
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // The limits of Terraform files. The parser recurses for each operator, so tokens are bounded as well as brackets.

@@ -7,9 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/windtunnel/windtunnel/importer/internal/fact"
-	"github.com/windtunnel/windtunnel/internal/yamltree"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/windtunnel/windtunnel/importer/internal/fact"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
 
 // Node is a YAML value with its place. A nil tree is a missing value, and all methods accept one.

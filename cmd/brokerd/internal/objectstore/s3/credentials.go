@@ -19,8 +19,8 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/host"
-	"github.com/windtunnel/windtunnel/internal/loopback"
-	"github.com/windtunnel/windtunnel/internal/secret"
+	"github.com/windtunnel/windtunnel/internal/system/loopback"
+	"github.com/windtunnel/windtunnel/internal/text/secret"
 )
 
 // roleTime bounds a request for a role's credentials.

@@ -1,0 +1,172 @@
+package fidelity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
+)
+
+const plainConsumer = "{ name: c, group: g, topic: orders }"
+
+func planOf(t *testing.T, consumer, rest string) *plan.Cluster {
+	t.Helper()
+	return plan.Compile(scenariotest.Parse(t, fmt.Sprintf(template, -1, consumer, rest))).Only()
+}
+
+func held(metric string, compare reports.Relation, limit, value float64) *reports.Result {
+	threshold := reports.Threshold{Metric: metric, Compare: compare, Limit: limit, Value: &value, Held: true}
+	return &reports.Result{ControllerElections: 1, Thresholds: []reports.Threshold{threshold}}
+}
+
+// Goal: a gap casts doubt on a run only where it could reverse the verdict, and only unless the scenario accepts it.
+func TestDoubts(t *testing.T) {
+	const (
+		outage  = "timeline: [{ at: 1s, for: 5s, fault: zone_outage, target: { zone: a } }]\n"
+		power   = "timeline: [{ at: 1s, for: 5s, fault: power_loss, target: brokers }]\n"
+		login   = "timeline: [{ at: 1s, for: 5s, fault: auth, target: { clients: [%s] } }]\n"
+		share   = "{ name: s, group: g, topic: orders, share: true }"
+		kafkajs = "{ name: c, client: kafkajs, group: g, topic: orders }"
+		writes  = "produce_unavailability"
+	)
+	noElection, nothing := held(writes, reports.AtMost, 15, 14.5), &reports.Result{}
+	noElection.ControllerElections = 0
+	for _, c := range []struct {
+		consumer, rest string
+		result         *reports.Result
+		want           string
+	}{
+		{plainConsumer, outage, held(writes, reports.AtMost, 15, 14.5), "quorum-protocol"},
+		{plainConsumer, outage, held("recovery_time", reports.Below, 15, 14.5), "quorum-protocol"},
+		{plainConsumer, outage, held(writes, reports.AtMost, 15, 14), ""},
+		{plainConsumer, outage, held(writes, reports.AtLeast, 15, 15.5), ""},
+		{plainConsumer, outage, held("produce_errors", reports.AtMost, 15, 15), ""},
+		{plainConsumer, outage, noElection, ""},
+		{plainConsumer, outage + "expect: { accept_gaps: [quorum-protocol] }", held(writes, reports.AtMost, 15, 14.5), ""},
+		{plainConsumer, "", held(writes, reports.AtMost, 15, 14.5), ""},
+		{plainConsumer, fmt.Sprintf(login, "c"), nothing, "failed-logins"},
+		{plainConsumer, fmt.Sprintf(login, "p"), nothing, ""},
+		{plainConsumer, "timeline: [{ at: 1s, for: 5s, fault: auth, target: brokers }]", nothing, "failed-logins"},
+		{"{ name: c, client: spring-kafka, group: g, topic: orders }", fmt.Sprintf(login, "c"), nothing, ""},
+		{kafkajs, fmt.Sprintf(login, "c"), nothing, ""},
+		{kafkajs, power, held("redelivered_records", reports.Below, 100, 26), "redelivery-after-rejoin"},
+		{kafkajs, power, held("redelivered_records", reports.Below, 100, 25), ""},
+		{share, power, &reports.Result{Records: reports.Records{Lost: 1}}, "share-after-loss"},
+		{share, power, held("fetch_unavailability", reports.Below, 10, 8.1), "share-state-retries"},
+		{share, power, held("fetch_unavailability", reports.Below, 10, 8), ""},
+		{share, power, held(writes, reports.Below, 10, 9), ""},
+		{plainConsumer, "quotas: [{ client: c, consumer_byte_rate: 1638B }]", nothing, "fetch-above-quota"},
+		{plainConsumer, "quotas: [{ client: c, consumer_byte_rate: 1639B }]", nothing, ""},
+	} {
+		got := Doubts(planOf(t, c.consumer, c.rest), c.result)
+		if c.want == "" && len(got) > 0 || c.want != "" && (len(got) != 1 || !strings.Contains(got[0].Text, "add "+c.want+" to")) {
+			t.Errorf("%s %s: got %v, want %q", c.consumer, c.rest, got, c.want)
+		}
+	}
+}
+
+// Goal: a throughput is in doubt just above its lower limit, and a stall just below its upper limit.
+func TestNarrowPasses(t *testing.T) {
+	for value, isNarrow := range map[float64]bool{113: true, 115: false} {
+		if risk := narrowThroughput.risk(nil, held("produce_throughput", reports.AtLeast, 100, value)); (risk != "") != isNarrow {
+			t.Errorf("a throughput of %v: %q", value, risk)
+		}
+	}
+	for value, isNarrow := range map[float64]bool{81: true, 79: false} {
+		if risk := narrowStalls.risk(nil, held("produce_unavailability", reports.Below, 100, value)); (risk != "") != isNarrow {
+			t.Errorf("a stall of %v: %q", value, risk)
+		}
+	}
+}
+
+// Goal: a scenario that imitates something which the simulator lacks gets that thing named.
+func TestEverySurroundingIsNamed(t *testing.T) {
+	examples := map[string]string{
+		"cold-and-shared-machines": `expect: { thresholds: { produce_latency: "p99<50ms" } }`,
+		"application-threads":      `expect: { thresholds: { produce_throughput: ">=1KB" } }`,
+		"other-memory":             "description: The broker is OOMKilled.",
+		"kafka-connect":            "description: The S3 sink connector stops.",
+		"stream-processors":        "description: flink_job",
+		"tiered-storage":           "description: Tiered storage falls behind.",
+		"log-directories":          "description: One JBOD volume fills.",
+		"proxies":                  "description: The NLB drops idle flows.",
+		"schema-registry":          "description: The Schema Registry is down.",
+		"automatic-balancing":      "description: The autoscaler adds pods.",
+		"other-libraries":          "description: Alpakka",
+		"kafka-bugs":               "description: As in KAFKA-13141.",
+	}
+	for _, d := range ofSurroundings {
+		if d.subjects != nil {
+			d.Title += " (alpakka)"
+		}
+		if got := Describe(planOf(t, plainConsumer, examples[d.ID])).NotModelled; len(got) != 1 || got[0].Title != d.Title {
+			t.Errorf("%s: got %v", d.ID, got)
+		}
+	}
+	tiered := planOf(t, plainConsumer, "")
+	tiered.Layout.Tiered = true
+	if got := Describe(tiered).NotModelled; len(got) != 1 || got[0].Title != "tiering that the scenario does not describe" {
+		t.Errorf("with cluster.tiered: got %v", got)
+	}
+	const none = "description: Clients connect to a coordinator.\nexpect: { thresholds: { produce_latency: \"max<1s\" } }"
+	if got := Unmodelled(planOf(t, plainConsumer, none)); len(got) > 0 {
+		t.Errorf("got %v", got)
+	}
+}
+
+// Goal: every gap has a title for the first screen, and a misspelt name is reported.
+func TestEveryGapHasATitle(t *testing.T) {
+	if i := slices.IndexFunc(gaps(), func(d Difference) bool { return d.Title == "" }); i >= 0 {
+		t.Errorf("%s has no title", gaps()[i].ID)
+	}
+	if got := UnknownGaps(planOf(t, plainConsumer, "expect: { accept_gaps: [proxies, quorum] }")); len(got) != 1 {
+		t.Errorf("got %q", got)
+	}
+}
+
+// Goal: a scenario about the delay of a new broker's first deletion does not pass without a restart, if that delay can fill a disk.
+func TestFirstStartOfTheBrokers(t *testing.T) {
+	const delay = "log.initial.task.delay.ms: 30000"
+	for _, c := range []struct {
+		config, rest string
+		bytes        int64
+		doubts       int
+	}{
+		{delay, "", 2_100_000_000, 1},
+		{delay, "", 2_000_000_000, 0},
+		{"log.initial.task.delay.ms: 600000", "", 900_000_000, 0},
+		{delay, "timeline: [{ at: 1s, operator: restart, target: brokers }]", 2_100_000_000, 0},
+		{"log.initial.task.delay.ms: 1000", "", 90_000_000_000, 0},
+		{"num.io.threads: 8", "", 2_100_000_000, 0},
+	} {
+		s := plan.Compile(scenariotest.Parse(t, `
+name: first
+duration: 1m
+cluster:
+  zones: 1
+  controllers: 1
+  disks: { capacity: 500MB, count: 2 }
+  brokers: { count: 1, config: { log.retention.check.interval.ms: 1000, `+c.config+` } }
+topics: { t: { partitions: 1, replication.factor: 1 } }
+workload: { producers: [{ name: p, topic: t, rate: 1/s }] }
+`+c.rest)).Only()
+		r := &reports.Result{Clients: []reports.Client{{Name: "p", Bytes: c.bytes}, {Name: "reader", Bytes: c.bytes}}}
+		if got := Doubts(s, r); len(got) != c.doubts {
+			t.Errorf("%+v: %v", c, got)
+		}
+		for i, node := range s.Nodes { // a controller's disk holds no records, and a disk without a capacity never fills
+			machine := &s.Nodes[i].Machine
+			machine.Disks.Count, machine.Disks.Capacity = 1, 0
+			if node.Controller {
+				machine.Disks.Capacity = 1
+			}
+		}
+		if fillsBeforeRetention(s, r) {
+			t.Errorf("%+v: a disk without a limit fills", c)
+		}
+	}
+}

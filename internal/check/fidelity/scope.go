@@ -1,0 +1,113 @@
+package fidelity
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// A scope errs on the side of naming a difference: it says "could affect", not "did".
+
+type (
+	scenario = plan.Cluster
+	event    = plan.Event
+	consumer = spec.Consumer
+)
+
+var (
+	noScenario = Scope{"none", func(*scenario) bool { return false }}
+
+	controllerFaults = Scope{"a fault or restart that can hit a controller", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return disturbsNodes(e) && s.CanHitController(e) })
+	}}
+	controllerDataLoss = Scope{"a controller's disk is lost, damaged or restored", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return (e.Has(spec.ReplacesDisk | spec.DamagesData)) && s.CanHitController(e) })
+	}}
+	brokersCloseFirst = Scope{"the brokers' `connections.max.idle.ms` is below `network.idle_timeout`", func(s *scenario) bool {
+		kept := s.Brokers.Settings.ConnectionsMaxIdleMillis
+		return kept >= 0 && kept < s.Network.IdleTimeout.Milliseconds()
+	}}
+	addressFaults = Scope{"a DNS fault or a new address", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return (e.Fail || e.ChangeIP) && disturbsNodes(e) })
+	}}
+	reassignmentFaults = Scope{"a reassignment or decommission, with a fault", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return e.Fault != "" && disturbsNodes(e) }) &&
+			s.AnyEvent(spec.MovesReplicas)
+	}}
+	timeLookups = Scope{"offsets reset by duration, with a fault", func(s *scenario) bool {
+		return anyEvent(s, disturbsNodes) && (anyEvent(s, func(e *event) bool { return e.ByDuration > 0 }) ||
+			anyConsumer(s, func(c *consumer) bool { return resetsByDuration(c.Config) }))
+	}}
+	clockFaultsInModernGroups = Scope{"a clock fault with a consumer-protocol or share group", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return e.Bump != 0 || e.Strobe != 0 || e.Drift != 0 }) &&
+			anyConsumer(s, func(c *consumer) bool { return c.Share || c.Settings.GroupProtocol == clientconfig.ProtocolConsumer })
+	}}
+	mixedGroups = Scope{"a group with members of both protocols", func(s *scenario) bool {
+		return anyConsumer(s, func(a *consumer) bool {
+			return anyConsumer(s, func(b *consumer) bool {
+				return a.Group == b.Group && a.Settings.GroupProtocol != b.Settings.GroupProtocol
+			})
+		})
+	}}
+	consumerQuotas = Scope{"a `consumer_byte_rate` quota", func(s *scenario) bool {
+		return slices.ContainsFunc(s.Quotas, func(q spec.Quota) bool { return q.ConsumerByteRate > 0 }) ||
+			anyEvent(s, func(e *event) bool { return e.Quota.ConsumerByteRate > 0 })
+	}}
+	shareGroupFaults = Scope{"a share group, with a fault or restart", func(s *scenario) bool {
+		return hasShareGroup(s) && anyEvent(s, disturbsNodes)
+	}}
+	shareGroupsFromLatest = Scope{"a share group that does not start at the earliest record, with a fault or restart", func(s *scenario) bool {
+		return anyConsumer(s, func(c *consumer) bool { return c.Share && !s.FromTheStart(c) }) && anyEvent(s, disturbsNodes)
+	}}
+	shareGroupDataLoss = Scope{"a share group, with a fault that can lose records", func(s *scenario) bool {
+		return hasShareGroup(s) && canLoseRecords(s)
+	}}
+	shareGroupRetention = Scope{"a share group, with `log.retention.bytes`", func(s *scenario) bool {
+		return hasShareGroup(s) && s.Brokers.Settings.TopicDefaults.RetentionBytes >= 0
+	}}
+	shareGroupsByDuration = Scope{"a share group that starts by duration", func(s *scenario) bool {
+		return slices.ContainsFunc(s.Groups, func(g spec.Group) bool { return resetsByDuration(g.Config) })
+	}}
+	deadLetterQueues = Scope{"a dead-letter queue", func(s *scenario) bool {
+		return anyConsumer(s, func(c *consumer) bool { return c.Share && s.DeadLetterQueue(c.Group) != "" })
+	}}
+)
+
+func anyEvent(s *scenario, holds func(*event) bool) bool {
+	return slices.ContainsFunc(s.Timeline, func(e event) bool { return holds(&e) })
+}
+
+func anyConsumer(s *scenario, holds func(*consumer) bool) bool {
+	return slices.ContainsFunc(s.Workload.Consumers, func(c consumer) bool { return holds(&c) })
+}
+
+func hasShareGroup(s *scenario) bool {
+	return anyConsumer(s, func(c *consumer) bool { return c.Share })
+}
+
+func resetsByDuration(properties []spec.KV) bool {
+	return slices.ContainsFunc(properties, func(kv spec.KV) bool {
+		return strings.HasSuffix(kv.Name, "auto.offset.reset") && strings.HasPrefix(strings.TrimSpace(kv.Value), "by_duration")
+	})
+}
+
+func canLoseRecords(s *scenario) bool {
+	unclean := s.Brokers.Settings.TopicDefaults.UncleanLeaderElection ||
+		slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return s.UncleanElection(&t) })
+	return anyEvent(s, func(e *event) bool {
+		return e.Has(spec.LosesPower|spec.ReplacesDisk|spec.DamagesData|spec.FailsSyncs) || unclean && disturbsNodes(e)
+	})
+}
+
+// canHitController reports whether an event's target may include a controller. An event
+
+// disturbsNodes reports whether an event can interrupt a node or move a leader.
+func disturbsNodes(e *event) bool {
+	if e.Fault != "" {
+		return e.Target.Kind != spec.TargetClients && e.Partition == "" && !e.Has(spec.NeedsTiering)
+	}
+	return e.Target.Kind != spec.TargetNone || e.To.Kind != spec.TargetNone || e.Has(spec.ChangesSoftware|spec.OneAtATime)
+}

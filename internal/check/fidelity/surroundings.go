@@ -1,0 +1,150 @@
+package fidelity
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/sim/client/clientconfig"
+)
+
+// ofSurroundings are the parts of a deployment that the simulator lacks. No key describes them, so a scenario can only imitate them.
+var ofSurroundings = []Difference{
+	{
+		ID: "cold-and-shared-machines", Title: "cold JVMs", Evidence: Measured, Scope: &shortLatencies,
+		Kafka: "A JVM is far slower for its first thousands of requests, and processes on one machine delay each other.",
+		Ours:  "Every JVM is warm, and has a machine of its own and the round trips of `cluster.network`.",
+	},
+	{
+		ID: "application-threads", Title: "the application's own threads", Evidence: Read, Scope: &demandedThroughput,
+		Kafka: "The application serializes and compresses in its own thread, which can be several times slower than the client.",
+		Ours:  "A producer's application takes no time for a record.",
+	},
+	{
+		ID: "other-memory", Title: "other uses of a broker's memory", Evidence: Read,
+		Scope: mentioning("running out of memory", `oom\w*|out.?of.?memory\w*|max.map.count`),
+		Kafka: "Requests in flight, groups, metadata and quotas also fill the heap. Direct memory and `vm.max_map_count` can run out too.",
+		Ours:  "Only connections, producer ids, fetch sessions, partitions and segments count, and only on brokers.",
+	},
+	{
+		ID: "kafka-connect", Title: "Kafka Connect's workers", Evidence: Read,
+		Scope: mentioning("Kafka Connect", `kafka.connect|connect.(worker|sink|source|task|cluster)s?|connectors?|debezium`),
+		Kafka: "Connect's workers rebalance their tasks, keep their state in three topics, and do not restart a failed task.",
+		Ours:  "A connector is a plain producer or consumer.",
+	},
+	{
+		ID: "stream-processors", Title: "the checkpoints of Flink and Spark", Evidence: Read,
+		Scope: mentioning("Flink or Spark", `flink|spark`),
+		Kafka: "Flink and Spark assign partitions themselves, and restart a whole job from a checkpoint.",
+		Ours:  "A job is a consumer group.",
+	},
+	{
+		ID: "tiered-storage", Title: "tiering that the scenario does not describe", Evidence: Read, Scope: undescribedTiering(),
+		Kafka: "A broker deletes a segment only once it is uploaded, and serves old records from the remote store.",
+		Ours:  "A topic without `remote.storage.enable` keeps all records on the brokers' disks.",
+	},
+	{
+		ID: "log-directories", Title: "several log directories", Evidence: Read, Scope: mentioning("JBOD", `jbod|log.dirs?`),
+		Kafka: "Each log directory fills and fails by itself, and the broker goes on with the others.",
+		Ours:  "A broker has one log directory, and halts when that fails.",
+	},
+	{
+		ID: "proxies", Title: "proxies and load balancers", Evidence: Read,
+		Scope: mentioning("a proxy or a load balancer", `proxy|load.?balancer|nlb|elb|nat|istio|envoy|linkerd|sidecar|firewall`),
+		Kafka: "A proxy accepts connections to a dead broker, and may drop an idle connection without a reset.",
+		Ours:  "Clients connect straight to the brokers.",
+	},
+	{
+		ID: "schema-registry", Title: "the schema registry", Evidence: Read,
+		Scope: mentioning("a schema registry", `schema.registry|apicurio|karapace`),
+		Kafka: "A client blocks or fails while it cannot look up a schema.",
+		Ours:  "Simulated records have no schema.",
+	},
+	{
+		ID: "automatic-balancing", Title: "automatic balancing and scaling", Evidence: Read,
+		Scope: mentioning("Cruise Control or an autoscaler", `cruise.control|self.balancing|auto.?scal\w+|keda|hpa`),
+		Kafka: "A balancer or an autoscaler reacts to a fault, and so adds moves and rebalances of its own.",
+		Ours:  "Only the timeline moves replicas and scales clients.",
+	},
+	{
+		ID: "other-libraries", Title: "libraries without a model", Evidence: Read, Scope: &otherLibraries, subjects: librariesWithoutModel,
+		Kafka: "A library such as pykafka, or a framework such as Alpakka, has its own buffers, commits and retries.",
+		Ours:  "The client follows the rules of the nearest library that has a model.",
+	},
+	{
+		ID: "kafka-bugs", Title: reports.GapOfBugs, Evidence: Read,
+		Scope: mentioning("a bug, such as KAFKA-1234", `kafka-\d{3,}|bug|deadlock`),
+		Kafka: "Each release of Kafka and of a client library has bugs of its own.",
+		Ours:  "The simulator follows their rules, and runs none of their code.",
+	},
+}
+
+var (
+	otherLibraries = Scope{"such a `client`, or names or a description that mention one", func(s *scenario) bool {
+		return len(librariesWithoutModel(s)) > 0
+	}}
+	// A longer limit is about timeouts.
+	shortLatencies = Scope{"a limit on latency below 1 s", func(s *scenario) bool {
+		return anyAssertion(s, func(a spec.Assertion) bool {
+			return strings.HasSuffix(a.Metric, "_latency") && a.Limit < int64(time.Second) && a.Compare.Holds(0, a.Limit)
+		})
+	}}
+	clientMakers    = Scope{"`new_clients`", func(s *scenario) bool { return len(s.Workload.ClientMakers(s.Duration)) > 0 }}
+	timedNewClients = Scope{"a client for each record, and a limit on latency below 1 s", func(s *scenario) bool {
+		perRecord := func(p spec.Producer) bool { return p.NewClients != nil && p.NewClients.Per != "" }
+		return slices.ContainsFunc(s.Workload.Producers, perRecord) && shortLatencies.contains(s)
+	}}
+	slowClientStart    = when("always", "each record waits for its new client", func(*scenario, *reports.Result) bool { return true })
+	demandedThroughput = Scope{"a least throughput", func(s *scenario) bool {
+		return anyAssertion(s, func(a spec.Assertion) bool { return isThroughput(a.Metric) && !a.Compare.Holds(0, a.Limit) })
+	}}
+)
+
+func anyAssertion(s *scenario, holds func(spec.Assertion) bool) bool {
+	return slices.ContainsFunc(s.Expect.Thresholds, holds) || slices.ContainsFunc(s.Expect.DuringFault, holds)
+}
+
+// mentioning is the scope of the scenarios whose name, description or clients have some words. Words decide no verdict, so a row
+// with such a scope has no Reversal.
+func mentioning(subject, words string) *Scope {
+	pattern := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(` + words + `)\b`) })
+	return &Scope{"names or a description that mention " + subject, func(s *scenario) bool {
+		return pattern().MatchString(wordsOf(s))
+	}}
+}
+
+// wordsOf joins the texts that the user has chosen freely, in lower case.
+func wordsOf(s *scenario) string {
+	texts := []string{s.Name, s.Description}
+	for i := range s.Workload.Producers {
+		texts = append(texts, s.Workload.Producers[i].Name)
+	}
+	for i := range s.Workload.Consumers {
+		texts = append(texts, s.Workload.Consumers[i].Name, s.Workload.Consumers[i].Group)
+	}
+	return strings.ToLower(strings.ReplaceAll(strings.Join(texts, "\n"), "_", " "))
+}
+
+// libraryPattern matches Confluent's wrappers too, so that confluent-kafka-go is not taken for kafka-go.
+var libraryPattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\b(confluent-)?(` + strings.Join(clientconfig.NamesWithoutModel(), "|") + `)\b`)
+})
+
+// librariesWithoutModel lists those that a scenario uses or mentions.
+func librariesWithoutModel(s *scenario) (names []string) {
+	text := strings.ReplaceAll(wordsOf(s), " ", "-")
+	for _, l := range s.Libraries() {
+		text += "\n" + l.WithoutModel()
+	}
+	for _, match := range libraryPattern().FindAllStringSubmatch(text, -1) {
+		if vendor, name := match[1], match[2]; vendor == "" {
+			names = lists.AppendNew(names, name)
+		}
+	}
+	return names
+}

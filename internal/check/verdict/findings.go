@@ -1,0 +1,125 @@
+package verdict
+
+import (
+	"fmt"
+
+	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// collectFindings finishes every checker, and lists the findings that contradict a guarantee which applies.
+func (d *decision) collectFindings() {
+	h, c := d.History, &d.History.Checkers
+	d.addFindings(d.log.Findings)
+	d.addFindings(c.Owners.Finish().Findings)
+	offsets := c.Offsets.Finish(h.Event())
+	d.addFindings(offsets.Findings)
+	if h.Guarantees.Made(lin.ClaimNoOffsetRewind) {
+		d.doubt(reports.CheckerUndecided, offsets.Reasons...)
+	}
+	d.addFindings(c.ProducerIDs.Finish().Findings)
+	d.finishTransactions()
+	d.addFindings(c.Metadata.Finish().Findings)
+	d.finishShareGroups()
+	for _, f := range h.Findings.List {
+		d.result.Anomalies = append(d.result.Anomalies, reports.Anomaly{
+			Kind: f.Kind, Claim: f.Guarantee(), Partition: f.Partition, Offset: f.Offset, Text: f.Text, AtSeconds: history.Seconds(f.At), Event: f.Event,
+		})
+	}
+	d.result.AnomaliesTotal += h.Findings.Total
+	if d.Inside != nil {
+		v := d.Inside.Violations()
+		d.result.Anomalies, d.result.AnomaliesTotal = append(d.result.Anomalies, v.List...), d.result.AnomaliesTotal+v.Total
+		if !v.Checked {
+			d.doubt(reports.CheckerUndecided, "no replica was checked against the invariants of replication, so the run proves nothing")
+		}
+	}
+	d.checkSamples()
+}
+
+func (d *decision) finishTransactions() {
+	h := d.History
+	transactions := h.Checkers.Transactions.Finish(d.incomplete())
+	d.addFindings(transactions.Findings)
+	if h.Guarantees.Made(lin.ClaimReadCommitted) {
+		d.doubt(reports.CheckerUndecided, transactions.Inconclusive...)
+		if h.Real && transactions.Committed == 0 {
+			d.doubt(reports.MinimumNotReached, "no transaction was committed, so the run proves nothing about transactions")
+		}
+	}
+	if h.Guarantees.Made(lin.ClaimExactlyOnce) && !d.incomplete() {
+		switch {
+		case h.CheckCopies():
+		case h.Real && !h.Plan.Compacts():
+			d.doubt(reports.CheckerUndecided,
+				"retention deleted source records before the final read, so simrun could not check that the application had copied them")
+		default:
+			d.notChecked("whether every record was copied (exactly_once): " +
+				"retention or compaction may have removed records before any consumer read them.")
+		}
+		copies, reasons := h.Checkers.Copies.Finish()
+		d.addFindings(copies)
+		d.doubt(reports.CheckerUndecided, reasons...)
+	}
+}
+
+func (d *decision) finishShareGroups() {
+	h := d.History
+	if !d.Partial && h.Guarantees.Made(lin.ClaimAcceptedOnce) {
+		h.CheckShareGroups()
+	}
+	shares, reasons := h.Checkers.Shares.Finish()
+	d.addFindings(shares)
+	d.doubt(reports.CheckerUndecided, reasons...)
+	if d.Partial || d.Inside == nil || !h.Guarantees.Made(lin.ClaimDeadLetters) {
+		return
+	}
+	if whyNot := d.Inside.ReadDeadLetters(); whyNot != "" {
+		d.doubt(reports.CheckerUndecided, whyNot)
+		return
+	}
+	letters, reasons := h.Checkers.DeadLetters.Finish(h.Event())
+	d.addFindings(letters)
+	d.doubt(reports.CheckerUndecided, reasons...)
+}
+
+// counts reports whether a kind of finding contradicts a guarantee that applies, or holds under every configuration.
+func (d *decision) counts(k lin.Kind) bool {
+	return k.Claim() == "" || d.History.Guarantees.Made(k.Claim())
+}
+
+func (d *decision) addFindings(all lin.Findings) {
+	all = all.Only(d.counts)
+	for i := range all.List {
+		d.result.Anomalies = append(d.result.Anomalies, d.anomaly(&all.List[i]))
+	}
+	d.result.AnomaliesTotal += int(all.Total)
+}
+
+// anomaly describes a finding: what happened when, and which leader had been elected before.
+func (d *decision) anomaly(f *lin.Finding) reports.Anomaly {
+	h := d.History
+	name, last := h.Name(f.Partition), max(f.First.Event, f.Second.Event)
+	at := func(event uint64) float64 { return history.Seconds(h.TimeOf(event)) }
+	a := reports.Anomaly{
+		Kind: f.Kind.String(), Claim: f.Kind.Claim(), Partition: name, Offset: f.Offset, Event: f.Second.Event, AtSeconds: at(last),
+		Text: f.DescribeWith(h, name, func(event uint64) string { return fmt.Sprintf("t=%.3fs", at(event)) }),
+	}
+	for _, w := range []lin.Witness{f.First, f.Second} {
+		if w.Action != "" {
+			a.Witnesses = append(a.Witnesses, reports.Witness{Action: w.Action, Batch: w.Batch.String(), Offset: w.Offset, Event: w.Event, AtSeconds: at(w.Event)})
+		}
+	}
+	if d.Inside == nil {
+		return a
+	}
+	if e, found := d.Inside.Election(f.Partition, h.TimeOf(last)); found {
+		a.Text += fmt.Sprintf(" broker-%d was elected at t=%.3fs in epoch %d with log end %d.", e.Leader, history.Seconds(e.At), e.Epoch, e.LogEnd)
+	}
+	if name != "" {
+		h.Hazards.Explain(f, log.Partition{Topic: h.Topics[f.Partition.Topic].Name, Index: f.Partition.Index}, &a)
+	}
+	return a
+}

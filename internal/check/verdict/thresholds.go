@@ -1,0 +1,188 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/check/metric"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// checkThresholds compares what was measured with what the scenario expects.
+func (d *decision) checkThresholds() {
+	expect := &d.History.Plan.Expect
+	skipped := map[metric.Source][]string{}
+	check := func(list []spec.Assertion, period history.Period) {
+		for i := range list {
+			if source := metric.SourceOf(list[i].Metric); source > d.Measures && !d.isOfProgram(&list[i]) {
+				skipped[source] = append(skipped[source], list[i].String())
+				continue
+			}
+			d.addThreshold(d.threshold(&list[i], period))
+		}
+	}
+	check(expect.DuringFault, history.During)
+	check(expect.Thresholds, history.Outside)
+	for i := range d.Sampler.Recoveries {
+		r := &d.Sampler.Recoveries[i]
+		if source := metric.SourceOfRecovery(r.Want.Name); source > d.Measures {
+			skipped[source] = append(skipped[source], recoveryName(r))
+		} else {
+			d.addThreshold(d.recovery(r), true)
+		}
+	}
+	for source, why := range []string{metric.Timing: "all processes share one machine, so the timing says nothing about a real cluster",
+		metric.Inside: "only the simulator measures these"} {
+		if names := slices.Compact(skipped[metric.Source(source)]); len(names) > 0 {
+			d.notChecked("the thresholds " + strings.Join(names, ", ") + ": " + why + ".")
+		}
+	}
+}
+
+func (d *decision) isOfProgram(a *spec.Assertion) bool {
+	return d.MeasureProgram != nil && d.History.Plan.MeasuresProgram(a)
+}
+
+func (d *decision) measure(a *spec.Assertion, period history.Period) metric.Value {
+	if d.isOfProgram(a) {
+		return d.MeasureProgram(a, period)
+	}
+	if d.clusters != nil {
+		v, _ := d.clusters.Measure(a, period)
+		return v
+	}
+	return d.Sampler.Measure(a, period, d.result)
+}
+
+// nothingMeasured is the value of Threshold.Measured when a period has no samples.
+const nothingMeasured = "nothing"
+
+// outcomeText says what was measured for a threshold.
+func outcomeText(t *reports.Threshold) string {
+	return fmt.Sprintf("%s (%s) was %s", t.Name, t.Phase, t.Measured)
+}
+
+// addThreshold lists a threshold, and notes the reason that it gives for the verdict if it was missed.
+func (d *decision) addThreshold(t reports.Threshold, measured bool) {
+	d.allowForOverload(&t)
+	d.result.Thresholds = append(d.result.Thresholds, t)
+	if t.Held || t.Undecided {
+		return
+	}
+	text := outcomeText(&t)
+	if !measured {
+		text = fmt.Sprintf("%s (%s) had nothing to measure", t.Name, t.Phase)
+	}
+	d.missed = append(d.missed, reports.Reason{Kind: reports.ThresholdMissed, Text: text})
+}
+
+func (d *decision) threshold(a *spec.Assertion, period history.Period) (t reports.Threshold, measured bool) {
+	if a.Whole() {
+		period = history.Whole
+	}
+	t = reports.Threshold{Name: a.String(), Phase: string(period), Unit: units[a.Unit], Limit: number(a.Unit, a.Limit),
+		Metric: a.Metric, Series: a.Series, Stat: a.Stat, Compare: reports.Relation(a.Compare.String())}
+	v := d.measure(a, period)
+	if !v.Known {
+		t.Measured, t.Why, t.Undecided = nothingMeasured,
+			"there was nothing to measure in the threshold's period, so the threshold proves nothing", d.Partial
+		return t, false
+	}
+	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where
+	t.Value = new(number(a.Unit, v.Amount))
+	t.Undecided = d.Partial && !t.Held && (v.Amount == metric.Never || !a.Missed(v.Amount))
+	switch {
+	case v.Amount != metric.Never:
+	case d.Partial:
+		t.Measured = "not yet"
+	default:
+		t.Measured = "never"
+	}
+	d.allowForDelays(&t, a, v)
+	d.allowForBursts(&t, a, v)
+	return t, true
+}
+
+var units = [...]reports.Unit{
+	spec.UnitDuration: reports.UnitSeconds, spec.UnitCount: reports.UnitCount,
+	spec.UnitShare: reports.UnitPercent, spec.UnitBytes: reports.UnitBytes,
+}
+
+// number converts an amount of a metric to its unit in reports.
+func number(unit spec.UnitKind, amount int64) float64 {
+	switch {
+	case amount == metric.Never:
+		return reports.Never
+	case unit == spec.UnitDuration:
+		return time.Duration(amount).Seconds()
+	case unit == spec.UnitShare:
+		return float64(amount) / 10_000
+	}
+	return float64(amount)
+}
+
+func recoveryName(r *metric.Recovery) string {
+	return fmt.Sprintf("%s reaches %s within %v", r.Want.Name, r.Want.ReachText, r.Want.Within)
+}
+
+func (d *decision) recovery(r *metric.Recovery) reports.Threshold {
+	t := reports.Threshold{Name: recoveryName(r), Phase: "after", Measured: "never", Metric: r.Want.Name, Compare: reports.Within,
+		Unit: reports.UnitSeconds, Limit: r.Want.Within.Seconds(), Value: new(float64(reports.Never))}
+	heal := d.History.Faults.LastHeal()
+	switch took := r.Took(heal); {
+	case d.Unhealed:
+		t.Measured, t.Undecided, t.Why = nothingMeasured, true, "the run ended before the last fault had healed"
+	case took >= 0:
+		t.Measured, t.Held = "after "+took.String(), took <= r.Want.Within
+		t.Value = new(took.Seconds())
+		if r.Lapses > 0 {
+			t.Why = lapsesText(r.Lapses)
+		}
+	case d.Partial && (r.Lapsed != clock.Never || d.History.Now() <= heal.Add(r.Want.Within)):
+		t.Measured, t.Undecided = "not yet", true
+	}
+	d.allowForDelayedRecovery(&t, r.Took(heal), r.Want.Within)
+	d.allowForBurstsInRecovery(&t, r, r.Took(heal))
+	return t
+}
+
+// lapsesText says how often a recovered state was lost for a moment.
+func lapsesText(lapses int) string {
+	if lapses == 1 {
+		return fmt.Sprintf("relapsed once, for less than %s", lengthText(metric.LapseMax))
+	}
+	return fmt.Sprintf("relapsed %d times, each for less than %s", lapses, lengthText(metric.LapseMax))
+}
+
+// Round keeps about four digits of a duration.
+func Round(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 10_000 {
+		unit *= 10
+	}
+	return d.Round(unit)
+}
+
+// measuredText formats a measurement, with all digits where fewer would put it on the other side of the limit.
+func measuredText(a *spec.Assertion, v int64) string {
+	switch a.Unit {
+	case spec.UnitDuration:
+		if d := Round(time.Duration(v)); a.Compare.Holds(int64(d), a.Limit) == a.Compare.Holds(v, a.Limit) {
+			return d.String()
+		}
+		return time.Duration(v).String()
+	case spec.UnitShare:
+		return fmt.Sprintf("%d.%04d%%", v/10_000, v%10_000)
+	case spec.UnitBytes:
+		if text := reports.BytesText(v); v == a.Limit || text != reports.BytesText(a.Limit) {
+			return text
+		}
+		return fmt.Sprintf("%d B", v)
+	}
+	return fmt.Sprintf("%d", v)
+}

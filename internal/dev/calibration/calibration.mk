@@ -1,0 +1,42 @@
+# The comparisons with Apache Kafka and with the real client libraries. They need a quiet machine. The Makefile includes this file.
+
+CALIBRATE := $(GO) run ./internal/dev/calibrate
+DIFF_SEED := $(shell date +%s)
+
+##@ Calibration
+
+calibrate: RUNS ?= 3
+calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: none), then the table of docs/appendix/fidelity.md
+	$(CALIBRATE) -runs $(RUNS) $(CALIBRATE_FLAGS); status=$$?; \
+	  $(GO) test ./internal/check/fidelity -run Page -update && exit $$status
+
+calibrate-anomalies: RUNS ?= 1
+calibrate-anomalies: ## RUNS more runs on Apache Kafka (0: none) of the random scenarios that lose, duplicate or reorder records, then their table
+	$(CALIBRATE) -anomalies -dir internal/dev/calibration/anomalies -runs $(RUNS) $(CALIBRATE_FLAGS)
+
+calibrate-mirror: ## RUNS more failovers of each set-up with the real MirrorMaker 2 (0: none), then the comparison
+calibrate-rebuild: build ## RUNS more rebuilds of a broker in each set-up, then the comparison with their projections
+calibrate-tiering: ## RUNS more rebuilds and outages of the store with tiered storage, then the comparison
+calibrate-window: ## RUNS more measurements of a follower behind a delayed link, then the comparison; needs Linux
+calibrate-streams: ## RUNS more runs of Kafka Streams with an offline changelog or a changed topic, then the comparison
+calibrate-limits: ## RUNS more brokers that run out in each set-up, then the table of internal/dev/calibration/limits.md
+
+# Several JVMs share the machine. Only the subject limits sets its own heaps.
+SMALL_HEAPS := $(addprefix calibrate-,mirror rebuild tiering window streams)
+$(SMALL_HEAPS): export KAFKA_HEAP_OPTS := -Xmx384M
+$(SMALL_HEAPS) calibrate-limits:
+	$(CALIBRATE) $(@:calibrate-%=%) $(if $(RUNS),-runs $(RUNS)) $(CALIBRATE_FLAGS)
+
+cpu-costs: ## measure Apache Kafka and its clients, or only PARTS; then write the model's costs, the golden hashes and the tables of docs/appendix/costs.md; needs a quiet Linux machine
+	$(GO) run ./internal/dev/measure run $(PARTS)
+	$(GO) run ./internal/dev/measure fit
+	$(GO) test ./scenarios -run Golden -update
+	$(GO) run ./internal/dev/measure compare
+
+published: ## simulate the published runs of Apache Kafka, then docs/appendix/published.md and the model's error; ROWS: only print those
+	$(GO) run ./internal/dev/published $(PUBLISHED_FLAGS) $(ROWS)
+
+client-diff: N = 40
+client-diff: build ## N random scenarios, simulated and with the real client libraries; AGAINST=kafka runs Apache Kafka
+	$(CALIBRATE) -diff -draw $(N) -seed $(DIFF_SEED) -dir results/client-diff/$(DIFF_SEED)$(AGAINST) \
+		$(if $(filter kafka,$(AGAINST)),-jobs 2,-jobs 5 -brokerd $(CURDIR)/bin/brokerd) $(CALIBRATE_FLAGS)

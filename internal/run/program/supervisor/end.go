@@ -1,0 +1,136 @@
+package supervisor
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/check/program"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
+)
+
+// Load is the rest of the run, for which a program that has caught up waits.
+type Load struct {
+	Produced <-chan struct{} // is closed when the workload has sent everything
+	Events   func() int      // counts the timeline's events that are not over
+	End      func()          // ends the workload and the timeline
+}
+
+const (
+	// hintAfter is how long after the duration a program that does not exit is taken for a service.
+	hintAfter = 10 * time.Second
+	// lagEvery is how often the program's lag is sampled, and finishEvery how often its work is looked at in the end.
+	lagEvery    = time.Second
+	finishEvery = 200 * time.Millisecond
+	// loadAfterExit is how long the load goes on after a service has exited, which so leaves a backlog if it was to go on too.
+	loadAfterExit = 2 * time.Second
+)
+
+// Wait returns when the program has ended, by itself or because it has done its work.
+func (s *Supervisor) Wait(l Load) {
+	running, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-s.finished:
+			cancel()
+		case <-running.Done():
+		}
+	}()
+	go s.sampleLag(running)
+	switch {
+	case !wait.Sleep(running, s.Plan.Duration-s.now()):
+	case s.isService():
+		s.awaitFinish(running, l)
+	case wait.Sleep(running, hintAfter):
+		s.Say("the scenario is over; waiting for your program to exit (if it is a service, add \"program: { until: caught_up }\" to the scenario)")
+		<-running.Done()
+	}
+	cancel()
+	if s.serviceExited() {
+		select {
+		case <-l.Produced:
+		case <-time.After(loadAfterExit):
+		}
+	}
+	s.mu.Lock()
+	s.stopping = true
+	s.mu.Unlock()
+	s.checker.BeginShutdown(time.Now())
+	l.End()
+	var all sync.WaitGroup
+	for _, i := range s.instances {
+		all.Go(func() {
+			if s.stop(i) {
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				s.stopped = true
+			}
+		})
+	}
+	all.Wait()
+}
+
+// serviceExited reports whether no instance of a service runs any more, and one has exited by itself and successfully.
+func (s *Supervisor) serviceExited() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	exited := false
+	for _, i := range s.instances {
+		if !i.finished {
+			return false
+		}
+		exited = exited || i.last.ordered == 0
+	}
+	return exited && s.isService()
+}
+
+func (s *Supervisor) sampleLag(ctx context.Context) {
+	for wait.Sleep(ctx, lagEvery) {
+		limited, cancel := context.WithTimeout(ctx, lagEvery)
+		s.checker.SampleLag(limited, s.Admin, time.Now())
+		cancel()
+	}
+}
+
+// awaitFinish returns when the workload and the timeline are done and the program has done its work, or has got no
+// further for the scenario's settle time.
+func (s *Supervisor) awaitFinish(ctx context.Context, l Load) {
+	select {
+	case <-l.Produced:
+	case <-ctx.Done():
+		return
+	}
+	s.Say("waiting for your program to catch up")
+	var watch *program.FinishWatch
+	for said := time.Now(); ctx.Err() == nil; wait.Sleep(ctx, finishEvery) {
+		busy := func() bool { // an event that waits for its moment may never come
+			return l.Events() > s.triggers.count() || slices.ContainsFunc(s.feeders, (*feeder).isBusy)
+		}
+		if busy() {
+			watch = nil
+			continue
+		}
+		if watch == nil {
+			watch = s.checker.WatchFinish(s.Plan.Settle, time.Now())
+			watch.ReportsHalt = s.mayRestartHalted()
+		}
+		step := watch.Step(ctx, s.Admin, time.Now)
+		if step.Halted {
+			s.restartHalted()
+			watch = nil
+		}
+		if step.Stop && !busy() {
+			return
+		}
+		if step.AwaitsCommit && time.Since(said) > sayEvery {
+			said = time.Now()
+			s.Say("waiting for your program's first commit, until " + s.Plan.Program.FirstCommit.String() + " after its start")
+		}
+		if step.Waiting != "" && time.Since(said) > sayEvery {
+			said = time.Now()
+			s.Say("still waiting, for up to " + s.Plan.Settle.String() + " without progress (settle): " + step.Waiting)
+		}
+	}
+}

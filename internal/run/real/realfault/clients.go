@@ -1,0 +1,106 @@
+package realfault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/wait"
+)
+
+// killClients ends the processes of clients.
+func (f *Injector) killClients(e *plan.Event) action {
+	return f.onParties(e, func(names []string, target string) (func() error, error) {
+		start, met := f.Workload.Kill(names)
+		if met == 0 {
+			start()
+			return nil, noEffect(target + " was not running")
+		}
+		if e.For == 0 && e.RestartAfter == 0 {
+			f.Workload.StayDown(names)
+			return nil, nil
+		}
+		return func() error { start(); return nil }, nil
+	})
+}
+
+func (f *Injector) pauseClients(e *plan.Event) action {
+	return f.onParties(e, func(names []string, target string) (func() error, error) {
+		var resumes []func()
+		for _, name := range names {
+			if resume := f.Workload.Pause(name); resume != nil {
+				resumes = append(resumes, resume)
+			}
+		}
+		if len(resumes) == 0 {
+			return nil, noEffect(target + " had no running process")
+		}
+		return func() error {
+			for _, resume := range resumes {
+				resume()
+			}
+			return nil
+		}, nil
+	})
+}
+
+// clientStartTime is how long a rolling restart gives a new client, which does not say when it is ready.
+const clientStartTime = time.Second
+
+// restartClients shuts clients down and starts them again, all together or one after the other.
+func (f *Injector) restartClients(e *plan.Event) action {
+	return f.onParties(e, func(names []string, target string) (func() error, error) {
+		var all sync.WaitGroup
+		var met atomic.Bool
+		for i, name := range names {
+			if i > 0 && e.Has(spec.OneAtATime) {
+				all.Wait()
+				wait.Sleep(f.Loading, clientStartTime+e.Gap)
+			}
+			all.Go(func() {
+				if start := f.Workload.Stop(name); start != nil {
+					met.Store(true)
+					wait.Sleep(f.Loading, e.DownFor)
+					start()
+				}
+			})
+		}
+		if all.Wait(); !met.Load() {
+			return nil, noEffect(target + " was not running")
+		}
+		return nil, nil
+	})
+}
+
+// hitProgram kills, pauses or restarts instances of the user's program.
+func (f *Injector) hitProgram(e *plan.Event) action {
+	return func(ctx context.Context) (string, func() error, error) {
+		target, heal, err := f.Program.Inject(ctx, e)
+		if idle := supervisor.NotRunning(""); errors.As(err, &idle) {
+			err = noEffect(idle)
+		}
+		return target, heal, err
+	}
+}
+
+// poison makes the next record of a partition a poison pill.
+func (f *Injector) poison(e *plan.Event) action {
+	topic, index, _ := spec.ParsePartition(e.Partition)
+	return func(ctx context.Context) (string, func() error, error) {
+		ends, err := kadm.NewClient(f.Admin.Client).ListEndOffsets(ctx, topic)
+		if err != nil {
+			return "", nil, fmt.Errorf("find the end of %s: %w", e.Partition, err)
+		}
+		end, _ := ends.Lookup(topic, index)
+		f.Poison(f.Workload.Partition(topic, index), end.Offset)
+		return e.Partition, nil, nil
+	}
+}

@@ -1,0 +1,259 @@
+// Package realfault runs the timeline of a real run: faults with signals and proxies, and operators' actions with the
+// requests that Kafka's tools send. No other code injects faults into real processes.
+package realfault
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/windtunnel/windtunnel/internal/base/lists"
+	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
+	"github.com/windtunnel/windtunnel/internal/run/real/journal"
+	"github.com/windtunnel/windtunnel/internal/run/real/load"
+	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/run/real/proxy"
+	"github.com/windtunnel/windtunnel/internal/run/real/realadmin"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
+	lin "github.com/windtunnel/windtunnel/linearizability"
+	"github.com/windtunnel/windtunnel/reports"
+)
+
+// Config is the run that an Injector acts on.
+type Config struct {
+	Plan     *plan.Cluster
+	Engine   support.Engines
+	Seed     uint64
+	Cluster  *process.Cluster
+	Network  *proxy.Network
+	Admin    *realadmin.Admin
+	Workload *load.Workload
+	Journal  *journal.Journal
+	// Clients are those of the workload, and the instances of the program.
+	Clients []load.Client
+	// Poison makes the next record of a partition a poison pill.
+	Poison  func(p lin.Partition, from int64)
+	Program *supervisor.Supervisor // nil without a program of the user's
+	Loading context.Context        // once it is over no event begins, and what lasts heals
+	Say     func(text string)
+}
+
+// Injector runs the timeline on processes and proxies.
+type Injector struct {
+	Config
+	pending   atomic.Int64 // the timeline's events that are not over
+	requested requestedEvents
+	unsynced  pageCache
+
+	rolls sync.Mutex // held while the software of nodes changes
+
+	mu       sync.Mutex
+	random   *rand.Rand
+	orders   orders
+	done     []reports.Fault
+	injected int              // those of done that are faults, and no operator's actions
+	missed   []reports.Reason // events that did not run, or had no effect
+	notes    []string         // what was run differently, each once
+}
+
+// New returns an injector whose timeline has not started.
+func New(c Config) *Injector {
+	return &Injector{Config: c, random: rand.New(rand.NewPCG(c.Seed, 0)), requested: requestedEvents{active: map[int]func() error{}}}
+}
+
+// Report is what became of the events.
+type Report struct {
+	Done     []reports.Fault
+	Injected int              // those of Done that are faults, and no operator's actions
+	Missed   []reports.Reason // events that did not run, or had no effect
+	Notes    []string         // what was run differently than in the simulation
+}
+
+// Report returns the events so far.
+func (f *Injector) Report() Report {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return Report{Done: append([]reports.Fault{}, f.done...), Injected: f.injected, Missed: slices.Clone(f.missed), Notes: slices.Clone(f.notes)}
+}
+
+// action begins a fault and returns whom it hit and how it heals; nil heal is an
+// instant, or a fault that lasts.
+type action func(ctx context.Context) (target string, heal func() error, err error)
+
+func (f *Injector) actionOf(e *plan.Event, index int) (action, error) {
+	if err := support.CheckEvent(f.Plan, e, f.Engine); err != nil { // a program can post any event
+		return nil, err
+	}
+	if f.Plan.IsProgram(&e.Target) && e.Has(spec.TakesDown|spec.Freezes|spec.Restarts) {
+		return f.hitProgram(e), nil
+	}
+	if e.Target.Kind == spec.TargetClients {
+		switch {
+		case e.Has(spec.TakesDown):
+			return f.killClients(e), nil
+		case e.Has(spec.Restarts):
+			return f.restartClients(e), nil
+		case e.Has(spec.Freezes):
+			return f.pauseClients(e), nil
+		}
+	}
+	if e.Has(spec.LosesPower) {
+		return f.onNodes(e, f.cutPower), nil
+	}
+	if e.Has(spec.TakesDown) {
+		return f.onNodes(e, f.kill), nil
+	}
+	if effect, supported := effects.Of(e); supported {
+		return effect(f, e, index)
+	}
+	return nil, errors.New("only the simulator supports it")
+}
+
+func (f *Injector) note(text string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.notes = lists.AppendNew(f.notes, text)
+}
+
+// onNodes resolves the target when the event begins.
+func (f *Injector) onNodes(e *plan.Event, apply func(context.Context, []*process.Node) (func() error, error)) action {
+	return func(ctx context.Context) (string, func() error, error) {
+		nodes, err := f.resolve(ctx, &e.Target)
+		if err != nil {
+			return "", nil, err
+		}
+		if e.Has(spec.HitsWholeProcess) {
+			nodes = f.withPartners(nodes)
+		}
+		if needsLife(e) && !slices.ContainsFunc(nodes, (*process.Node).Running) {
+			return "", nil, noEffect(names(nodes) + " was not running")
+		}
+		heal, err := apply(ctx, nodes)
+		if e.For == 0 && e.RestartAfter == 0 {
+			heal = nil // it lasts
+		}
+		return names(nodes), heal, err
+	}
+}
+
+// onParties does the same for a fault of those whom the network knows.
+func (f *Injector) onParties(e *plan.Event, apply func(parties []string, target string) (func() error, error)) action {
+	return func(ctx context.Context) (string, func() error, error) {
+		parties, err := f.hit(ctx, &e.Target)
+		if err != nil {
+			return "", nil, err
+		}
+		target := strings.Join(parties, ",")
+		heal, err := apply(parties, target)
+		return target, heal, err
+	}
+}
+
+// needsLife tells whether an event means nothing to a process that has ended; a disk
+// is still full when it starts again.
+func needsLife(e *plan.Event) bool {
+	return e.Fault != "" && !plan.Is[*spec.DiskFault](e) || e.Has(spec.Restarts) && !e.Has(spec.OneAtATime)
+}
+
+func names(nodes []*process.Node) string {
+	var out []string
+	for _, n := range nodes {
+		out = append(out, n.Name)
+	}
+	return strings.Join(out, ",")
+}
+
+func (f *Injector) kill(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		n.Kill()
+	}
+	for _, n := range nodes {
+		if err := n.Wait(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return func() error {
+		var err error
+		for _, n := range nodes {
+			err = errors.Join(err, n.Start())
+		}
+		return err
+	}, nil
+}
+
+// cutPower kills nodes without a sign to their peers.
+func (f *Injector) cutPower(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	var parties []string
+	for _, n := range nodes {
+		parties = append(parties, n.Party())
+	}
+	powerOn := f.Network.PowerOff(parties)
+	start, err := f.kill(ctx, nodes)
+	for _, n := range nodes {
+		err = cmp.Or(err, f.unsynced.drop(n.Disk))
+	}
+	if err != nil {
+		powerOn()
+		return nil, err
+	}
+	return func() error {
+		powerOn()
+		return start()
+	}, nil
+}
+
+func (f *Injector) pause(_ context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		n.Pause()
+	}
+	return func() error {
+		for _, n := range nodes {
+			n.Resume()
+		}
+		return nil
+	}, nil
+}
+
+// loseDisks replaces the disks of nodes that an earlier event has taken down.
+func loseDisks(ctx context.Context, nodes []*process.Node) (func() error, error) {
+	for _, n := range nodes {
+		exit, cancel := context.WithTimeout(ctx, exitLimit)
+		_ = n.Wait(exit) // LoseDisk reports a node that runs
+		cancel()
+		if err := n.LoseDisk(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// exitLimit is how long a process may take to end after an event of the same instant has killed it.
+const exitLimit = 5 * time.Second
+
+// fill lets every write of the nodes fail for want of space. A node that halts
+// for it finds the same when it starts again.
+func (f *Injector) fill(_ context.Context, nodes []*process.Node) (func() error, error) {
+	bound := func(more ...string) (err error) {
+		for _, n := range nodes {
+			err = errors.Join(err, n.Configure(more...))
+			n.Signal(syscall.SIGHUP)
+		}
+		return err
+	}
+	return func() error { return bound() }, bound("windtunnel.log.dirs.max.bytes=1")
+}
+
+// stopLimit bounds a controlled shutdown, and syncLimit what follows it.
+const (
+	stopLimit = time.Minute
+	syncLimit = 2 * time.Minute
+)

@@ -1,0 +1,97 @@
+package simcluster
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/broker"
+	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/listener"
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/sim"
+	"github.com/windtunnel/windtunnel/sim/client"
+)
+
+const (
+	// ExternalZone is the zone of the external clients' host. No node may be in it.
+	ExternalZone = "clients"
+	// ExternalPort is where brokers accept the connections of external clients, on the simulated network.
+	ExternalPort = 9094
+	// toolsZone keeps the reader and the administrator out of the faults of zones.
+	toolsZone = "tools"
+)
+
+// External is a simulated cluster whose clients run outside the simulation. A machine on one host relays their
+// connections. Nothing is recorded in the history but the faults, and no invariant is checked: external clients may
+// create, grow and delete any topic, which the checkers of a scenario do not expect.
+type External struct {
+	*Cluster
+	ClientsHost netsim.HostID
+	ReaderHost  netsim.HostID // relays the connections that read topics back
+	// InstanceHosts relay the connections of a service, with one host for each instance.
+	InstanceHosts []netsim.HostID
+}
+
+// InstanceName names the host of an instance, whose index counts from 0.
+func InstanceName(index int) string { return fmt.Sprint("instance-", index+1) }
+
+// NewExternal lays out the nodes of a scenario, without its workload and timeline. Start builds the rest.
+func NewExternal(p *plan.Cluster, instances int) *External {
+	x := &External{Cluster: New(p.NodesOnly())}
+	x.Hosts = slices.DeleteFunc(x.Hosts, func(h Host) bool { return h.Role.IsTool() })
+	add := func(h Host) netsim.HostID {
+		x.add(h)
+		return netsim.HostID(len(x.Hosts) - 1)
+	}
+	add(Host{Name: "admin", Zone: toolsZone, Role: RoleAdmin})
+	x.ReaderHost = add(Host{Name: "reader", Zone: toolsZone, Role: RoleAuditor})
+	x.ClientsHost = add(Host{Name: ExternalZone, Zone: ExternalZone, Role: RoleAuditor})
+	for i := range instances {
+		x.InstanceHosts = append(x.InstanceHosts, add(Host{Name: InstanceName(i), Zone: ExternalZone, Role: RoleAuditor}))
+	}
+	return x
+}
+
+// ExternalOptions are what External.Start needs.
+type ExternalOptions struct {
+	Options
+	Start      clock.Wall                     // the wall clock at instant zero
+	Advertised []client.Address               // what each broker tells external clients to connect to
+	Relays     map[netsim.HostID]edge.Machine // for the hosts of the clients, the reader and the instances
+}
+
+// Start builds the world. Its hosts boot with its first step.
+func (x *External) Start(o ExternalOptions) error {
+	if reasons := support.Refusals(x.Plan, support.Kafkatest); len(reasons) > 0 {
+		return errors.New("a cluster for outside clients does not apply " + reasons[0])
+	}
+	cfg := sim.Config{Seed: o.Seed, Topology: x.Topology(x.Plan), Start: o.Start, TraceTo: o.TraceTo, Timelines: o.Timelines}
+	for i := range x.Hosts {
+		cfg.Hosts = append(cfg.Hosts, x.hostConfig(netsim.HostID(i)))
+	}
+	for _, id := range append([]netsim.HostID{x.ReaderHost, x.ClientsHost}, x.InstanceHosts...) {
+		cfg.Hosts[id] = sim.HostConfig{Boot: func(sim.BootInfo) edge.Machine { return o.Relays[id] }}
+		cfg.Topology.Hosts[id].Unmetered = id == x.ReaderHost
+	}
+	for i, id := range x.Brokers {
+		h, ports := &x.Hosts[id], &cfg.Topology.Hosts[id].Ports
+		listeners := listener.Plain(h.Name, clientPort)
+		*ports = append(*ports, netsim.Port{Number: ExternalPort, Listener: edge.Listener(len(listeners.All))})
+		listeners.All = append(listeners.All, listener.Listener{Name: "EXTERNAL", Host: o.Advertised[i].Host, Port: o.Advertised[i].Port})
+		cfg.Hosts[id].Boot = func(info sim.BootInfo) edge.Machine {
+			node := x.node(h)
+			node.Listeners, node.Seed, node.LongRunning = listeners, info.Seed, info.Number == 1
+			return broker.New(node)
+		}
+	}
+	if err := cfg.Topology.Validate(); err != nil {
+		return fmt.Errorf("the network cannot be built: %w", err)
+	}
+	x.operator = o.Operator
+	x.Attach(sim.New(cfg))
+	return nil
+}

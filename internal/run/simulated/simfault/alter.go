@@ -1,0 +1,73 @@
+package simfault
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/windtunnel/windtunnel/broker/meta"
+	"github.com/windtunnel/windtunnel/broker/quota"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/sim/client"
+)
+
+func init() {
+	verbs.Define(&spec.AddPartitions{}, verb{operate: addPartitions})
+	verbs.Define(&spec.AlterConfig{}, verb{operate: alterConfig})
+	verbs.Define(&spec.AlterQuota{}, verb{operate: alterQuota})
+}
+
+// addPartitions lasts until the new partitions have leaders.
+func addPartitions(in *Injector, f *Fault) {
+	e := f.Event
+	in.noteChange(f)
+	in.request(&request{
+		fault: f, complete: func() bool { return in.PartitionNamed(e.Topic, int32(e.Partitions)-1) != nil && in.HasLeaders(e.Topic) },
+		unfinished: fmt.Sprintf("add_partitions: %s did not have %d partitions with leaders by the end of the run", e.Topic, e.Partitions),
+	}, client.Operation{Kind: client.AddPartitions, Topic: e.Topic, Count: int32(e.Partitions)})
+}
+
+// alter sends a change that replaces older ones of its subject.
+func (in *Injector) alter(r *request, operation client.Operation) {
+	in.noteChange(r.fault)
+	in.supersede(r.subject)
+	in.request(r, operation)
+}
+
+func alterConfig(in *Injector, f *Fault) {
+	e := f.Event
+	in.alter(&request{
+		fault: f, subject: "config of " + e.Topic, unfinished: fmt.Sprintf("alter_config: the controllers had not applied the change to %s by the end of the run", e.Topic),
+		complete: func() bool {
+			return !slices.ContainsFunc(e.Config, func(kv spec.KV) bool { return !slices.Contains(in.Image().TopicConfig(e.Topic), kv) })
+		},
+	}, client.Operation{Kind: client.AlterConfig, Topic: e.Topic, Config: e.Config})
+}
+
+func alterQuota(in *Injector, f *Fault) {
+	q := &f.Event.Quota
+	in.alter(&request{
+		fault: f, subject: "quota of " + q.Client, complete: func() bool { return hasQuota(in.Image(), q) },
+		unfinished: fmt.Sprintf("alter_quota: the controllers had not applied %s by the end of the run", q),
+	}, simcluster.QuotaOperation(q))
+}
+
+// hasQuota reports whether the metadata has exactly these quotas for a client.
+func hasQuota(image *meta.Image, q *spec.Quota) bool {
+	entity := quota.Entity{ClientID: quota.Name{Given: true, Text: q.Client}}
+	if q.Client == spec.QuotaDefault {
+		entity.ClientID.Text = ""
+	}
+	for _, limit := range q.Limits() {
+		value := int64(0)
+		for i := range image.ClientQuotas {
+			if x := &image.ClientQuotas[i]; x.Entity == entity && x.Key == quota.KeyNamed(limit.Name) {
+				value = int64(x.Value)
+			}
+		}
+		if value != limit.Value {
+			return false
+		}
+	}
+	return true
+}

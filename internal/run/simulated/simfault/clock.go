@@ -1,0 +1,71 @@
+package simfault
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/sim"
+)
+
+func init() {
+	verbs.Define(&spec.ClockFault{}, verb{
+		inject: setClocks,
+		heal: func(in *Injector, f *Fault) {
+			for _, h := range f.Hosts {
+				if f.Event.Drift != 0 {
+					in.setDrift(h)
+				} else if in.heldByOther(f, h, func(other *plan.Event) bool { return other.Strobe != 0 }) {
+					in.setStrobe(h)
+				}
+			}
+		},
+		// A node that is down sees the clock when it starts again.
+		counter: perHost(func(w *sim.World, h netsim.HostID, _ *plan.Event) int64 { return int64(w.Boots(h)) }),
+		details: func(e *plan.Event) []string {
+			return options{}.add(e.Bump != 0, fmt.Sprintf("bump %+v", e.Bump)).
+				add(e.Strobe != 0, fmt.Sprintf("strobe %v every %v", e.Strobe, e.Period)).add(e.Drift != 0, fmt.Sprintf("drift %v/s", e.Drift))
+		},
+	})
+}
+
+func setClocks(in *Injector, f *Fault) {
+	for _, h := range f.Hosts {
+		if in.Alive(h) {
+			f.effects++
+		}
+		switch e := f.Event; {
+		case e.Bump != 0:
+			in.World.BumpClock(h, e.Bump)
+		case e.Strobe != 0:
+			in.setStrobe(h)
+		default:
+			in.setDrift(h)
+		}
+	}
+}
+
+// setDrift gives a clock the drift of the active event that began last.
+func (in *Injector) setDrift(h netsim.HostID) {
+	drift := time.Duration(0)
+	for f := range in.active(h) {
+		drift = cmp.Or(f.Event.Drift, drift)
+	}
+	ppm := int32(drift / time.Microsecond) // microseconds in a second
+	in.World.SetClockDrift(h, ppm, ppm)
+}
+
+// setStrobe gives a wall clock the jumps of the active event that began last.
+func (in *Injector) setStrobe(h netsim.HostID) {
+	var strobe clock.Strobe
+	for f := range in.active(h) {
+		if e := f.Event; e.Strobe != 0 {
+			strobe = clock.Strobe{From: f.From, Until: f.To, Period: e.Period, Delta: e.Strobe}
+		}
+	}
+	in.World.SetClockStrobe(h, strobe)
+}

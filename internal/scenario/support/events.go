@@ -1,0 +1,83 @@
+package support
+
+import (
+	"slices"
+
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+)
+
+// eventLimits has the first row that fits an event decide. A verb without a row works everywhere.
+var eventLimits = []eventLimit{
+	{"dependency expel refuse_write", "", Simulator, "it acts on your own program; use simrun exec", nil},
+
+	{"auth", "", Real, "the real cluster has no authentication; use a partition", nil},
+	{"clock", "", Real, "every process uses this machine's clock; simulate the wrong clock", nil},
+	{"fail_over", "", Real, "the built-in clients use one cluster; test your own failover with simrun exec", nil},
+	{"object_store", "", Real, "the brokers have no object store; simulate its faults", nil},
+	{"recreate_topic", "", Real, "real clients do not report whether they used the old or the new topic; use delete_records", nil},
+	{"resize_disk", "", Real, "the nodes share this machine's file system; simulate the larger disk", nil},
+	{"scale", "", Real, "write several entries with start_at and stop_at", nil},
+	{"slow_application", "", Real, "use the consumers' stalls", nil},
+	{"stop_cleaner", "", Real, "simrun cannot stop one thread of a broker; simulate the fault", nil},
+	{"poison_pill", "", Kafka, "the driver of a real library deserializes nothing; simulate the bad record", nil},
+
+	{"disk", "other than full or lose", Real, "the nodes write to this machine's file system; use pause for a stalled broker",
+		func(_ *plan.Cluster, e *plan.Event) bool {
+			return e.Full == e.Lose || e.Latency > 0 || e.Bandwidth > 0 || e.IOPS > 0 || e.Error > 0 || e.Has(spec.DamagesData)
+		}},
+	{"disk", "with full", Kafka, "simrun cannot fill this machine's file system; use kill for a failed disk",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Full }},
+	{"link", "with duplicate or reorder", Real, "a TCP proxy sees no packets; use latency and jitter",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Duplicate > 0 || e.Reorder > 0 }},
+	{"partition", "as a ring, a bridge of other than three zones, or a split of one zone", Real, "name the two sides with between",
+		func(s *plan.Cluster, e *plan.Event) bool {
+			isSplit := e.Shape == "halves" || e.Shape == "majority"
+			return e.Shape == "majorities-ring" || e.Shape == "bridge" && len(s.Zones) != 3 || isSplit && len(s.Zones) == 1
+		}},
+	{"pause", "of a share group or of consumers with copy_to", Real, "they run inside simrun, which cannot pause itself; use stalls",
+		func(s *plan.Cluster, e *plan.Event) bool {
+			return hitsConsumer(s, e, func(c *spec.Consumer) bool { return c.Share || c.CopyTo != "" })
+		}},
+	{"pause", "of clients without the key client", Brokerd, "they run inside simrun, which cannot pause itself; name their library",
+		func(s *plan.Cluster, e *plan.Event) bool {
+			isInside := func(p plan.Client) bool { return p.IsIn(&e.Target) && s.Workload.Producers[p.Entry].Client == "" }
+			return slices.ContainsFunc(s.Producers, isInside) || hitsConsumer(s, e, func(c *spec.Consumer) bool { return c.Client == "" })
+		}},
+	{"poison_pill", "with processing_time", Real, "use the consumers' stalls",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Action.(*spec.PoisonPill).ProcessingTime > 0 }},
+	{"poison_pill", "for consumers with client or copy_to", Real, "they cannot stop at one record; simulate the bad record",
+		func(s *plan.Cluster, e *plan.Event) bool {
+			topic, _, _ := spec.ParsePartition(e.Partition)
+			return slices.ContainsFunc(s.Workload.Consumers, func(c spec.Consumer) bool {
+				return c.Client+c.CopyTo != "" && slices.Contains(c.Topics, topic)
+			})
+		}},
+	{"reassign", "of a whole topic", Real, "write an event for each partition",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Partition == "" }},
+	{"restart rolling_restart", "with change_ip", Real, "a real node restarts on the same loopback address; leave out change_ip",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.ChangeIP }},
+	{"rolling_restart", "of the built-in clients with surge", Real, "each process stops before its successor starts; leave out surge",
+		func(s *plan.Cluster, e *plan.Event) bool {
+			return e.Action.(*spec.RollingRestart).Surge > 0 && !s.IsProgram(&e.Target)
+		}},
+	{"upgrade downgrade", "of software", Kafka, "a run has the jars of one release; use rolling_restart, or change only the features",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Software != "" }},
+	{"expel refuse_write", "with several clusters", Real, "describe only one cluster",
+		func(s *plan.Cluster, _ *plan.Event) bool { return s.ClusterName != "" }},
+
+	{"add_brokers", "", Kafkatest, "start with all brokers, and move replicas with reassign", nil},
+	{"expel", "", Kafkatest, "set a short max.poll.interval.ms, and let your handler outlast it", nil},
+	{"fail_over", "", Kafkatest, "give your own clients the other cluster's address", nil},
+	{"poison_pill", "", Kafkatest, "produce the bad record with a client", nil},
+	{"refuse_write", "", Kafkatest, "fail a Produce request instead", nil},
+	{"reset_offsets", "", Kafkatest, "commit the offsets with an admin client", nil},
+	{"resize_disk", "", Kafkatest, "fill and free a disk with the fault disk", nil},
+	{"restore_backup", "", Kafkatest, "LoseDisk gives a node an empty disk", nil},
+	{"scale", "", Kafkatest, "start or close your own clients", nil},
+	{"slow_application", "", Kafkatest, "slow your own handler down", nil},
+}
+
+func hitsConsumer(s *plan.Cluster, e *plan.Event, is func(*spec.Consumer) bool) bool {
+	return slices.ContainsFunc(s.Consumers, func(c plan.Client) bool { return c.IsIn(&e.Target) && is(&s.Workload.Consumers[c.Entry]) })
+}

@@ -1,6 +1,0 @@
-package main
-
-import "github.com/windtunnel/windtunnel/scenarios/internal/tools/calibrate/window"
-
-// The delayed link needs a network namespace.
-func init() { subjects["window"] = window.Command }
