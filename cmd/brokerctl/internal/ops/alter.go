@@ -124,24 +124,29 @@ func (s *Session) topicConfigEffects(topic string, changes []kadm.AlterConfig) (
 			own[row.Name] = row.Value
 		}
 	}
-	// An unset property takes each broker's default. A topic's synonyms do not show it: Apache Kafka omits log.retention.hours.
-	brokers := []layers{{}}
-	unsets := func(c kadm.AlterConfig) bool {
-		_, isSet := own[c.Name]
-		return isSet && c.Op == kadm.DeleteConfig && guarded[c.Name].brokerNames != nil
+	harmsWith := func(defaults settings) (found harmedTopics) {
+		was := own.over(defaults)
+		found.add(harmsBetween(was, applyChanges(own, changes, was[CleanupPolicy]).over(defaults)), topic)
+		return found
 	}
-	if slices.ContainsFunc(changes, unsets) {
-		if brokers, err = s.brokerLayers(Resource{Kind: kmsg.ConfigResourceTypeBroker}); err != nil {
+	// An unset property takes each broker's default, and a new policy switches such defaults on.
+	// A topic's synonyms do not show them: Apache Kafka omits log.retention.hours.
+	needsDefaults := func(c kadm.AlterConfig) bool {
+		_, isSet := own[c.Name]
+		if c.Op == kadm.DeleteConfig {
+			return isSet && guarded[c.Name].brokerNames != nil
+		}
+		return c.Name == CleanupPolicy
+	}
+	inherited := maps.Clone(before)
+	inherited[RemoteStorage] = guarded[RemoteStorage].kafkaDefault
+	found := harmsWith(inherited)
+	if slices.ContainsFunc(changes, needsDefaults) {
+		brokers, err := s.readBrokerDefaults(Resource{Kind: kmsg.ConfigResourceTypeBroker})
+		if err != nil {
 			return nil, err
 		}
-	}
-	var found harmedTopics
-	for _, broker := range brokers {
-		inherited, defaults := maps.Clone(before), broker.topicDefaults()
-		for name := range own {
-			inherited[name] = defaults[name]
-		}
-		found.add(harmsBetween(before, applyChanges(own, changes, before[CleanupPolicy]).over(inherited)), topic)
+		found = brokers.harms(func(broker layers) harmedTopics { return harmsWith(broker.topicDefaults()) })
 	}
 	var effects []Effect
 	for _, h := range found {
@@ -177,11 +182,11 @@ func (s *Session) brokerConfigLoss(r Resource, changes []kadm.AlterConfig) Loss 
 	return loss
 }
 
-func (s *Session) harmsOfDefaults(r Resource, changes []kadm.AlterConfig) (found harmedTopics, err error) {
+func (s *Session) harmsOfDefaults(r Resource, changes []kadm.AlterConfig) (harmedTopics, error) {
 	if len(changes) == 0 {
 		return nil, nil
 	}
-	brokers, err := s.brokerLayers(r)
+	brokers, err := s.readBrokerDefaults(r)
 	if err != nil {
 		return nil, err
 	}
@@ -192,24 +197,35 @@ func (s *Session) harmsOfDefaults(r Resource, changes []kadm.AlterConfig) (found
 	source := kmsg.ConfigSourceDynamicBrokerConfig
 	if r.Name == "" {
 		source = kmsg.ConfigSourceDynamicDefaultBrokerConfig
-		for _, broker := range brokers { // a broker that is down, or is added later, may lack the others' overrides
-			brokers = append(brokers, broker.without(kmsg.ConfigSourceDynamicBrokerConfig))
-		}
 	}
-	seen := map[string]bool{}
-	for _, broker := range brokers {
-		before, after := broker.topicDefaults(), broker.with(source, changes).topicDefaults()
-		key := fmt.Sprint(before, after)
-		if seen[key] { // most brokers are configured alike
-			continue
+	seen := map[string]harmedTopics{} // most brokers are configured alike
+	return brokers.harms(func(broker layers) harmedTopics {
+		variants := []layers{broker}
+		if r.Name == "" { // a broker that is added later may lack the others' overrides
+			variants = append(variants, broker.without(kmsg.ConfigSourceDynamicBrokerConfig))
 		}
-		seen[key] = true
+		var pairs [][2]settings
+		for _, l := range variants {
+			pairs = append(pairs, [2]settings{l.topicDefaults(), l.with(source, changes).topicDefaults()})
+		}
+		key := fmt.Sprint(pairs)
+		if _, isSeen := seen[key]; !isSeen {
+			seen[key] = harmsOfInheriting(topics, pairs)
+		}
+		return seen[key]
+	}), nil
+}
+
+// harmsOfInheriting works out what topics lose by new defaults. Each pair has the defaults before and after.
+func harmsOfInheriting(topics map[string]settings, pairs [][2]settings) (found harmedTopics) {
+	for _, pair := range pairs {
+		before, after := pair[0], pair[1]
 		found.add(harmsBetween(before, after)) // for topics that are created later, or that this user cannot see
 		for _, topic := range slices.Sorted(maps.Keys(topics)) {
 			found.add(harmsBetween(topics[topic].over(before), topics[topic].over(after)), topic)
 		}
 	}
-	return found, nil
+	return found
 }
 
 // ownSettings returns what each topic sets itself, for the topics that have a replica on the brokers of a resource.

@@ -139,27 +139,3 @@ func (v settings) over(defaults settings) settings {
 	maps.Copy(all, v)
 	return all
 }
-
-// brokerLayers reads the properties of the live brokers that a resource covers: one broker, or all.
-func (s *Session) brokerLayers(r Resource) ([]layers, error) {
-	names := []string{r.Name}
-	if r.Name == "" {
-		brokers, err := s.admin.ListBrokers(s.ctx)
-		if err != nil {
-			return nil, err
-		}
-		names = nil
-		for _, id := range brokers.NodeIDs() {
-			names = append(names, strconv.Itoa(int(id)))
-		}
-	}
-	var all []layers
-	for _, name := range names {
-		rows, err := s.DescribeConfig(kmsg.ConfigResourceTypeBroker, name)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, layersOf(rows))
-	}
-	return all, nil
-}
