@@ -110,10 +110,20 @@ func (k *Controller) meetAnother(c *step.Context, m *pb.Message) {
 	}
 }
 
-// outvoted ends a node that has committed what a leader lacks.
+// OutvotedError is wrapped by the halt of a node that has committed what a leader lacks. A host can add its own advice to it.
+type OutvotedError struct {
+	Offset uint64
+	Leader int32
+}
+
+func (e OutvotedError) Error() string {
+	return fmt.Sprintf("metadata log: offset %d was committed here, but node %d leads without it", e.Offset, e.Leader)
+}
+
+// outvoted ends a node that has committed what a leader lacks. The text is part of a simulation's trace hash.
 func (k *Controller) outvoted(c *step.Context, index uint64, leader *pb.Message) {
-	k.halt(c, "metadata log: offset %d was committed here, but node %d leads without it: were other controllers' disks "+
-		"emptied or restored from older backups? To continue without the lost metadata, remove %s on this node", index, nodeID(leader.GetFrom()), Dir)
+	k.halt(c, "%w: were other controllers' disks emptied or restored from older backups? "+
+		"To continue without the lost metadata, remove %s on this node", OutvotedError{index, nodeID(leader.GetFrom())}, Dir)
 }
 
 func (k *Controller) stepMessage(c *step.Context, m *pb.Message) {

@@ -1,7 +1,9 @@
 package host
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 
@@ -194,7 +196,7 @@ func (h *Host) step() error {
 	*ev = edge.Event{}
 	h.perform()
 	if e.Halt != "" {
-		return fmt.Errorf("%w: %s", ErrHalted, e.Halt)
+		return fmt.Errorf("%w: %w", ErrHalted, cmp.Or(e.HaltErr, errors.New(e.Halt)))
 	}
 	return nil
 }

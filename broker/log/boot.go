@@ -53,7 +53,7 @@ func (m *Manager) Boot(c *step.Context) {
 	for kind, path := range checkpointFiles {
 		m.bootRead(c, bootCheckpoint+uint64(kind), path)
 	}
-	m.bootRead(c, bootMetadataLog, metadataLogFile)
+	m.bootRead(c, bootMetadataLog, MetadataLogFile)
 }
 
 // Open is the first half of Boot: it only reads. AwaitsRecovery tells when it is over.

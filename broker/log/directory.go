@@ -29,7 +29,7 @@ func IsDataDirName(name string, isDir bool) bool {
 	if _, isPartition := parsePartitionDir(name); isDir && (isPartition || isDeletedDir(name)) {
 		return true
 	}
-	return name == cleanShutdownFile || name == metadataLogFile || slices.Contains(checkpointFiles[:], name)
+	return name == cleanShutdownFile || name == MetadataLogFile || slices.Contains(checkpointFiles[:], name)
 }
 
 // IsPartitionFile says whether a name in a partition's directory is one that a log has or leaves behind.

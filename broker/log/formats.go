@@ -19,13 +19,15 @@ const (
 	highWatermarkFile = "replication-offset-checkpoint"
 	startOffsetFile   = "log-start-offset-checkpoint"
 	cleanerOffsetFile = "cleaner-offset-checkpoint"
-	metadataLogFile   = "metadata-log-id" // ours: the 16 bytes of a meta.LogID
 	epochFile         = "leader-epoch-checkpoint"
 	partitionFile     = "partition.metadata"
 	// metadataDir is the controllers' own; it looks like a partition and is none
 	// of ours.
 	metadataDir = "__cluster_metadata-0"
 )
+
+// MetadataLogFile is in the data directory, and has the 16 bytes of the meta.LogID that its logs belong to. Kafka has no such file.
+const MetadataLogFile = "metadata-log-id"
 
 // checkpointBytesMax bounds what is read of one checkpoint, index or snapshot file.
 const checkpointBytesMax = 256 << 20

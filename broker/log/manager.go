@@ -125,7 +125,7 @@ func (m *Manager) Follow(id meta.LogID) { m.followed = id }
 func (m *Manager) StraysRemoved(c *step.Context) {
 	if m.strays == 0 && m.metadata != m.followed {
 		m.metadata = m.followed
-		m.op(c, replaceOp(c, metadataLogFile, m.metadata[:]), tokenManagerPlain, 0)
+		m.op(c, replaceOp(c, MetadataLogFile, m.metadata[:]), tokenManagerPlain, 0)
 	}
 }
 

@@ -1,8 +1,10 @@
 // Package lossguard stops a broker whose start would lose data, until the operator confirms that very loss. A start loses data if its
-// static settings delete more than before, or if its data directory is not the one that has the only copy of a partition.
+// static settings delete more than before, if its data directory is not the one that has the only copy of a partition, or if the
+// cluster's metadata is not the one that the directory belongs to.
 package lossguard
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"log/slog"
@@ -28,6 +30,7 @@ type Guard struct {
 	Start
 	id        string   // of this start, in the registration and in the directory's memory
 	memory    *memory  // nil if the directory has none
+	history   history  // of the directory
 	topics    []string // that have a log in the directory
 	isCurrent bool     // the broker's latest process ran on this directory
 	// replaced confirms the loss of the directory that was registered before this start.
@@ -43,6 +46,9 @@ func Open(s Start) (*Guard, error) {
 	if g.memory, err = readMemory(s.Dir); err != nil {
 		return nil, err
 	}
+	if g.history, err = readHistory(s.Dir, g.memory); err != nil {
+		return nil, err
+	}
 	if g.topics, err = topicsIn(s.Dir); err != nil {
 		return nil, err
 	}
@@ -54,6 +60,9 @@ func Open(s Start) (*Guard, error) {
 
 // BeforeRegistration implements broker.Admission. A refusal here leaves the cluster as it was.
 func (g *Guard) BeforeRegistration(image *meta.Image) ([]meta.ConfigValue, error) {
+	if g.refusal = g.checkHistory(image); g.refusal != nil {
+		return nil, g.refusal
+	}
 	registered := image.Broker(g.nodeID())
 	last, _ := registered.Note(startNote)
 	g.isCurrent, g.replaced = g.isDirectoryOf(last), g.directoryConfirmation(image)
@@ -71,10 +80,10 @@ func (g *Guard) BeforeRegistration(image *meta.Image) ([]meta.ConfigValue, error
 }
 
 // AfterRegistration implements broker.Admission. Other replicas may have failed while the broker registered, so it checks again.
-// Only then does a new directory become the broker's own.
+// Only then does a new directory become the broker's own, and the metadata the directory's.
 func (g *Guard) AfterRegistration(image *meta.Image) error {
-	if g.refusal = g.checkDirectory(image); g.refusal == nil && !g.isCurrent {
-		g.remember("")
+	if g.refusal = cmp.Or(g.checkHistory(image), g.checkDirectory(image)); g.refusal == nil {
+		g.follow(image)
 	}
 	return g.refusal
 }

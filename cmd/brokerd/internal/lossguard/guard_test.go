@@ -1,6 +1,7 @@
 package lossguard
 
 import (
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 )
 
@@ -67,7 +69,7 @@ func (c *cluster) register(dir, properties string) (*Guard, error) {
 		return nil, err
 	}
 	b := c.image.Broker(g.nodeID())
-	b.Epoch, b.Features = b.Epoch+1, nil
+	b.Epoch, b.Features = max(b.Epoch, c.image.Offset)+1, nil
 	for _, note := range notes {
 		b.Features = append(b.Features, config.Feature{Name: meta.NoteFeature(note)})
 	}
@@ -205,4 +207,54 @@ func TestStartsThatNeverRegister(t *testing.T) {
 		succeeds(t, err)
 		*c.image.Brokers[0] = registered
 	}
+}
+
+// Goal: a directory with logs follows only metadata that continues its own, and a refusal does not spoil the return to that.
+func TestForeignMetadata(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(image *meta.Image)
+		says   string
+	}{
+		"new quorum":   {func(m *meta.Image) { m.LogID[0]++ }, "another metadata log"},
+		"older backup": {func(m *meta.Image) { m.Offset = 19 }, "lack metadata"},
+		"older backup that has grown": {
+			func(m *meta.Image) { m.Offset, m.Brokers[1] = 30, &meta.Broker{ID: 2, Epoch: 15} }, "lack metadata",
+		},
+		"topic deleted meanwhile": {func(m *meta.Image) { m.Offset, m.Topics, m.Brokers[1] = 30, nil, &meta.Broker{ID: 2, Epoch: 21} }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, dir := newCluster(t), t.TempDir()
+			succeeds(t, c.start(dir, ""))
+			g, err := c.register(dir, "")
+			succeeds(t, err)
+			c.image.Offset = 20
+			g.Stopped(&c.image)
+			other := &cluster{t, c.image}
+			other.image.Brokers = []*meta.Broker{new(*c.image.Brokers[0]), c.image.Brokers[1]}
+			tc.change(&other.image)
+			if tc.says == "" {
+				_, err = other.register(dir, "")
+				succeeds(t, err)
+				return
+			}
+			confirmation := confirm + fmt.Sprintf("metadata-log-%x-offset-20", other.image.LogID[:4])
+			refuses(t, other.start(dir, ""), tc.says, "logs of orders", confirmation+" ")
+			_, err = c.register(dir, "")
+			succeeds(t, err)
+			other.image.Brokers[0].Epoch = 40
+			succeeds(t, other.start(dir, confirmation))
+			succeeds(t, other.start(dir, ""))
+		})
+	}
+}
+
+func TestForeignMetadataAfterAnUpgrade(t *testing.T) {
+	c, dir := newCluster(t), t.TempDir()
+	succeeds(t, os.Mkdir(filepath.Join(dir, "payments-0"), 0o700))
+	refuses(t, c.start(dir, ""), "know none of its topics", "payments")
+	own := meta.LogID{7}
+	succeeds(t, os.WriteFile(filepath.Join(dir, log.MetadataLogFile), own[:], 0o600))
+	refuses(t, c.start(dir, ""), "another metadata log")
+	c.image.LogID = own
+	succeeds(t, c.start(dir, ""))
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/log"
@@ -19,15 +20,19 @@ import (
 const MemoryFile = "last-start.properties"
 
 const (
-	startsKey = "starts"
+	startsKey        = "starts"
+	logIDKey         = "metadata.log.id"
+	offsetKey        = "metadata.offset"
+	registrationsKey = "metadata.registrations"
 	// startsMax bounds the remembered starts. More than one is needed, because a start can end before its registration is committed.
 	startsMax = 8
 )
 
 // memory is what a data directory remembers of the latest starts on it.
 type memory struct {
-	starts []string // newest first
-	limits limitValues
+	starts  []string // newest first
+	limits  limitValues
+	history history
 }
 
 // readMemory returns nil if the directory has no memory.
@@ -45,11 +50,18 @@ func readMemory(dir string) (*memory, error) {
 		return e.Value, e.Key != ""
 	}
 	starts, _ := find(startsKey)
-	return &memory{starts: lists.Split(starts), limits: decodeLimits(find)}, nil
+	logID, _ := find(logIDKey)
+	offset, _ := find(offsetKey)
+	registrations, _ := find(registrationsKey)
+	h := history{logID: logID, registrations: lists.Split(registrations)}
+	if h.offset, err = strconv.ParseInt(offset, 10, 64); err != nil {
+		h.offset = -1
+	}
+	return &memory{starts: lists.Split(starts), limits: decodeLimits(find), history: h}, nil
 }
 
-// remember stores this start and its limits, and keeps the registered start. A failure is only logged: a full disk must not stop the
-// start that would free it.
+// remember stores this start, its limits and the history, and keeps the registered start. A failure is only logged: a full disk must not
+// stop the start that would free it.
 func (g *Guard) remember(registered string) bool {
 	starts := lists.Split(g.id + "," + registered)
 	if g.memory != nil {
@@ -58,6 +70,9 @@ func (g *Guard) remember(registered string) bool {
 	var text strings.Builder
 	fmt.Fprintln(&text, "# brokerd compares its next start with this file, and refuses a start that would lose data.")
 	fmt.Fprintln(&text, properties.Line(startsKey, strings.Join(starts[:min(len(starts), startsMax)], ",")))
+	fmt.Fprintln(&text, properties.Line(logIDKey, g.history.logID))
+	fmt.Fprintln(&text, properties.Line(offsetKey, decimal(g.history.offset)))
+	fmt.Fprintln(&text, properties.Line(registrationsKey, strings.Join(g.history.registrations, ",")))
 	for _, kv := range limitsOf(&g.Settings.Broker).encode() {
 		fmt.Fprintln(&text, properties.Line(kv.Name, kv.Value))
 	}

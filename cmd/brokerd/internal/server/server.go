@@ -23,6 +23,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/controller"
 	"github.com/windtunnel/windtunnel/broker/host"
 	"github.com/windtunnel/windtunnel/broker/listener"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/admin"
 	"github.com/windtunnel/windtunnel/cmd/brokerd/internal/lossguard"
@@ -232,13 +233,34 @@ func (s *Server) Run(ctx context.Context, ready func()) (err error) {
 	}()
 	err = s.host.Run(ctx, s.node)
 	ended()
+	s.rememberMetadata(err)
 	if knowsMetadata := <-announced; knowsMetadata && err == nil {
 		return s.settleVersion()
 	}
 	if s.guard != nil && s.guard.Refusal() != nil {
 		return s.guard.Refusal()
 	}
+	if outvoted := (controller.OutvotedError{}); errors.As(err, &outvoted) {
+		return fmt.Errorf("%w: %w. First check log.dirs and the volumes of the other controllers: they may have started on empty directories "+
+			"or older backups, and this node may have the last good copy of the metadata. Only to continue without that metadata, "+
+			"move %s out of %s", host.ErrHalted, outvoted, controller.Dir, s.dataDir)
+	}
 	return err
+}
+
+// rememberMetadata tells the guard how far the broker has come, after a controlled shutdown or a halt over lost metadata.
+// Any other end may be the fault of a disk that does not respond.
+func (s *Server) rememberMetadata(end error) {
+	switch {
+	case s.guard == nil:
+	case errors.Is(end, meta.ErrLost), errors.As(end, &controller.OutvotedError{}): // a halted node keeps the directory's lock
+		s.guard.Stopped(s.node.Image())
+	case end == nil:
+		if unlock, err := host.LockDirectory(s.dataDir); err == nil { // or the node's next process has the directory already
+			s.guard.Stopped(s.node.Image())
+			_ = unlock() // the lock ends with the process at the latest
+		}
+	}
 }
 
 // AdminAddress is where metrics and health are served; empty if they are not.
