@@ -14,7 +14,7 @@ func TestPatchPath(t *testing.T) {
 	file, dir := scenarioFile(t, "sound", ""), t.TempDir()
 	for _, command := range []string{"check", "fix"} {
 		simrun(t, command, file, "--patch", file).want(t, 2, "which is an input")
-		simrun(t, command, file, "--patch", filepath.Join(dir, "missing", "p")).want(t, 2, "no directory")
+		simrun(t, command, file, "--patch", filepath.Join(dir, "missing", "p")).want(t, 2, "create the parent directory")
 	}
 	path := filepath.Join(dir, "fixes.patch")
 	for range 2 {
