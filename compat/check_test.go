@@ -38,7 +38,7 @@ func TestCheckBaselinesAndKeys(t *testing.T) {
 			recordBaselines(t, r)
 		}
 		baselines := r.unpack(t, "baselines")
-		if !r.hasLists() {
+		if !r.isLast(t) {
 			checkAll(t, current(t, "simrun"), baselines)
 			checkForeignBaseline(t, current(t, "simrun"), baselines)
 			return

@@ -68,6 +68,11 @@ func withLastRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Run(last, func(t *testing.T) { test(t, release(last)) })
 }
 
+func (r release) isLast(t *testing.T) bool {
+	names := releasesSince(t, firstRelease)
+	return string(r) == names[len(names)-1]
+}
+
 func (r release) recording() bool { return string(r) == *record }
 
 func (r release) path(name string) string { return filepath.Join("testdata", string(r), name) }

@@ -71,9 +71,6 @@ func (r release) merge(t *testing.T, simrun, shards string) (names []string) {
 	if len(names) == 1 {
 		t.Fatalf("%s printed nothing: %s", cmd, names[0])
 	}
-	if !r.hasLists() {
-		names = names[:1]
-	}
 	check(t, fs.WalkDir(os.DirFS(out), ".", func(name string, _ fs.DirEntry, err error) error {
 		names = append(names, "file "+name)
 		return err
