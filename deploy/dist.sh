@@ -11,7 +11,7 @@ stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 mkdir -p "$out"
 GOOS='' GOARCH='' "$go" run ./deploy/internal/stage "$stage/$name" "$(git rev-parse HEAD 2>/dev/null || echo main)"
-stamp="$("$go" list -m)/internal/build.stamp=$version"
+stamp="$("$go" list -m)/internal/system/build.stamp=$version"
 CGO_ENABLED=${CGO_ENABLED:-0} "$go" build -trimpath -ldflags "-s -w -X $stamp" -o "$stage/$name/" \
 	./cmd/simrun ./cmd/brokerd ./cmd/brokerctl ./cmd/bench
 tar -czf "$out/$name.tar.gz" -C "$stage" "$name"
