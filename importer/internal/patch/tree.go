@@ -126,7 +126,7 @@ func (p *Patch) Files() []string {
 const Heading = "# Written by simrun, for git apply.\n"
 
 // Text returns the patch in git's format, after a comment with what is left to do. Unlike the Instructions, it has the
-// neighbours of each changed line, which git needs.
+// neighbours of each changed line, which git needs. It has no secret.
 func (p *Patch) Text() []byte {
 	var b strings.Builder
 	b.WriteString(Heading)
@@ -144,7 +144,7 @@ func (p *Patch) Text() []byte {
 	for _, path := range p.Files() {
 		relative, _ := filepath.Rel(p.tree.root, path) // open has checked that
 		from, to := gitPath("a/"+relative), gitPath("b/"+relative)
-		fmt.Fprintf(&b, "diff --git %s %s\n%s", from, to, udiff.Unified(from, to, p.tree.original[path], p.tree.edited[path]))
+		b.WriteString(fileDiff{from, to, p.tree.original[path], p.tree.edited[path]}.text())
 	}
 	return []byte(b.String())
 }

@@ -78,6 +78,8 @@ var forms = []*regexp.Regexp{
 var (
 	// naming matches what stands before a value: a name with = or :, or a flag with a space.
 	naming = regexp.MustCompile(`([\w.-]+)\\?["']?[ \t]*(?:=>|[=:])[ \t]*|(?:^|[\s"'])(--?[A-Za-z][\w.-]*) +`)
+	// namingEntry matches the start of a variable in a list, as Kubernetes has it.
+	namingEntry = regexp.MustCompile(`\bname["']?: *["']?([\w.-]+)["']?,?\s+["']?value["']?: *`)
 	// namedValue matches the value itself, with or without quotes. The one group that matches is the value.
 	namedValue = regexp.MustCompile(`^(?:"((?:\\.|[^"\\\n])*)|\\"(.*?)\\"|'([^'\n]*)|([^\s"']+))`)
 	// nextAssignment ends a value without quotes in a query or a connection string.
@@ -108,6 +110,11 @@ func find(text string) []span {
 		isVerdict := strings.HasPrefix(text[name.start:], "PASS:")
 		if IsName(text[name.start:name.end]) && !isFlagWithoutValue && !isVerdict {
 			found = append(found, valueAt(text, start))
+		}
+	}
+	for _, match := range namingEntry.FindAllStringSubmatchIndex(text, -1) {
+		if IsName(text[match[2]:match[3]]) {
+			found = append(found, valueAt(text, match[1]))
 		}
 	}
 	return slices.DeleteFunc(found, func(s span) bool { return harmlessValue.MatchString(text[s.start:s.end]) })

@@ -39,6 +39,8 @@ var textsWithSecrets = []string{
 	`sqlcmd -S db -P # -Q x`,
 	"-----BEGIN RSA PRIVATE KEY-----\n#\n-----END RSA PRIVATE KEY-----",
 	`basic.auth.user.info=#`,
+	"- name: DB_PASSWORD\n  value: #\n",
+	`{"name": "API_TOKEN", "value": "#"}`,
 }
 
 // Goal: any secret in a known form is hidden, the text around it stays, and hiding again changes nothing.

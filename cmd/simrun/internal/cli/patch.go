@@ -15,7 +15,7 @@ import (
 // patchFlags follow a command that would write a patch.
 const patchFlags = " --patch fixes.patch"
 
-// patchFile returns the file of --patch. A patch is private, because its lines of context may hold secrets.
+// patchFile returns the file of --patch. A patch is private, because its lines of context may hold a secret that nothing marks as one.
 func (a *App) patchFile(flag pathFlag) output.File {
 	file := a.outFile(string(flag), "--patch", output.BeginsWith(importer.PatchHeading))
 	file.IsPrivate = true
