@@ -20,7 +20,8 @@ import (
 func TestEveryPropertyIsRead(t *testing.T) {
 	testtier.Long(t)
 	mode := packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo
-	loaded, err := packages.Load(&packages.Config{Mode: mode}, repository+"broker/...", repository+"cmd/brokerd/...", repository+"sim/...", shippedDir+"...")
+	loaded, err := packages.Load(&packages.Config{Mode: mode}, repository+"broker/...", repository+"cmd/brokerd/...", repository+"sim/...",
+		shippedDir+"...", repository+"internal/scenario/...", repository+"internal/run/...")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,9 +41,9 @@ func TestEveryPropertyIsRead(t *testing.T) {
 		reflect.TypeFor[clientconfig.Common](), reflect.TypeFor[clientconfig.Producer](), reflect.TypeFor[clientconfig.Consumer](),
 	} {
 		for f := range of.Fields() {
-			// Package config itself applies the bounds of single groups and the migration policy.
+			// Package config itself applies the bounds of single groups, the migration policy, and the protection of internal topics.
 			bound := strings.HasPrefix(f.Name, "Min") || strings.HasPrefix(f.Name, "Max")
-			own := f.Name == "MigrationPolicy" || f.Name == "ProduceTimeoutMillis" || bound &&
+			own := f.Name == "MigrationPolicy" || f.Name == "ProduceTimeoutMillis" || f.Name == "AllowInternalTopicLoss" || bound &&
 				(strings.HasSuffix(of.Name(), "Groups") || of.Name() == "Membership")
 			if name := of.PkgPath() + "." + of.Name() + "." + f.Name; !f.Anonymous && !read[name] && !(own && readByTables[name]) {
 				t.Errorf("%s.%s is set by a property and never read: give it its effect, or make the property an error", of, f.Name)
