@@ -60,7 +60,7 @@ const (
 const readKind = ^uint64(1<<32 - 1)
 
 // isDeletedDir says whether a directory is that of a deleted log, as Delete and
-// Kafka name them. Any other directory, such as "to-delete", is somebody else's.
+// Kafka name them. Any other directory, such as "to-delete", belongs to the user.
 func isDeletedDir(name string) bool { return deletedDirName.MatchString(name) }
 
 var deletedDirName = regexp.MustCompile(`-\d+\.[0-9a-f]{32}` + deletedDirSuffix + `$`)

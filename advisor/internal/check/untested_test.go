@@ -32,6 +32,7 @@ func TestGapsOfRetention(t *testing.T) {
 
 		ofBrokers + "log.retention.ms=5 " + own + "retention.ms=-1":                                  "",
 		own + "retention.bytes=1024" + earliest:                                                      "retention.bytes=1024",
+		own + "retention.bytes=0":                                                                    "retention.bytes=0",
 		own + "retention.bytes=900000000":                                                            "",
 		own + "retention.bytes=900000000" + busy:                                                     "retention.bytes=900000000",
 		own + "retention.bytes=900000000 topics.orders.partitions=2" + busy:                          "",
