@@ -113,6 +113,8 @@ func (a *applier) apply(r Record) {
 		a.setToken(&r.DelegationToken)
 	case *RemoveDelegationTokenRecord:
 		a.removeToken(r.ID)
+	case *VotersRecord:
+		a.m.Quorum = r.Quorum
 	default:
 		panic(fmt.Sprintf("meta: record of type %T", r))
 	}

@@ -48,6 +48,7 @@ type Image struct {
 	ScramUsers     []ScramUser        // sorted by name and mechanism
 	ClientQuotas   []quota.Quota      // sorted by quota.Compare
 	Tokens         []*DelegationToken // sorted by id
+	Quorum         Quorum
 
 	topicsByID []*Topic // sorted by id; nil in an image built as a literal
 }

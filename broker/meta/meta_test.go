@@ -126,6 +126,10 @@ func (w *writer) record() Record {
 		return &DelegationTokenRecord{DelegationToken{ID: id, Owner: alice, Requester: bob, Renewers: renewers,
 			Issued: 1, Expires: int64(w.int("expires", 1, 9)), Max: 9}}
 	}
+	if w.int("voters", 0, 3) == 0 {
+		voter := Controller{ID: int32(w.int("voter", 0, 2)), Host: "c", Port: 9093, Directory: ReplicaDirectory{1}}
+		return &VotersRecord{Quorum{Voters: []Controller{voter}, Observers: []Controller{{ID: 7}}}}
+	}
 	if w.int("other", 0, 1) == 0 {
 		return &ProducerIdsRecord{1, 2, w.m.NextProducerID + 1000}
 	}
@@ -249,6 +253,7 @@ func TestEqualSeesEverything(t *testing.T) {
 		&ConfigRecord{ResourceTopic, "t", "a", "b", false}, &ConfigRecord{ResourceBroker, "", "a", "b", false}, &ConfigRecord{ResourceClientMetrics, "m", "a", "b", false},
 		&AccessControlEntryRecord{binding("t", acl.Read)}, &UserScramCredentialRecord{Name: "alice", Mechanism: sasl.SHA256},
 		&ClientQuotaRecord{Quota: ofEverybody}, &DelegationTokenRecord{DelegationToken{ID: "1"}},
+		&VotersRecord{Quorum{Voters: []Controller{{ID: 1}}}}, &VotersRecord{Quorum{[]Controller{{ID: 1}}, []Controller{{ID: 2}}}},
 		&PartitionChangeRecord{TopicID: id, Leader: NoLeaderChange, Recovery: RecoveryNoChange},
 		&PartitionChangeRecord{TopicID: id, Leader: 1, Recovery: RecoveryNoChange},
 		&PartitionChangeRecord{TopicID: id, Leader: NoLeaderChange, Recovery: Recovering},
@@ -340,7 +345,7 @@ func seeds() [][]byte {
 		&AccessControlEntryRecord{binding("t", acl.Read)}, &UserScramCredentialRecord{Name: "alice", Mechanism: sasl.SHA256},
 		&ClientQuotaRecord{Quota: ofEverybody}, &DelegationTokenRecord{DelegationToken{ID: "1", Renewers: []security.Principal{security.User("bob")}}},
 		&RemoveAccessControlEntryRecord{binding("t", acl.Read)}, &RemoveUserScramCredentialRecord{"alice", sasl.SHA256},
-		&RemoveDelegationTokenRecord{"1"},
+		&RemoveDelegationTokenRecord{"1"}, &VotersRecord{Quorum{Voters: []Controller{{ID: 1, Host: "c"}}}},
 	}
 	m := Empty().Apply(append(records[:9:9], records[11:15]...), 1, 1)
 	req, resp := FetchRequest{BrokerID: 1}, FetchResponse{Snapshot: m.AppendTo(nil), Batches: []FetchedBatch{{1, 1, []byte{1}}}}

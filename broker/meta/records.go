@@ -36,6 +36,7 @@ const (
 	typeClientQuota
 	typeDelegationToken
 	typeRemoveDelegationToken
+	typeVoters
 )
 
 // newRecord makes an empty record of each type.
@@ -58,6 +59,7 @@ var newRecord = [...]func() Record{
 	typeClientQuota:               blank[ClientQuotaRecord],
 	typeDelegationToken:           blank[DelegationTokenRecord],
 	typeRemoveDelegationToken:     blank[RemoveDelegationTokenRecord],
+	typeVoters:                    blank[VotersRecord],
 }
 
 func blank[R any, P interface {

@@ -18,6 +18,9 @@ func (m *Image) Records() []Record {
 	if m.ClusterID != "" || m.LogID != (LogID{}) {
 		records = append(records, &ClusterRecord{m.ClusterID, m.LogID})
 	}
+	if m.Quorum.IsDynamic() {
+		records = append(records, &VotersRecord{m.Quorum})
+	}
 	for _, f := range m.Features {
 		records = append(records, &FeatureLevelRecord{f.Name, f.Level})
 	}
@@ -124,7 +127,8 @@ func checkSnapshot(records []Record) error {
 			if r.Remove {
 				return fmt.Errorf("a quota of %+v is removed", r.Entity)
 			}
-		case *ConfigRecord, *RegisterBrokerRecord, *ClusterRecord, *FeatureLevelRecord, *UserScramCredentialRecord, *DelegationTokenRecord:
+		case *ConfigRecord, *RegisterBrokerRecord, *ClusterRecord, *FeatureLevelRecord, *UserScramCredentialRecord, *DelegationTokenRecord,
+			*VotersRecord:
 		default:
 			return fmt.Errorf("a record of type %T has no place in a snapshot", r)
 		}
@@ -146,7 +150,7 @@ func (m *Image) EqualGiven(o, mBefore, oBefore *Image) bool {
 		mBefore, oBefore = &Image{}, &Image{}
 	}
 	return m.Offset == o.Offset && m.Epoch == o.Epoch && m.ClusterID == o.ClusterID && m.LogID == o.LogID &&
-		m.NextProducerID == o.NextProducerID &&
+		m.NextProducerID == o.NextProducerID && m.Quorum.Equal(&o.Quorum) &&
 		slices.Equal(m.Features, o.Features) &&
 		equalGiven(m.Brokers, o.Brokers, mBefore.Brokers, oBefore.Brokers, func(a, b, _, _ *Broker) bool { return equalBroker(a, b) }) &&
 		slices.Equal(m.ACLs, o.ACLs) && slices.Equal(m.ScramUsers, o.ScramUsers) && slices.Equal(m.ClientQuotas, o.ClientQuotas) &&
