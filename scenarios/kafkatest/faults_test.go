@@ -100,6 +100,10 @@ func TestEveryVerb(t *testing.T) {
 			stop := startLoad(t, connect(t, c), time.Second)
 			consumer := connect(t, c, member...)
 			early := len(consume(t, consumer, 1))
+			if v.Traits().Has(spec.ElectsLeaders) { // it needs a broker that has lost its partitions
+				c.Inject("{operator: restart, target: {leader_of: orders/0}}")
+				c.WaitHealthy()
+			}
 			fault := c.Inject(event)
 			time.Sleep(12 * time.Second)
 			fault.Heal()

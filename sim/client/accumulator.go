@@ -151,7 +151,7 @@ func (p *Producer) room(due clock.Instant, wasBlocked bool) *batch {
 		created = p.net.now
 	}
 	b := p.newBatch(partition, created)
-	b.wall = p.net.wall - clock.Wall(p.net.now.Sub(due)/time.Millisecond)
+	b.wall = p.net.wall - clock.Wall((p.net.now.Sub(due)+p.cfg.EventAge)/time.Millisecond)
 	b.reserved = reserve
 	p.buffered += reserve
 	q := &p.partitions[partition]

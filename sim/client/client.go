@@ -87,6 +87,8 @@ type ProducerConfig struct {
 	Pacer Pacer
 	// Established says that the producer stands for one that has written to all of today's partitions before the run.
 	Established bool
+	// EventAge is how much older than its send the timestamp of each record is.
+	EventAge time.Duration
 }
 
 // Pacer lets an application hold records back and send them together.

@@ -456,14 +456,16 @@ func (c *Consumer) followLeaders() {
 // growPartitions keeps the table sorted by topic and number when topics appear
 // or grow; what points into it is moved along.
 func (c *Consumer) growPartitions() {
-	total := 0
+	total, hasGrown := 0, false
 	for i := range c.meta.topics {
 		total += len(c.meta.topics[i].partitions)
+		hasGrown = hasGrown || len(c.meta.topics[i].partitions) > c.first[i+1]-c.first[i]
 	}
 	if total != c.known && !c.cfg.Assign { // a topic that is deleted counts, too
 		c.group.grown = c.group.generation >= 0
 	}
-	if c.known = total; total <= len(c.partitions) {
+	c.known = total
+	if !hasGrown { // the total cannot tell, because a deleted topic has shrunk
 		return
 	}
 	old, oldFirst := c.partitions, append([]int(nil), c.first...)

@@ -30,6 +30,7 @@ const (
 	DeleteRecords                       // the partitions, one at a time, lose what lies before Offset (KIP-107)
 	DeleteTopic                         // the topic with ID: a repetition must not meet one that has its name since
 	CreateTopic                         // New
+	Send                                // Request goes once to Broker, or to any broker if that is negative; the caller retries
 )
 
 // Operation is an operator's request to the cluster, repeated until it is
@@ -52,6 +53,8 @@ type Operation struct {
 	Offset     int64 // DeleteRecords: the first that stays; -1 is the high watermark
 	ID         [16]byte
 	New        *NewTopic
+	Request    kmsg.Request
+	Response   kmsg.Response // to Request, for the observer; nil if none came
 
 	// ResetOffsets goes to the first record of each partition, unless one of these says otherwise.
 	Of     []TopicPartition // by topic
@@ -100,7 +103,9 @@ func (a *Admin) leader(o *Operation) *peer {
 }
 
 // ofBroker tells whether the operation is one that only its broker takes.
-func (o *Operation) ofBroker() bool { return o.Kind == AlterConfig && o.Topic+o.Group == "" }
+func (o *Operation) ofBroker() bool {
+	return o.Kind == AlterConfig && o.Topic+o.Group == "" || o.Kind == Send && o.Broker >= 0
+}
 
 // Do adds an operation behind those that are still to be done. Whoever calls it
 // outside of the administrator's Step wakes its machine.
@@ -138,6 +143,9 @@ func (a *Admin) operate() {
 
 func (o *Operation) request(p *peer, timeoutMillis int32) kmsg.Request {
 	switch o.Kind {
+	case Send:
+		o.Request.SetVersion(max(p.version(kmsg.Key(o.Request.Key())), 0))
+		return o.Request
 	case Reassign:
 		req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 		req.SetVersion(max(p.version(kmsg.AlterPartitionAssignments), 0))
@@ -267,6 +275,9 @@ func (a *Admin) operated(c *call, body []byte) {
 	code := codeUnknownServer
 	if c.read(resp, body) == nil {
 		code = answerCode(resp)
+		if o := &a.cfg.Operations[a.operation]; o.Kind == Send {
+			o.Response = resp
+		}
 	}
 	a.operationEnded(code)
 }
@@ -353,7 +364,7 @@ func (a *Admin) operationEnded(code int16) {
 	if unled {
 		a.meta.request()
 	}
-	if (unplaced || unready || occupied || retriable(code) && !deleted && !gone) && o.tries < adminRetries {
+	if (unplaced || unready || occupied || retriable(code) && !deleted && !gone && kind != Send) && o.tries < adminRetries {
 		a.wait(timerOperate, o.tries)
 		o.tries++
 		if unready || occupied || unled {

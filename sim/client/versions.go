@@ -9,7 +9,7 @@ import (
 )
 
 // apiKeysMax is above every API key that a client speaks.
-const apiKeysMax = 80
+const apiKeysMax = 82
 
 const apiVersionsVersion = 4
 
@@ -43,6 +43,9 @@ var spoken = []struct{ key, min, max, waits int16 }{
 	{int16(kmsg.AlterClientQuotas), 0, 1, 0},
 	{int16(kmsg.UpdateFeatures), 0, 2, 0},
 	{int16(kmsg.UnregisterBroker), 0, 0, 0},
+	{int16(kmsg.DescribeQuorum), 0, 2, elsewhere},
+	{int16(kmsg.AddRaftVoter), 0, 1, 0},
+	{int16(kmsg.RemoveRaftVoter), 0, 0, 0},
 	{int16(kmsg.ConsumerGroupHeartbeat), 0, 1, 0},
 	{int16(kmsg.ShareGroupHeartbeat), 1, 1, 1},
 	{int16(kmsg.ShareFetch), 1, 2, 1},

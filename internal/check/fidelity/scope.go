@@ -100,7 +100,7 @@ func resetsByDuration(properties []spec.KV) bool {
 }
 
 func canLoseRecords(s *scenario) bool {
-	unclean := s.Brokers.Settings.TopicDefaults.UncleanLeaderElection ||
+	unclean := s.InternalUncleanElection() ||
 		slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return s.UncleanElection(&t) })
 	return anyEvent(s, func(e *event) bool {
 		return e.Has(spec.LosesPower|spec.ReplacesDisk|spec.DamagesData|spec.FailsSyncs) || unclean && disturbsNodes(e)

@@ -274,6 +274,9 @@ func (h *History) Name(p lin.Partition) string {
 		return ""
 	}
 	t := &h.Topics[p.Topic]
+	if t.Former >= 0 && t.Created == 0 {
+		return PartitionName(t.Name, p.Index) + " (deleted)"
+	}
 	if t.Former >= 0 {
 		return PartitionName(t.Name, p.Index) + " (recreated)"
 	}

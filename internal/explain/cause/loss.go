@@ -117,6 +117,10 @@ func (x *explainer) describeLoss(l *simcluster.Loss) description {
 	switch {
 	case crash != nil:
 		return x.describeLostTail(l, topic, leader, crash)
+	case election != nil && election.Unclean && x.isOperatorsElection(topic.Name, election.At):
+		return say(reports.CauseUncleanElection, "", nil,
+			"No in-sync replica was available, and at %s the operator's unclean election made %s the leader, which did not have the records",
+			clockText(election.At), name)
 	case election != nil && election.Unclean:
 		return say(reports.CauseUncleanElection, "", uncleanSetting(topic),
 			"No in-sync replica was available, and at %s the controller elected %s, which was not in sync and did not have the records",
@@ -133,6 +137,16 @@ func (x *explainer) describeLoss(l *simcluster.Loss) description {
 	}
 	return say(reports.CauseUnknown, "", nil,
 		"%s became the leader at %s without the records. No cause was found for their loss", name, clockText(e.At))
+}
+
+// isOperatorsElection reports whether an unclean_election of a topic was in progress at an instant.
+func (x *explainer) isOperatorsElection(topic string, at clock.Instant) bool {
+	for _, f := range x.Faults {
+		if keys, elects := f.Event.Action.(*spec.UncleanElection); elects && keys.Covers(topic) && f.From <= at && at <= f.To {
+			return true
+		}
+	}
+	return false
 }
 
 // uncleanSetting is nil unless a topic permits unclean elections.

@@ -23,6 +23,7 @@ type Rules interface {
 	CopyKeys(c *spec.Consumer) spec.Keys
 	DeadLetterQueue(group string) string
 	DefaultSettle() time.Duration
+	EventAge(t *spec.Topic) time.Duration
 	EverFollowsKafkaBefore(release string) bool
 	FromTheStart(c *spec.Consumer) bool
 	Grows() bool
@@ -30,6 +31,7 @@ type Rules interface {
 	HasHistory() bool
 	HasTieredTopic() bool
 	HoldsLetters(topic string) bool
+	InternalUncleanElection() bool
 	IsClient(name string) bool
 	IsProgram(t *spec.Target) bool
 	IsTiered(t *spec.Topic) bool

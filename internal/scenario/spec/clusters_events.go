@@ -47,8 +47,8 @@ func (d *division) placeEvent(number int, path string) *yamltree.Error {
 	if e.has(MovesClients) {
 		return d.placeFailover(number, path)
 	}
-	if _, recreates := e.Action.(*RecreateTopic); recreates {
-		return d.Refuse(path+"/operator", "recreate_topic is not simulated with several clusters")
+	if e.has(DeletesTopic) {
+		return d.Refuse(path+"/operator", e.Verb()+" is not simulated with several clusters")
 	}
 	if strings.HasPrefix(e.Target.Text, mirrorTarget) && !d.isMirror(e.Target.Clients[0]) {
 		return d.Unknown(d.At(path+"/target/value"), "mirror", e.Target.Clients[0], d.file.mirrorNames())

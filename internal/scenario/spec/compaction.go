@@ -98,6 +98,7 @@ func compactionTraits(s *Scenario) (c guarantee.CompactionTraits) {
 			c.DeleteRetentionMillis = t.Settings.DeleteRetentionMillis
 		}
 		c.DeletedToo = c.DeletedToo || t.Settings.CleanupPolicy.Has(config.CleanupDelete)
+		c.ClocksWrong = c.ClocksWrong || s.EventAge(t) > 0
 		c.Topics++
 	}
 	c.PassMillis, c.AwayMillis = passOf(s).Milliseconds(), awayOf(s).Milliseconds()

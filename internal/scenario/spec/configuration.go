@@ -84,16 +84,16 @@ func (s *Scenario) configuration(topics []string, faults faultsByFactor) *guaran
 	b := &s.Cluster.Brokers.Settings
 	c.Groups = guarantee.GroupTraits{
 		ReplicationFactor: int(b.OffsetsTopicReplicationFactor), MinInsyncReplicas: int(b.TopicDefaults.MinInsyncReplicas),
-		UncleanElection: b.TopicDefaults.UncleanLeaderElection,
+		UncleanElection: s.InternalUncleanElection(),
 	}
 	c.Unverified = !b.TransactionPartitionVerificationEnable && s.LeastLevel(config.TransactionVersion) < 2
 	c.Transactions = guarantee.GroupTraits{
 		ReplicationFactor: int(b.TransactionStateReplicationFactor), MinInsyncReplicas: int(b.TransactionStateMinISR),
-		UncleanElection: b.TopicDefaults.UncleanLeaderElection,
+		UncleanElection: s.InternalUncleanElection(),
 	}
 	c.ShareState = guarantee.GroupTraits{
 		ReplicationFactor: int(b.ShareCoordinator.TopicReplicationFactor), MinInsyncReplicas: int(b.ShareCoordinator.TopicMinISR),
-		UncleanElection: b.TopicDefaults.UncleanLeaderElection,
+		UncleanElection: s.InternalUncleanElection(),
 	}
 	c.Faults = faults.of(s, c.ReplicationFactor)
 	for _, g := range []*guarantee.GroupTraits{&c.Groups, &c.Transactions, &c.ShareState} {
@@ -133,7 +133,8 @@ func runLimit(s *Scenario) time.Duration {
 // does so once the newest timestamp that it has of it is producer.id.expiration.ms
 // old, and a record may be late by all of the run.
 func (s *Scenario) ProducersExpire() bool {
-	return time.Duration(s.Cluster.Brokers.Settings.ProducerIDExpirationMillis)*time.Millisecond-s.clocksOff() <= runLimit(s)
+	expiration := time.Duration(s.Cluster.Brokers.Settings.ProducerIDExpirationMillis) * time.Millisecond
+	return expiration-s.clocksOff()-s.mostEventAge() <= runLimit(s) // a broker goes by the timestamp of a producer's last batch
 }
 
 // OffsetsRetention is how long the offsets of an empty group are kept at least.
@@ -324,9 +325,9 @@ func (s *Scenario) MinInsyncReplicas(t *Topic) int {
 	return int(least)
 }
 
-// UncleanElection tells whether a topic has unclean.leader.election.enable at any time of the run.
+// UncleanElection tells whether a topic can get an unclean leader at any time of the run: by its properties, or by an operator.
 func (s *Scenario) UncleanElection(t *Topic) bool {
-	return slices.ContainsFunc(s.SettingsOf(t), func(x *config.Topic) bool { return x.UncleanLeaderElection })
+	return s.electsUncleanly(t.Name) || slices.ContainsFunc(s.SettingsOf(t), func(x *config.Topic) bool { return x.UncleanLeaderElection })
 }
 
 // remoteMetadataTraits describes __remote_log_metadata. Under the windtunnel behavior it syncs each write, and has no unclean elections.
@@ -336,8 +337,9 @@ func (s *Scenario) remoteMetadataTraits(faults faultsByFactor) guarantee.GroupTr
 	g := guarantee.GroupTraits{ReplicationFactor: factor, MinInsyncReplicas: min(s.RemoteMetadataMinISR(), factor)}
 	g.Faults = faults.of(s, factor)
 	if b.Behavior.IsKafka() {
-		g.UncleanElection = b.TopicDefaults.UncleanLeaderElection
+		g.UncleanElection = s.InternalUncleanElection()
 	} else {
+		g.UncleanElection = s.electsUncleanly("")
 		g.Faults.DiskLosingReplicas = g.Faults.DisksLost
 	}
 	return g

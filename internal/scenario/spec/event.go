@@ -15,6 +15,10 @@ type Event struct {
 	Target   Target        `key:"target" doc:"What it affects; see [Targets](#targets)."`
 	Cluster  string        `key:"cluster" doc:"With clusters: the cluster in which it happens, unless a name such as main/broker-1, a topic or a client tells. Without any of these it is the first."`
 
+	// The loader replaces these two by further events, so they are zero in a loaded scenario.
+	Every time.Duration `key:"every" min:"1ms" max:"720h" doc:"Repeats the event at this interval. Each repetition finds its target again."`
+	Times int64         `key:"times" min:"2" max:"1000" doc:"With every: how often it happens in all. Without this key, as often as it fits."`
+
 	When   string        `key:"when" enum:"before_produce|after_produce|before_commit|after_commit|after_fetch" doc:"simrun exec only: from 'at' on, wait for this moment on one of the program's connections; see [how to hit an exact moment](../services/test-your-own-service.md#hit-the-exact-moment)."`
 	Within time.Duration `key:"within" default:"0s" min:"0s" max:"720h" doc:"simrun exec only: begin up to this much later than 'at', as the seed decides."`
 

@@ -60,7 +60,8 @@ func (e *Event) ChangeIP() bool {
 func (e *Event) Topic() string {
 	a := e.Action
 	return cmp.Or(As[AddPartitions](a).Topic, As[AlterConfig](a).Topic, As[Reassign](a).Topic, As[RecreateTopic](a).Topic,
-		As[RefuseWrite](a).Topic, As[ResetOffsets](a).Topic)
+		As[RefuseWrite](a).Topic, As[ResetOffsets](a).Topic, As[DeleteTopic](a).Topic, As[PreferredElection](a).Topic,
+		As[UncleanElection](a).Topic)
 }
 
 // Topics are the topics that the loader has found for a reassignment or a reset of offsets.
@@ -72,7 +73,7 @@ func (e *Event) Topics() []string {
 func (e *Event) Partition() string {
 	a := e.Action
 	return cmp.Or(As[DeleteRecords](a).Partition, As[MoveLeader](a).Partition, As[PoisonPill](a).Partition, As[Reassign](a).Partition,
-		As[ResetOffsets](a).Partition)
+		As[ResetOffsets](a).Partition, As[PreferredElection](a).Partition, As[UncleanElection](a).Partition)
 }
 
 // ByDuration is how far back in time a group's offsets are set.

@@ -27,6 +27,9 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 	if at := given("at"); at >= 0 {
 		return nil, l.FailAt(n.Keys[at], "this event happens at once; remove the key at")
 	}
+	if at := max(given("every"), given("times")); at >= 0 {
+		return nil, l.FailAt(n.Keys[at], "this event happens once; remove the keys every and times")
+	}
 	if at := given("cluster"); at >= 0 {
 		return nil, l.FailAt(n.Keys[at], "this event hits the cluster to whose URL it is posted; remove the key cluster")
 	}

@@ -49,9 +49,13 @@ func (l *loader) load(data []byte, name string) (*Scenario, error) {
 		l.Record(err)
 		return nil, l.Errors()
 	}
-	l.root = root
-	s := &Scenario{File: name}
-	l.Decode(root, "", "the scenario", s)
+	s := l.decode(root, name)
+	if !l.Failed("duration", "timeline") {
+		repeated, err := l.repeatEvents(root, s)
+		if l.Report("timeline", err) && repeated != nil {
+			s = l.decode(repeated, name)
+		}
+	}
 	if root.Kind == yamltree.Mapping {
 		l.check(s)
 	}
@@ -63,6 +67,13 @@ func (l *loader) load(data []byte, name string) (*Scenario, error) {
 	s.PropertyWarnings = append(s.PropertyWarnings, l.Notes(similarTopics)...)
 	s.ForLibrdkafka = l.Notes(librdkafkaEntries)
 	return s, nil
+}
+
+func (l *loader) decode(root *yamltree.Node, name string) *Scenario {
+	l.root = root
+	s := &Scenario{File: name}
+	l.Decode(root, "", "the scenario", s)
+	return s
 }
 
 // Marshal writes a Scenario as a file that Load reads back to the same Scenario, except for the secrets in a program's commands.

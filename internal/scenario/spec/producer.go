@@ -55,7 +55,7 @@ func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *yamltree
 			return err
 		}
 		if len(p.Topics) > 1 && s.recreates(name) {
-			return l.Refuse(path+"/topic", fmt.Sprintf("recreate_topic deletes %s, so that topic needs an entry of its own", name))
+			return l.Refuse(path+"/topic", fmt.Sprintf("the timeline deletes %s, so that topic needs an entry of its own", name))
 		}
 		if err := l.checkPartitionShares(p, topic, path); err != nil {
 			return err
@@ -64,7 +64,7 @@ func (l *loader) checkEachTopic(s *Scenario, p *Producer, path string) *yamltree
 			return err
 		}
 	}
-	return nil
+	return l.checkEventAge(s, p, path)
 }
 
 // Compresses reports whether a producer's records may be compressed, by itself or by a broker.
@@ -83,7 +83,9 @@ func (s *Scenario) Compresses(p *Producer) bool {
 // scenario sets a capacity or a threshold that would show it.
 func (s *Scenario) compressionWarnings() []string {
 	c := &s.Cluster
-	throttled := slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.Bandwidth() > 0 || As[Reassign](e.Action).Throttle > 0 })
+	throttled := slices.ContainsFunc(s.Timeline, func(e Event) bool {
+		return e.Bandwidth() > 0 || As[Reassign](e.Action).Throttle > 0 || new(As[AlterConfig](e.Action)).isOfBrokers()
+	})
 	limited := c.Network.Interface+c.Network.Flow+c.Network.CrossZone.Bandwidth+c.Network.SameZone.Bandwidth > 0
 	measured := slices.ContainsFunc(s.Expect.Thresholds, func(a Assertion) bool { return strings.HasSuffix(a.Metric, "_throughput") })
 	if !throttled && !limited && !measured && len(c.Network.Links)+len(s.Quotas) == 0 &&

@@ -267,6 +267,8 @@ type Producer struct {
 	OneBootstrap bool       `key:"one_bootstrap" default:"false" doc:"Their bootstrap.servers names only broker-1, and not every broker."`
 	Established  bool       `key:"established" default:"false" doc:"They have run for long, so the leaders know them, and no batch can overtake their first batch in a partition (first-sequence in [the differences from Kafka](fidelity.md)). A restarted producer and an added partition are still new. The drills set this key; real runs ignore it."`
 
+	EventAge time.Duration `key:"event_age" min:"1ms" max:"87600h" doc:"Dates each record's timestamp this far back, as in a backfill."`
+
 	NewClients *NewClients `key:"new_clients" doc:"The application makes a client for each request, or [leaks clients](../reference/applications-reference.md#client-leaks-and-the-limits-of-a-broker)."`
 
 	OnError        string        `key:"on_error" enum:"continue|exit" doc:"exit ends the process at the first send or call that fails, and the records in its buffer are gone. Without this key the application continues."`

@@ -88,8 +88,10 @@ func (l *loader) checkTiering(c *Cluster, t *config.Topic, wasTiered bool, path 
 // checkAlteredTiering applies the changes of each topic in the order of their times, because a rule may span several events.
 func (l *loader) checkAlteredTiering(s *Scenario) *yamltree.Error {
 	var events []*Event
-	for e := range eventsOf[*AlterConfig](s) {
-		events = append(events, e)
+	for e, keys := range eventsOf[*AlterConfig](s) {
+		if keys.Topic != "" {
+			events = append(events, e)
+		}
 	}
 	slices.SortStableFunc(events, func(a, b *Event) int { return cmp.Compare(a.At, b.At) })
 	current := map[string]*config.Topic{} // only looked up

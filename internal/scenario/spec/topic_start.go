@@ -202,7 +202,7 @@ func (l *loader) checkHistory(s *Scenario, t *Topic, path string) *yamltree.Erro
 		}
 	}
 	if s.recreates(t.Name) {
-		return l.Refuse(path, "a topic that recreate_topic deletes cannot have history; let a producer write the records instead")
+		return l.Refuse(path, "a topic that the timeline deletes cannot have history; let a producer write the records instead")
 	}
 	return nil
 }

@@ -37,6 +37,9 @@ const (
 	RetiresBroker     // its target leaves the cluster for good
 	ChangesPartitions // a topic gets other partitions, which groups must assign
 	DeletesRecords    // whether or not they have been read
+	DeletesTopic      // and may create another of its name
+	ElectsLeaders     // of the partitions that need it, of which a healthy cluster has none
+	ElectsUncleanly   // a new leader may lack committed records
 	SkipsRecords      // a group may never receive some
 	ChangesQuotas     // of a client.id
 	LimitsCapacity    // of a processor, a disk or a link

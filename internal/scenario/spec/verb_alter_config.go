@@ -11,18 +11,21 @@ import (
 
 // AlterConfig is the operator action alter_config.
 type AlterConfig struct {
-	Topic    string       `key:"topic" need:"yes" doc:"the topic."`
-	Config   []KV         `key:"config" need:"yes" doc:"the topic's new properties. These can change: compression.type, max.message.bytes, min.insync.replicas, retention.bytes, retention.ms, segment.bytes, segment.ms, unclean.leader.election.enable, and those of tiered storage."`
+	Topic    string       `key:"topic" doc:"the topic, unless the event has brokers as its target."`
+	Config   []KV         `key:"config" need:"yes" doc:"the new properties. The error for a property that cannot change lists those that can."`
 	Settings config.Topic // Config on top of the topic's own
 }
 
 func init() {
 	defineVerb(&AlterConfig{}, Verb{
-		Name: "alter_config", noun: "new configuration", Operator: true, checkAll: (*loader).checkAlteredTiering,
-		Odds:    Odds{Scopes: Unrestricted, Weight: 1, Once: true},
-		Example: "{ at: 10s, operator: alter_config, topic: orders, config: { retention.ms: 1h } }",
-		doc: "A topic's properties change, as with kafka-configs --alter. Guarantees follow the weakest settings that the " +
-			"topic has during the run. It lasts until the controllers have committed the change.",
+		Name: "alter_config", noun: "new configuration", Operator: true, target: optional, targets: AtNodes | AtZones,
+		checkAll: (*loader).checkAlteredTiering,
+		Odds:     Odds{Scopes: Unrestricted, Weight: 1, Once: true},
+		Example:  "{ at: 10s, operator: alter_config, topic: orders, config: { retention.ms: 1h } }",
+		doc: "The properties of a topic, or of the brokers of a target, change as with kafka-configs --alter. A topic can change " +
+			strings.Join(alterable, ", ") + ", and the properties of tiered storage. Guarantees follow the weakest settings that the " +
+			"topic has during the run. A broker can change " + strings.Join(alterableOfBrokers, ", ") + ". It lasts until the " +
+			"controllers have committed the change; a broker must run to accept its own.",
 	})
 }
 
@@ -40,14 +43,41 @@ func (a *AlterConfig) EndsTiering() bool {
 	})
 }
 
-// check reads a topic's new properties.
-func (a *AlterConfig) check(l *loader, s *Scenario, _ *Event, path string) *yamltree.Error {
+func (a *AlterConfig) check(l *loader, s *Scenario, e *Event, path string) *yamltree.Error {
+	switch hasTarget := e.Target.Kind != TargetNone; {
+	case hasTarget == (a.Topic != ""):
+		return l.Refuse(path, `alter_config needs either the key "topic", or brokers under the key "target"`)
+	case len(a.Config) == 0:
+		return l.Refuse(path+"/config", "alter_config changes nothing")
+	case hasTarget:
+		return a.checkBrokers(l, s, e, path)
+	}
+	return a.checkTopic(l, s, path)
+}
+
+func (a *AlterConfig) checkBrokers(l *loader, s *Scenario, e *Event, path string) *yamltree.Error {
+	controllerNames := s.Cluster.NodeNames(func(n Node) bool { return n.Controller })
+	namesController := slices.ContainsFunc(e.Target.Nodes, func(name string) bool { return slices.Contains(controllerNames, name) })
+	if namesController || e.Target.Kind == TargetControllers || e.Target.Kind == TargetActiveController {
+		return l.Fail(l.At(path+"/target"), "alter_config changes brokers, not controllers", e.Target.Text)
+	}
+	if _, wrong := config.ParseBroker(a.Config); wrong != nil {
+		return propertyError(l.Decoder, path+"/config", wrong)
+	}
+	for _, kv := range a.Config {
+		if !slices.Contains(alterableOfBrokers, kv.Name) {
+			return l.Refuse(path+"/config//"+kv.Name, "change a default of topics on each topic, with the key topic. "+
+				"Only these properties of a broker can change during a run: "+strings.Join(alterableOfBrokers, ", "))
+		}
+	}
+	return nil
+}
+
+// checkTopic reads a topic's new properties.
+func (a *AlterConfig) checkTopic(l *loader, s *Scenario, path string) *yamltree.Error {
 	topic, err := l.topic(s, a.Topic, path+"/topic")
 	if err != nil {
 		return err
-	}
-	if len(a.Config) == 0 {
-		return l.Refuse(path+"/config", "alter_config changes nothing")
 	}
 	settings, wrong := config.ParseTopic(a.Config, topic.Settings)
 	if wrong != nil {
@@ -65,17 +95,30 @@ func (a *AlterConfig) check(l *loader, s *Scenario, _ *Event, path string) *yaml
 
 // alterable are the properties of a topic whose weakest value in a run the checkers can work with.
 var alterable = []string{"compression.type", "max.message.bytes", "min.insync.replicas", "retention.bytes", "retention.ms",
-	"segment.bytes", "segment.ms", "unclean.leader.election.enable"}
+	"segment.bytes", "segment.ms", "unclean.leader.election.enable",
+	"follower.replication.throttled.replicas", "leader.replication.throttled.replicas"}
+
+// alterableOfBrokers are the dynamic properties of a broker on which no guarantee depends. Each is a number of bytes a second.
+var alterableOfBrokers = []string{"follower.replication.throttled.rate", "leader.replication.throttled.rate",
+	"remote.log.manager.copy.max.bytes.per.second", "remote.log.manager.fetch.max.bytes.per.second"}
 
 func (a *AlterConfig) change() string {
 	text := a.Topic
 	for _, kv := range a.Config {
 		text += " " + kv.Name + "=" + kv.Value
 	}
-	return text
+	return strings.TrimSpace(text)
 }
 
+// isOfBrokers reports whether the change is one of brokers, and not of a topic.
+func (a *AlterConfig) isOfBrokers() bool { return a.Topic == "" && len(a.Config) > 0 }
+
 func (a *AlterConfig) scale(n Scale) {
+	if a.isOfBrokers() {
+		settings, _ := config.ParseBroker(a.Config) // the loader has checked them
+		a.Config = n.scaleProperties(a.Config, brokerCapacities(&settings, 1), false)
+		return
+	}
 	a.Config = n.scaleProperties(a.Config, topicCapacities(&a.Settings), false)
 }
 
@@ -90,7 +133,12 @@ func (s *Scenario) SettingsOf(t *Topic) []*config.Topic {
 	return list
 }
 
-func (a *AlterConfig) draw(g *Generator, _ *Event) bool {
+func (a *AlterConfig) draw(g *Generator, e *Event) bool {
+	if g.chance("of brokers", 20) {
+		e.Target = g.oneBroker()
+		a.Config = []KV{{Name: pick(g, "throttle", alterableOfBrokers[:2]...), Value: "1000000"}}
+		return true
+	}
 	topic := g.topic("altered topic")
 	a.Topic = topic.Name
 	if g.Scenario.Cluster.HasObjectStore() && g.chance("switch tiering", 70) {
@@ -108,6 +156,11 @@ func (a *AlterConfig) draw(g *Generator, _ *Event) bool {
 	}
 	a.Config = []KV{{Name: "min.insync.replicas", Value: strconv.FormatInt(g.number("minimum", least, topic.ReplicationFactor), 10)}}
 	return true
+}
+
+// likelyHits needs a broker that runs, because only a broker itself accepts its properties.
+func (a *AlterConfig) likelyHits(f *forecast, e *Event) bool {
+	return !a.isOfBrokers() || f.anyRuns(&e.Target)
 }
 
 // switchTiering switches a topic's tiered storage on or off, or stops its uploads.

@@ -32,22 +32,20 @@ func init() {
 	})
 }
 
-func (*RecreateTopic) traits(*Event) Trait { return KeepsReplicas | ChangesPartitions | DeletesRecords }
+func (*RecreateTopic) traits(*Event) Trait {
+	return KeepsReplicas | ChangesPartitions | DeletesRecords | DeletesTopic
+}
 
 func (r *RecreateTopic) change() string { return r.Topic }
 
-// recreates reports whether the timeline deletes a topic and creates it again.
+// recreates reports whether the timeline deletes a topic, and perhaps creates it again.
 func (s *Scenario) recreates(topic string) bool {
-	for _, r := range eventsOf[*RecreateTopic](s) {
-		if r.Topic == topic {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Timeline, func(e Event) bool { return e.has(DeletesTopic) && e.Topic() == topic })
 }
 
 // Lives lists the topics of a run: those that there are at the start and, behind them, the ones that
-// recreate_topic puts in the place of one of them, in the order of the file.
+// recreate_topic puts in the place of one of them, in the order of the file. A topic that is deleted for good has a
+// successor too, which is never created.
 func (s *Scenario) Lives() []Topic {
 	lives := slices.Clone(s.Topics)
 	for _, r := range eventsOf[*RecreateTopic](s) {
@@ -56,6 +54,9 @@ func (s *Scenario) Lives() []Topic {
 			t.Partitions, t.Replicas = r.Partitions, nil // the controller places them
 		}
 		lives = append(lives, t)
+	}
+	for _, d := range eventsOf[*DeleteTopic](s) {
+		lives = append(lives, *s.Topic(d.Topic))
 	}
 	return lives
 }
@@ -97,30 +98,36 @@ func (e *Event) names(topic string) bool {
 	return e.Topic() == topic || topicOf(e.Partition()) == topic || slices.Contains(e.Topics(), topic)
 }
 
-// Keeps says why an event cannot recreate a topic; "" if it can.
+// Keeps says why an event cannot delete or recreate a topic; "" if it can.
 func (s *Scenario) Keeps(t *Topic, e *Event) string {
+	_, isForGood := e.Action.(*DeleteTopic)
 	for i := range s.Timeline {
-		if o := &s.Timeline[i]; o != e && o.names(t.Name) {
+		switch o := &s.Timeline[i]; {
+		case o == e || !o.names(t.Name):
+		case isForGood && o.At < e.At && !o.has(DeletesTopic):
+		case isForGood:
+			return fmt.Sprintf("line %d also names %s, which does not exist after this event", o.Line, t.Name)
+		default:
 			return fmt.Sprintf("line %d also names %s, and it is unclear whether that means the old or the new topic", o.Line, t.Name)
 		}
 	}
 	for i := range s.Workload.Consumers {
 		if c := &s.Workload.Consumers[i]; slices.Contains(c.Topics, t.Name) && (c.Share || c.CopyTo != "") {
-			return fmt.Sprintf("%s reads %s as a share group or with copy_to, which cannot be checked across a recreated topic"+
+			return fmt.Sprintf("%s reads %s as a share group or with copy_to, which cannot be checked across a deleted topic"+
 				emptyInstead, c.Name, t.Name)
 		}
 	}
 	switch {
 	case s.Transactional(t.Name):
-		return fmt.Sprintf("%s is written in transactions, which cannot be checked across a recreated topic"+emptyInstead, t.Name)
+		return fmt.Sprintf("%s is written in transactions, which cannot be checked across a deleted topic"+emptyInstead, t.Name)
 	case t.Compacted():
-		return fmt.Sprintf("%s is compacted, and its keys cannot be checked across a recreated topic; set its cleanup.policy to delete",
+		return fmt.Sprintf("%s is compacted, and its keys cannot be checked across a deleted topic; set its cleanup.policy to delete",
 			t.Name)
 	case s.HoldsLetters(t.Name):
-		return fmt.Sprintf("%s is a dead-letter queue, which cannot be recreated", t.Name)
+		return fmt.Sprintf("%s is a dead-letter queue, which cannot be deleted", t.Name)
 	}
 	for _, r := range s.releases() {
-		if version, _ := r.Newest(kmsg.Produce, produceByID); version < produceByID {
+		if version, _ := r.Newest(kmsg.Produce, produceByID); version < produceByID && !isForGood {
 			return fmt.Sprintf("the nodes run %s, and before Kafka 4.1 Produce requests have no topic id, "+
 				"so a request in flight could belong to either topic"+emptyInstead, &r)
 		}

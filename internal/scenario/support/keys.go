@@ -51,6 +51,7 @@ var keyLimits = []keyLimit{
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return plan.Executes[*spec.Replay](p) })},
 	{"several topics", Real | Virtual, "write one entry for each topic",
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return len(p.Topics) > 1 })},
+	{"event_age", Real | Virtual | VirtualKafka, remove, inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.EventAge > 0 })},
 	{"message_sizes", Real | Virtual, "set one message_size instead",
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.MessageSizes != nil })},
 	{"compressibility", Real | Virtual, remove,

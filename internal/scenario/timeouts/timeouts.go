@@ -43,7 +43,7 @@ func Of(s *plan.Cluster) []Timeout {
 		t.addTopic(s, s.Topics[i].Name, &s.Topics[i].Settings)
 	}
 	for i := range s.Timeline {
-		if keys, alters := s.Timeline[i].Action.(*spec.AlterConfig); alters && len(keys.Config) > 0 {
+		if keys, alters := s.Timeline[i].Action.(*spec.AlterConfig); alters && keys.Topic != "" {
 			t.addTopic(s, keys.Topic, &keys.Settings)
 		}
 	}

@@ -96,8 +96,11 @@ func (f *Injector) resetConnections(e *plan.Event) timeline.Action {
 // growLimit bounds how long added partitions may take to have leaders.
 const growLimit = time.Minute
 
-// alterConfig changes a topic's properties.
+// alterConfig changes the properties of a topic or of brokers.
 func (f *Injector) alterConfig(e *plan.Event) timeline.Action {
+	if e.Topic() == "" {
+		return f.alterBrokers(e)
+	}
 	return func(ctx context.Context) (string, func() error, error) {
 		keys := spec.As[spec.AlterConfig](e.Action)
 		return e.Change(), nil, f.Admin.SetConfig(ctx, kmsg.ConfigResourceTypeTopic, keys.Topic, keys.Config)

@@ -119,7 +119,9 @@ func (a adminObserver) Reset(m *client.Commit, code int16) {
 		return
 	}
 	c.Observer.checkCommitted(g, m)
-	if t := &c.Plan.Topics[m.Topic]; m.Since == 0 || t.Compacted() || t.Settings.MessageTimestampType != config.CreateTime || c.RetentionOf(int(m.Topic)).vague {
+	t := &c.Plan.Topics[m.Topic]
+	hasSendTimes := t.Settings.MessageTimestampType == config.CreateTime && c.Plan.EventAge(t) == 0 && !c.RetentionOf(int(m.Topic)).vague
+	if m.Since == 0 || t.Compacted() || !hasSendTimes {
 		return
 	}
 	if b := c.predictor.of(p).misdated(m); b != nil {

@@ -265,7 +265,7 @@ func (c *Cluster) producerConfig(h *Host, identity client.Identity) client.Produ
 	return client.ProducerConfig{
 		Transactions: client.TransactionPlan{Start: startOf(p.StartAt), Every: p.Transaction.Every, AbortPPM: int64(p.Transaction.Abort)},
 		Identity:     identity, Index: h.Number, Settings: settings, Topic: c.topic(p.Topic), MoreTopics: more, Load: load,
-		Observer: c.ProducerObserver(h.Number), Pacer: pacer,
+		Observer: c.ProducerObserver(h.Number), Pacer: pacer, EventAge: p.EventAge,
 	}
 }
 

@@ -170,7 +170,7 @@ func (f *FinalRead) moved(reader int32, p lin.Partition, offset int64) {
 func (f *FinalRead) Done(since clock.Instant) bool {
 	for t := range f.Partitions {
 		for p := range f.Partitions[t] {
-			if f.history.Topics[t].Deleted == 0 && !f.history.Topics[t].Partitions[p].Gone && f.endRead(history.At(t, p), since) < 0 {
+			if f.history.Topics[t].Exists() && !f.history.Topics[t].Partitions[p].Gone && f.endRead(history.At(t, p), since) < 0 {
 				return false
 			}
 		}
@@ -219,7 +219,7 @@ func (f *FinalRead) Finish(since clock.Instant) (unread []reports.Reason) {
 		for i, read := range f.Partitions[t] {
 			p := history.At(t, i)
 			switch end := f.endRead(p, since); {
-			case h.Topics[t].Deleted > 0:
+			case !h.Topics[t].Exists():
 				h.CloseDeleted(f.readerOf(p.Topic), p, read.Position)
 			case end >= 0:
 				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, end, h.Event())

@@ -50,7 +50,7 @@ func (c *Cluster) NewInvariants() *invariant.Checker {
 			if i, known := c.indexOf[topic]; known {
 				return s.UncleanElection(&s.Topics[i])
 			}
-			return s.Brokers.Settings.TopicDefaults.UncleanLeaderElection
+			return s.InternalUncleanElection()
 		},
 		Images: c.observeBroker,
 		Leads:  c.observeLeader,

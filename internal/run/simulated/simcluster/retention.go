@@ -23,7 +23,7 @@ type Retention struct {
 	holdsCopiedHistory bool
 
 	deletes bool          // cleanup.policy has delete
-	age     time.Duration // the least retention.ms in the run; negative keeps for ever
+	age     time.Duration // the least retention.ms in the run, less the age of events; negative keeps for ever
 	Longest time.Duration // the most
 	Bytes   int64         // the least retention.bytes of a partition; negative is no limit
 	// compacted logs shrink by their cleaners too, so that their size proves nothing, nor
@@ -50,6 +50,9 @@ func retentionOf(s *plan.Cluster, t *spec.Topic) Retention {
 		if longest >= 0 && (x.RetentionMillis < 0 || x.RetentionMillis > longest) {
 			longest = x.RetentionMillis
 		}
+	}
+	if millis >= 0 { // a record with an old event time expires that much sooner after its send
+		millis = max(0, millis-s.EventAge(t).Milliseconds())
 	}
 	copiesHistory := func(f spec.Inflow) bool { return f.Copy == t.Name && f.History.Size > 0 && f.Mirror.StartAt != nil }
 	return Retention{

@@ -6,8 +6,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/quota"
+	"github.com/windtunnel/windtunnel/internal/run/operator"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/netsim"
+	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/sim/client"
 )
 
@@ -40,6 +43,10 @@ func (in *Injector) alter(r *request, operation client.Operation) {
 func alterConfig(in *Injector, f *Fault) {
 	e := f.Event
 	keys := spec.As[spec.AlterConfig](e.Action)
+	if keys.Topic == "" {
+		alterBrokers(in, f)
+		return
+	}
 	in.alter(&request{
 		fault: f, subject: "config of " + keys.Topic,
 		unfinished: fmt.Sprintf("alter_config: the controllers had not applied the change to %s by the end of the run", keys.Topic),
@@ -47,6 +54,17 @@ func alterConfig(in *Injector, f *Fault) {
 			return !slices.ContainsFunc(keys.Config, func(kv spec.KV) bool { return !slices.Contains(in.Image().TopicConfig(keys.Topic), kv) })
 		},
 	}, client.Operation{Kind: client.AlterConfig, Topic: keys.Topic, Config: keys.Config})
+}
+
+// alterBrokers changes the dynamic properties of the brokers of an event's target.
+func alterBrokers(in *Injector, f *Fault) {
+	f.Hosts = slices.DeleteFunc(f.Hosts, func(h netsim.HostID) bool { return in.Hosts[h].Role != simcluster.RoleBroker || in.StaysDown(h) })
+	if len(f.Hosts) == 0 {
+		in.skip(f, reports.TargetMissing, "the target "+f.Event.Target.Text+" matched no broker that runs or will return")
+		return
+	}
+	f.Notes = append(f.Notes, "on "+in.listed(f.Hosts))
+	in.runScript(f, &operator.BrokerConfig{Brokers: in.nodeIDs(f), Config: spec.As[spec.AlterConfig](f.Event.Action).Config})
 }
 
 func alterQuota(in *Injector, f *Fault) {

@@ -54,7 +54,8 @@ func runTo(in *simfault.Injector, at time.Duration) { in.World.Run(history.Origi
 func TestEveryVerbHasAnEffect(t *testing.T) {
 	testtier.Long(t)
 	for _, v := range spec.VerbTable() {
-		if v.Traits().Has(spec.MovesClients | spec.NeedsOwnProgram | spec.NeedsTiering) { // these need another scenario, and have their own tests
+		if v.Traits().Has(spec.MovesClients | spec.NeedsOwnProgram | spec.NeedsTiering | spec.ElectsLeaders) {
+			// These need another scenario, and have their own tests.
 			continue
 		}
 		t.Run(v.Name, func(t *testing.T) {

@@ -27,6 +27,7 @@ type operations struct {
 	storms      []*storm
 	pastStorms  []*storm
 	failovers   []*failover
+	scripts     []*scriptRun
 	nextPoll    clock.Instant
 }
 
@@ -73,7 +74,8 @@ func (in *Injector) answer(subject string) {
 
 // due is when the operations must be polled next.
 func (o *operations) due() clock.Instant {
-	if len(o.requests)+len(o.throttles)+len(o.recreations)+len(o.arrivals)+len(o.departures)+len(o.storms)+len(o.failovers) == 0 {
+	ofNodes := len(o.arrivals) + len(o.departures) + len(o.failovers)
+	if ofNodes+len(o.requests)+len(o.throttles)+len(o.recreations)+len(o.storms)+len(o.scripts) == 0 {
 		return clock.Never
 	}
 	return o.nextPoll
@@ -91,6 +93,7 @@ func (in *Injector) pollOperations() {
 	o.arrivals = slices.DeleteFunc(o.arrivals, func(f *Fault) bool { return in.closeIf(in.allServe(f.Hosts), f) })
 	o.departures = slices.DeleteFunc(o.departures, func(d *departure) bool { return in.closeIf(d.advance(in), d.fault) })
 	o.storms = slices.DeleteFunc(o.storms, func(s *storm) bool { return in.closeIf(s.advance(in), s.fault) })
+	o.scripts = slices.DeleteFunc(o.scripts, func(r *scriptRun) bool { return in.closeIf(r.advance(in), r.fault) })
 }
 
 // Unfinished explains the operator's actions that are not complete. A run proves nothing about them.
@@ -123,6 +126,9 @@ func (in *Injector) Unfinished() (out []reports.Reason) {
 	for _, s := range o.storms {
 		add(s.fault, "admin_storm: at the end of the run "+s.leftovers(in))
 	}
+	for _, r := range o.scripts {
+		add(r.fault, r.unfinished())
+	}
 	for _, r := range o.requests {
 		add(r.fault, r.unfinished)
 	}
@@ -132,6 +138,9 @@ func (in *Injector) Unfinished() (out []reports.Reason) {
 // Operated implements simcluster.Operator. An operation that the cluster refused did nothing.
 func (in *Injector) Operated(o *client.Operation, code int16) {
 	switch {
+	case o.Kind == client.Send:
+		in.handleScriptResponse(o)
+		return
 	case o.Kind == client.AddPartitions && code == kerr.InvalidPartitions.Code && in.PartitionNamed(o.Topic, o.Count-1) != nil,
 		o.Kind == client.Unregister && in.Image().Broker(o.Broker) == nil:
 		return // a retry after a lost response
