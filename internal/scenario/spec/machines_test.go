@@ -130,8 +130,9 @@ func TestMachineMistakes(t *testing.T) {
 		"more than 200 billion records":               {topic: rf + "history: { size: 20TB, message_size: 32B }"},
 		"would hold 20 GB of history on a disk of 10": {topic: rf + "history: { size: 20GB }", cluster: "disks: { capacity: 10GB }"},
 		"as a share group or with copy_to":            {topic: rf + "history: { size: 1GB }", consumers: "{ name: c, group: g, topic: events, share: true }"},
-
-			"the timeline deletes":                      {topic: rf + "history: { size: 1GB }", timeline: "{ at: 1s, operator: recreate_topic, topic: events }"},
+		"the timeline deletes": {
+			topic: rf + "history: { size: 1GB }", timeline: "{ at: 1s, operator: recreate_topic, topic: events }",
+		},
 	} {
 		if _, err := f.load(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got: %v", want, err)
