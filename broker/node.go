@@ -44,7 +44,7 @@ type Config struct {
 	IsBroker     bool
 	IsController bool
 	Listeners    listener.Set
-	LogDir       string // the data directory's path, for DescribeLogDirs only
+	LogDirs      []string // the names of the host's volumes, as in log.dirs; nil is one without a name
 	Voters       []controller.Voter
 	Broker       config.Broker
 	Overrides    []config.KV // Broker as it was written, for DescribeConfigs
@@ -164,7 +164,7 @@ func New(cfg Config) *Node {
 
 func (n *Node) newBroker() {
 	cfg := n.cfg.Broker
-	n.logs = log.NewManager(cfg)
+	n.logs = log.NewManager(cfg, n.cfg.LogDirs...)
 	n.partitions = partition.NewManager(cfg, n.cfg.NodeID, n.logs, n.caller)
 	n.groups = group.NewManager(cfg, n.partitions, n.conns, n.caller)
 	n.shares = share.NewManager(cfg, n.partitions, n.conns, n.caller, n.cfg.Listeners.All)
@@ -183,7 +183,7 @@ func (n *Node) newBroker() {
 	}
 	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller, cfg.Behavior)
 	n.metadata.discovery = newVoterDiscovery(n.cfg.ClusterID, n.cfg.BootstrapControllers, n.caller)
-	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, LogDir: n.cfg.LogDir, Listeners: n.cfg.Listeners.All}
+	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, Listeners: n.cfg.Listeners.All}
 	n.server = api.NewServer(self, cfg, n.cfg.Overrides, n.conns, n.caller, n.caller,
 		api.NewData(n.partitions, n.conns, n.cfg.Listeners.All), n.groups, n.shares, n.txns, n.shareState)
 	n.groups.SetMarkerAnswerer(n.server)
@@ -308,7 +308,9 @@ func (n *Node) tooMany(c *step.Context, ev *edge.Event) bool {
 func (n *Node) disk(c *step.Context, r *edge.DiskResult) {
 	switch r.Token.Owner {
 	case step.OwnerLog:
-		n.logs.Disk(c, r)
+		if n.logs.Disk(c, r) {
+			n.directoryFailed(c)
+		}
 	case step.OwnerController:
 		n.controller.Disk(c, r)
 	case step.OwnerLogDirs:
@@ -346,6 +348,8 @@ func (n *Node) timer(c *step.Context, id timer.ID) {
 		n.txns.Timer(c, id)
 	case step.OwnerShareState:
 		n.shareState.Timer(c, id)
+	case step.OwnerLogDirs:
+		n.checkFailureRecorded(c, int(id.A))
 	case step.OwnerForward:
 		n.server.Timer(c, id)
 	case step.OwnerTiering:
@@ -490,13 +494,7 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 	n.reconfigure(c, old, image)
 	n.server.SetImage(image)
 	n.partitions.Apply(c, old, image)
-	n.groups.Apply(c, old, image)
-	n.shares.Apply(c, image)
-	n.txns.Apply(c, image)
-	n.shareState.Apply(c, image)
-	if n.tiering != nil {
-		n.tiering.Apply(c, image)
-	}
+	n.followReplicas(c, old)
 	n.lifecycle.SetMetadataOffset(c, image.Offset)
 	if !n.swept && n.serving() {
 		// Only now is it certain that a log which the image does not give us is
@@ -572,7 +570,7 @@ func (n *Node) Ready() bool {
 // by which a client finds the active controller.
 func isForwarded(key int16) bool {
 	switch key {
-	case 18, 60, 56, 62, 63, 67:
+	case 18, 60, 56, 62, 63, 67, 73:
 		return false
 	}
 	return true

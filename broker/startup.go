@@ -61,6 +61,7 @@ func (n *Node) register(c *step.Context) {
 	if n.logs.CleanShutdown() {
 		previous = n.logs.PreviousBrokerEpoch()
 	}
+	n.announceDirectories(c)
 	n.lifecycle.Start(c, previous)
 }
 

@@ -55,6 +55,7 @@ func (s *screen) answer(r *Result) {
 	s.missed(r)
 	s.faults(r)
 	s.exits(r)
+	s.failedDisks(r)
 	s.records(r)
 	s.harms(r)
 	s.skipped(r)

@@ -148,9 +148,11 @@ type Result struct {
 
 	Nodes []Node `json:"nodes"`
 	// Damaged names the partitions in whose files a fault has changed bytes.
-	Damaged []string      `json:"damaged_partitions,omitempty"`
-	Halts   []Halt        `json:"halts,omitempty"`
-	Series  []SeriesPoint `json:"series"` // one per virtual second
+	Damaged []string `json:"damaged_partitions,omitempty"`
+	Halts   []Halt   `json:"halts,omitempty"`
+	// FailedDisks are the log directories that have gone offline on brokers with several.
+	FailedDisks []FailedDisk  `json:"failed_disks,omitempty"`
+	Series      []SeriesPoint `json:"series"` // one per virtual second
 
 	// Unknown has the JSON keys of the figures that a real run cannot see. Their fields are 0, and result.json has null.
 	Unknown []string `json:"unknown_figures,omitempty"`

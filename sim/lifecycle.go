@@ -114,6 +114,15 @@ func (w *World) LoseDisk(h netsim.HostID) {
 	}
 }
 
+// LoseDevice is LoseDisk for one device of a host's disk, counted from 0.
+func (w *World) LoseDevice(h netsim.HostID, device int) {
+	x := &w.hosts[h]
+	w.Kill(h)
+	x.disk.LoseDevice(device)
+	w.diskMoved(x)
+	w.happened(x, fmt.Sprintf("device %d lost", device))
+}
+
 // RestoreDisk replaces a host's disk by an earlier copy of it. A running process is
 // killed first, as by LoseDisk.
 func (w *World) RestoreDisk(h netsim.HostID, b *disk.Backup) {
@@ -124,10 +133,10 @@ func (w *World) RestoreDisk(h netsim.HostID, b *disk.Backup) {
 	w.happened(x, "disk restored")
 }
 
-// ThrottleDisk limits the bandwidth or IOPS of a host's disk; the zero Throttle ends that.
-func (w *World) ThrottleDisk(h netsim.HostID, t disk.Throttle) {
+// ThrottleDisk limits the bandwidth or IOPS of one device of a host's disk; the zero Throttle ends that.
+func (w *World) ThrottleDisk(h netsim.HostID, device int, t disk.Throttle) {
 	x := &w.hosts[h]
-	x.disk.SetThrottle(w.Now(), t)
+	x.disk.Drive(device).SetThrottle(w.Now(), t)
 	w.diskMoved(x)
 }
 

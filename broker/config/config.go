@@ -224,6 +224,8 @@ type Broker struct {
 	ReplicationQuotaWindows       int64
 	ReplicationQuotaWindowSeconds int64
 
+	LogDirs LogDirs
+
 	// Topics.
 	AutoCreateTopicsEnable   bool
 	DeleteTopicEnable        bool
@@ -276,4 +278,12 @@ const InternalTopicLossProperty = "windtunnel.internal.topics.allow.data.loss"
 // ProtectsInternalTopics reports whether the node keeps the contents of the internal topics against any request. Kafka does not.
 func (b *Broker) ProtectsInternalTopics() bool {
 	return !b.AllowInternalTopicLoss && !b.Behavior.IsKafka()
+}
+
+// LogDirs are the properties of a broker with several log directories.
+type LogDirs struct {
+	FailureTimeoutMillis int64 // log.dir.failure.timeout.ms
+	MoveBytesPerSecond   int64 // replica.alter.log.dirs.io.max.bytes.per.second; MaxInt64 is no limit
+	QuotaWindows         int64
+	QuotaWindowSeconds   int64
 }

@@ -37,7 +37,8 @@ func dynamicTable() map[string]struct{} {
 		"log.cleaner.io.max.bytes.per.second": {},
 		"producer.id.expiration.ms":           {}, "transaction.partition.verification.enable": {},
 		"leader.replication.throttled.rate": {}, "follower.replication.throttled.rate": {},
-		"group.consumer.assignment.interval.ms": {}, "group.share.assignment.interval.ms": {},
+		"replica.alter.log.dirs.io.max.bytes.per.second": {},
+		"group.consumer.assignment.interval.ms":          {}, "group.share.assignment.interval.ms": {},
 		"group.streams.assignment.interval.ms":             {},
 		"errors.deadletterqueue.auto.create.topics.enable": {}, "errors.deadletterqueue.topic.name.prefix": {},
 	}

@@ -79,7 +79,7 @@ func unsupportedBrokerRows() []Row[Broker] {
 		row("client.quota.callback.class", noPlugins, "remove it, and set quotas with brokerctl quota"),
 		row("control.plane.listener.name", "it belongs to ZooKeeper mode", "set controller.listener.names"),
 		row("controller.quorum.auto.join.enable", "voters cannot be added to a running quorum", "name every controller in --initial-controllers", "false"),
-		row("cordoned.log.dirs", "a node has one log directory", "remove it, and move replicas away with brokerctl reassign"),
+		row("cordoned.log.dirs", "every log directory takes new replicas", "remove it, and move replicas away with brokerctl reassign"),
 		row("delegation.token.master.key", removedInKafka4, "set delegation.token.secret.key"),
 		row(rebalanceProtocols, "feature levels decide which group protocols are on",
 			"list both classic and consumer; to turn the consumer protocol off in a new cluster, set windtunnel.bootstrap.features=group.version=0", "any list with classic and consumer"),
@@ -154,10 +154,6 @@ var harmlessBrokerProperties = [][2]string{
 		inter.broker.protocol.version
 		unstable.api.versions.enable
 		unstable.feature.versions.enable`},
-	{"a node has one log directory", `
-		alter.log.dirs.replication.quota.window.num
-		alter.log.dirs.replication.quota.window.size.seconds
-		log.dir.failure.timeout.ms`},
 	{"brokers read only listener.name.NAME.MECHANISM.sasl.jaas.config, as in Kafka", `
 		sasl.jaas.config`},
 	{"it applies to Kerberos, which sasl.enabled.mechanisms refuses", `

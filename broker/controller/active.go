@@ -270,6 +270,7 @@ var operations = [kmsg.MaxKey + 1]func(*change, kmsg.Request) kmsg.Response{
 	kmsg.UnregisterBroker:           with((*change).unregisterBroker),
 	kmsg.AlterPartition:             with((*change).alterPartition),
 	kmsg.AllocateProducerIDs:        with((*change).allocateProducerIDs),
+	kmsg.AssignReplicasToDirs:       with((*change).assignReplicasToDirs),
 	kmsg.CreateTopics:               with((*change).createTopics),
 	kmsg.DeleteTopics:               with((*change).deleteTopics),
 	kmsg.CreatePartitions:           with((*change).createPartitions),

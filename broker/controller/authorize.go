@@ -63,7 +63,7 @@ func (t *change) authorize(req kmsg.Request) (denied kmsg.Response, whole bool) 
 // that is not listed alters it, so that forgetting one locks it.
 func clusterOperation(key kmsg.Key) acl.Operation {
 	switch key {
-	case kmsg.AlterPartition, kmsg.BrokerRegistration, kmsg.BrokerHeartbeat, kmsg.AllocateProducerIDs:
+	case kmsg.AlterPartition, kmsg.BrokerRegistration, kmsg.BrokerHeartbeat, kmsg.AllocateProducerIDs, kmsg.AssignReplicasToDirs:
 		return acl.ClusterAction
 	case kmsg.DescribeQuorum, kmsg.ListPartitionReassignments:
 		return acl.Describe

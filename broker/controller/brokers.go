@@ -28,7 +28,7 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 	case req.ClusterID != t.k.cfg.ClusterID:
 		resp.ErrorCode = errcode.InconsistentClusterID
 		return resp
-	case req.BrokerID < 0 || !validListeners(req.Listeners):
+	case req.BrokerID < 0 || !validListeners(req.Listeners) || !t.validDirectories(req):
 		resp.ErrorCode = errcode.InvalidRegistration
 		return resp
 	}
@@ -53,7 +53,7 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 	}
 	r := &meta.RegisterBrokerRecord{
 		BrokerID: req.BrokerID, BrokerEpoch: t.offset, IncarnationID: req.IncarnationID,
-		Fenced: true, Features: features,
+		Fenced: true, Features: features, Directories: directoryIDs(req.LogDirs),
 	}
 	for i := range req.Listeners {
 		l := &req.Listeners[i]
@@ -67,6 +67,7 @@ func (t *change) registerBroker(req *kmsg.BrokerRegistrationRequest) kmsg.Respon
 	case old != nil && old.Incarnation == req.IncarnationID:
 		// The same process has lost the answer to its first attempt (KAFKA-16952).
 		r.BrokerEpoch, r.Fenced, r.InControlledShutdown = old.Epoch, old.Fenced, old.InControlledShutdown
+		r.Directories = old.Directories // its heartbeats name those that have failed since
 		known = old.Rack == r.Rack && slices.Equal(old.Endpoints, r.Endpoints) && slices.Equal(old.Features, r.Features)
 	case old != nil && req.Version >= 3 && req.PreviousBrokerEpoch == old.Epoch:
 		t.changePartitions(transition{removed: old.ID, unclean: nobody, added: nobody})
@@ -127,6 +128,7 @@ func (t *change) heartbeat(req *kmsg.BrokerHeartbeatRequest) kmsg.Response {
 		return resp
 	}
 	t.recordStoreID(req)
+	b = t.takeDirectoriesOffline(b, directoryIDs(req.OfflineLogDirs))
 	s := t.k.active.sessions.touch(b.ID, b.Epoch, t.c.Now)
 	s.offset, s.tracked = req.CurrentMetadataOffset, true
 	s.heard.hear(t.c.Wall, s.offset, t.k.applied)

@@ -71,9 +71,9 @@ func (t *change) partitionChange(topic *meta.Topic, index int32, why transition)
 	return b
 }
 
-// live tells whether a broker may lead now (KIP-841).
+// live tells whether a broker may lead now (KIP-841, KIP-858).
 func (b *partitionChange) live(id int32) bool {
-	if id == b.why.removed || id == b.why.unclean {
+	if id == b.why.removed || id == b.why.unclean || b.image.InOfflineDirectory(b.p, id) {
 		return false
 	}
 	return id == b.why.added || b.image.Active(id)

@@ -102,7 +102,7 @@ func (k *Controller) unreadable(c *step.Context, to *asker) {
 // own account.
 func forwardable(key int16) bool {
 	switch kmsg.Key(key) {
-	case kmsg.AlterPartition, kmsg.BrokerRegistration, kmsg.BrokerHeartbeat, kmsg.AllocateProducerIDs:
+	case kmsg.AlterPartition, kmsg.BrokerRegistration, kmsg.BrokerHeartbeat, kmsg.AllocateProducerIDs, kmsg.AssignReplicasToDirs:
 		return false
 	}
 	return handled(key)

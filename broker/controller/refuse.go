@@ -19,6 +19,8 @@ func refuse(req kmsg.Request, e *kerr.Error) kmsg.Response {
 		resp.ErrorCode, resp.ErrorMessage = code, message
 	case *kmsg.AlterPartitionResponse:
 		resp.ErrorCode = code
+	case *kmsg.AssignReplicasToDirsResponse:
+		resp.ErrorCode = code
 	case *kmsg.AllocateProducerIDsResponse:
 		resp.ErrorCode, resp.ProducerIDStart = code, -1
 	case *kmsg.ElectLeadersResponse:

@@ -3,8 +3,8 @@ package edge
 // DiskOpKind says what a disk operation does.
 type DiskOpKind uint8
 
-// The disk operations. Paths are relative to the machine's data directory,
-// with forward slashes. Which fields are used stands behind each.
+// The disk operations. Paths are relative to the machine's first data directory,
+// with forward slashes; see VolumeRoot for the others. Which fields are used stands behind each.
 const (
 	OpNone     DiskOpKind = iota
 	OpMkdir               // Path; no error if it exists
@@ -22,7 +22,7 @@ const (
 	// OpReplaceFile writes Data to Path+".tmp", syncs it, renames it to Path and
 	// syncs the directory: how Kafka writes its checkpoints.
 	OpReplaceFile
-	// OpVolume asks for the room on the volume of the data directory -> Length, the
+	// OpVolume asks for the room on the volume of Path -> Length, the
 	// bytes that can still be written, and Total, those that it has. Both are -1
 	// where there is no bound.
 	OpVolume

@@ -73,6 +73,11 @@ type Identity struct {
 	RenewsStoreMarker bool
 }
 
+// Directories are the log directories of a broker that has several (KIP-858).
+type Directories struct {
+	Online, Offline [][16]byte
+}
+
 // Controllers is what the lifecycle tells about the controllers that it asks.
 type Controllers interface {
 	ControllerFailed(id caller.NodeID)
@@ -98,6 +103,7 @@ type Manager struct {
 	storeID       string             // proposed with each heartbeat, unless it is empty
 	isHeld        bool               // see Hold
 	notes         []meta.ConfigValue // go with the registration
+	dirs          Directories
 	kafka         kafkaState
 }
 
@@ -128,6 +134,14 @@ func (m *Manager) IsHeld() bool { return m.isHeld }
 func (m *Manager) Release(c *step.Context, notes []meta.ConfigValue) {
 	m.isHeld, m.notes = false, notes
 	m.register(c)
+}
+
+// SetDirectories says which log directories the broker has. The controller learns of a failed one at once.
+func (m *Manager) SetDirectories(c *step.Context, dirs Directories) {
+	m.dirs = dirs
+	if m.epoch >= 0 && m.state != ShuttingDown {
+		m.heartbeat(c)
+	}
 }
 
 // State returns where the broker stands.
@@ -201,7 +215,7 @@ func (m *Manager) register(c *step.Context) {
 	if m.id.Rack != "" {
 		req.Rack = &m.id.Rack
 	}
-	req.PreviousBrokerEpoch = m.previousEpoch
+	req.PreviousBrokerEpoch, req.LogDirs = m.previousEpoch, m.dirs.Online
 	m.send(c, req, kindRegister)
 }
 
@@ -246,6 +260,7 @@ func (m *Manager) heartbeat(c *step.Context) {
 	req.BrokerID, req.BrokerEpoch, req.CurrentMetadataOffset = m.id.NodeID, m.epoch, m.metadata
 	req.WantFence = m.followsKafka() && !m.kafka.logsRecovered
 	req.WantShutdown = m.state == PendingControlledShutdown
+	req.OfflineLogDirs = m.dirs.Offline
 	if m.storeID != "" {
 		req.UnknownTags.Set(meta.StoreIDTag, []byte(m.storeID))
 	}
@@ -382,6 +397,10 @@ func (m *Manager) cure(code int16) string {
 	switch code {
 	case errcode.DuplicateBrokerRegistration:
 		return " Another process uses it, or the session of a killed one has not expired yet (broker.session.timeout.ms)"
+	case errcode.InvalidRegistration:
+		if len(m.dirs.Online) > 0 {
+			return " If a log directory is a copy of another broker's, empty that directory"
+		}
 	case errcode.ClusterAuthorizationFailed:
 		return " The node's user needs ClusterAction on the cluster, or an entry in super.users"
 	case errcode.UnsupportedVersion:

@@ -1,7 +1,7 @@
 // Package log owns the partition logs of one broker: segments, indexes, the
 // leader epoch cache, producer state, checkpoints, retention and recovery, all
 // in Kafka's file formats and under Kafka's file names. A Manager holds every
-// log of one data directory.
+// log of a broker, in one log directory or in several.
 //
 // It never performs I/O: what it wants of the disk goes into step.Context.Out as
 // edge.DiskOp, and results come back through Manager.Disk. It never decides who
@@ -56,10 +56,12 @@ const (
 	Truncated
 	// StartOffsetMoved: StartOffset has risen.
 	StartOffsetMoved
+	// Moved: the log lies in another log directory now.
+	Moved
 )
 
 func (k ChangeKind) String() string {
-	names := [...]string{"none", "end offset moved", "flushed", "loaded", "truncated", "start offset moved"}
+	names := [...]string{"none", "end offset moved", "flushed", "loaded", "truncated", "start offset moved", "moved"}
 	if int(k) < len(names) {
 		return names[k]
 	}

@@ -1,11 +1,15 @@
 package log
 
 import (
+	"encoding/binary"
+	"slices"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
-// recoverParallelMax is how many logs recover at a time.
+// recoverParallelMax is how many logs of one log directory recover at a time.
 const recoverParallelMax = 8
 
 // bootPhase is how far a boot has come, in this order.
@@ -23,18 +27,27 @@ const (
 
 // The files that a boot reads first, by their number in the token.
 const (
-	bootList uint64 = iota
+	bootList uint32 = iota
 	bootCleanShutdown
 	bootMetadataLog
 	bootMarkerGone
 	bootCheckpoint // and those behind it: the checkpoints by their kind
+
+	bootIdentity  = bootCheckpoint + uint32(checkpointKinds)
+	bootFormatted = bootIdentity + 1
 )
 
 // boot is the manager's part of the recovery.
 type boot struct {
 	phase         bootPhase
-	waiting       int
 	hold          bool // stop at bootOpened
+	clean         bool // in every directory, and by the same incarnation
+	previousEpoch int64
+}
+
+// dirBoot is a log directory's part of the recovery.
+type dirBoot struct {
+	waiting       int
 	clean         bool
 	previousEpoch int64
 	checkpoints   [checkpointKinds]map[Partition]int64 // looked up by partition only
@@ -42,18 +55,21 @@ type boot struct {
 	active        int                                  // being recovered
 }
 
-// Boot starts recovery: lists the data directory, reads checkpoints and the
-// clean shutdown file, and recovers every log found. Ready tells when it is over.
+// Boot starts recovery: lists the log directories, reads checkpoints and the
+// clean shutdown files, and recovers every log found. Ready tells when it is over.
 func (m *Manager) Boot(c *step.Context) {
-	b := &m.boot
-	b.phase = bootReading
-	m.op(c, edge.DiskOp{Kind: edge.OpList, Path: ""}, tokenBoot, bootList)
-	b.waiting = 1
-	m.bootRead(c, bootCleanShutdown, cleanShutdownFile)
-	for kind, path := range checkpointFiles {
-		m.bootRead(c, bootCheckpoint+uint64(kind), path)
+	m.boot.phase = bootReading
+	for _, d := range m.dirs {
+		d.bootOp(c, edge.DiskOp{Kind: edge.OpList, Path: d.root()}, bootList)
+		d.bootRead(c, bootCleanShutdown, cleanShutdownFile)
+		for kind, name := range checkpointFiles {
+			d.bootRead(c, bootCheckpoint+uint32(kind), name)
+		}
+		d.bootRead(c, bootMetadataLog, MetadataLogFile)
+		if len(m.dirs) > 1 {
+			d.bootRead(c, bootIdentity, IdentityFile)
+		}
 	}
-	m.bootRead(c, bootMetadataLog, MetadataLogFile)
 }
 
 // Open is the first half of Boot: it only reads. AwaitsRecovery tells when it is over.
@@ -67,60 +83,97 @@ func (m *Manager) AwaitsRecovery() bool { return m.boot.phase == bootOpened }
 
 // Recover is the second half of Boot: it recovers the logs that Open has found.
 func (m *Manager) Recover(c *step.Context) {
-	b := &m.boot
-	if !b.clean {
-		b.phase = bootLogs
-		m.recoverNext(c)
-		return
+	m.boot.phase = bootMarker
+	for _, d := range m.online {
+		// The marker must be gone before anything changes: a crash after this
+		// must not look like a clean shutdown (KAFKA-10471).
+		if d.boot.clean {
+			d.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: d.path(cleanShutdownFile)}, tokenManagerPlain, 0)
+			d.bootOp(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: d.root()}, bootMarkerGone)
+		}
 	}
-	// The marker must be gone before anything changes: a crash after this
-	// must not look like a clean shutdown (KAFKA-10471).
-	b.phase, b.waiting = bootMarker, 1
-	m.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: cleanShutdownFile}, tokenManagerPlain, 0)
-	m.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenBoot, bootMarkerGone)
+	m.continueBoot(c)
 }
 
-func (m *Manager) bootRead(c *step.Context, id uint64, path string) {
-	m.op(c, edge.DiskOp{Kind: edge.OpReadFile, Path: path, Length: checkpointBytesMax}, tokenBoot, id)
-	m.boot.waiting++
+func (d *Dir) bootOp(c *step.Context, op edge.DiskOp, id uint32) {
+	d.op(c, op, tokenBoot, id)
+	d.boot.waiting++
+}
+
+func (d *Dir) bootRead(c *step.Context, id uint32, name string) {
+	d.bootOp(c, edge.DiskOp{Kind: edge.OpReadFile, Path: d.path(name), Length: checkpointBytesMax}, id)
 }
 
 // booted handles the result of one of the boot's operations.
-func (m *Manager) booted(c *step.Context, r *edge.DiskResult) {
+func (d *Dir) booted(c *step.Context, r *edge.DiskResult) {
+	switch id := uint32(r.Token.B); {
+	case id == bootList:
+		d.foundDirs(c, r.Entries)
+	case id == bootIdentity && r.Err == edge.ErrNotFound:
+		d.format(c)
+	case r.Err == edge.DiskOK && r.Data != nil:
+		d.bootFile(c, id, r.Data.Bytes())
+	}
+	d.boot.waiting--
+	d.m.continueBoot(c)
+}
+
+// continueBoot goes on with the next phase, once no directory that is online waits for the present one.
+func (m *Manager) continueBoot(c *step.Context) {
 	b := &m.boot
-	if r.Token.B == bootList {
-		m.foundDirs(c, r.Entries)
-	} else if r.Err == edge.DiskOK && r.Data != nil {
-		m.bootFile(c, r.Token.B, r.Data.Bytes())
-	}
-	if r.Data != nil {
-		r.Data.Release()
-	}
-	if b.waiting--; b.waiting > 0 {
+	if b.phase == bootDone || slices.ContainsFunc(m.online, func(d *Dir) bool { return d.boot.waiting > 0 }) {
 		return
 	}
-	switch {
-	case b.phase != bootReading:
+	switch b.phase {
+	case bootReading:
+		m.compareShutdowns()
+		b.phase = bootOpened
+		if !b.hold {
+			m.Recover(c)
+		}
+	case bootMarker, bootLogs:
 		b.phase = bootLogs
 		m.recoverNext(c)
-	case b.hold:
-		b.phase = bootOpened
-	default:
-		m.Recover(c)
+	case bootCheckpoints:
+		if !m.checkpointing() {
+			m.bootOver(c)
+		}
 	}
+}
+
+// compareShutdowns decides whether the broker has all that it had at a clean shutdown. A disk that was replaced, or that was offline
+// then, lacks the marker of that incarnation.
+func (m *Manager) compareShutdowns() {
+	epoch := m.dirs[0].boot.previousEpoch
+	differs := func(d *Dir) bool { return d.isOffline || !d.boot.clean || d.boot.previousEpoch != epoch }
+	if !slices.ContainsFunc(m.dirs, differs) {
+		m.boot.clean, m.boot.previousEpoch = true, epoch
+		m.brokerEpoch = epoch // until it registers: nothing is written to its logs before
+	}
+}
+
+// format gives an empty disk its id. brokerd formats its directories itself, with the ids of the cluster and the node.
+func (d *Dir) format(c *step.Context) {
+	binary.BigEndian.PutUint64(d.id[:8], c.Random.Uint64())
+	binary.BigEndian.PutUint64(d.id[8:], c.Random.Uint64())
+	d.bootOp(c, replaceOp(c, d.path(IdentityFile), encodeIdentity(d.id)), bootFormatted)
 }
 
 // bootFile notes what one file says. A checkpoint that cannot be read is no
 // checkpoint: everything is then looked at.
-func (m *Manager) bootFile(c *step.Context, id uint64, data []byte) {
-	b := &m.boot
+func (d *Dir) bootFile(c *step.Context, id uint32, data []byte) {
+	b := &d.boot
 	var err error
 	switch id {
 	case bootCleanShutdown:
 		b.clean, b.previousEpoch = true, decodeCleanShutdown(data)
-		m.brokerEpoch = b.previousEpoch // until it registers: nothing is written to its logs before
 	case bootMetadataLog:
-		copy(m.metadata[:], data)
+		copy(d.metadata[:], data)
+	case bootIdentity:
+		d.id = decodeIdentity(data)
+		if d.id == (meta.DirectoryID{}) {
+			c.Halt("%s of log directory %s has no valid directory.id: restore the file, or empty the directory", IdentityFile, d.name)
+		}
 	default:
 		b.checkpoints[id-bootCheckpoint], err = decodeOffsets(data)
 	}
@@ -131,74 +184,78 @@ func (m *Manager) bootFile(c *step.Context, id uint64, data []byte) {
 
 // foundDirs enters a log for every partition's directory and removes what
 // deleted ones left behind.
-func (m *Manager) foundDirs(c *step.Context, entries []edge.DirEntry) {
+func (d *Dir) foundDirs(c *step.Context, entries []edge.DirEntry) {
+	m := d.m
 	for _, e := range entries {
 		if !e.Dir {
 			continue
 		}
-		if isDeletedDir(e.Name) {
-			m.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: e.Name}, tokenManagerPlain, 0)
-			continue
+		if p, isLog := parsePartitionDir(e.Name); isLog {
+			m.addLog(d, p, m.cfg.TopicDefaults)
+		} else if p, isFuture := parseFutureDir(e.Name); isFuture {
+			m.mover.interrupted = append(m.mover.interrupted, interruptedMove{p, d, e.Name})
+		} else if isDeletedDir(e.Name) {
+			d.op(c, edge.DiskOp{Kind: edge.OpRemove, Path: d.path(e.Name)}, tokenManagerPlain, 0)
 		}
-		p, ok := parsePartitionDir(e.Name)
-		if !ok || m.find[p] != nil {
-			continue
-		}
-		m.addLog(p, m.cfg.TopicDefaults)
 	}
-	m.boot.queue = append(m.boot.queue, m.logs...)
+	d.boot.queue = slices.Clone(d.logs)
 }
 
 // recoverNext starts recoveries up to the limit; after the last one the manager
 // is ready.
 func (m *Manager) recoverNext(c *step.Context) {
-	b := &m.boot
 	parallel := recoverParallelMax
 	if m.cfg.Behavior.IsKafka() {
 		parallel = int(m.cfg.RecoveryThreads)
 	}
-	for b.active < parallel && len(b.queue) > 0 {
-		l := b.queue[0]
-		b.queue = b.queue[1:]
-		b.active++
-		l.recover(c)
+	active := 0
+	for _, d := range m.online {
+		b := &d.boot
+		for b.active < parallel && len(b.queue) > 0 {
+			l := b.queue[0]
+			b.queue = b.queue[1:]
+			b.active++
+			l.recover(c)
+		}
+		active += b.active
 	}
-	if b.active > 0 || b.phase != bootLogs {
+	if active > 0 || m.boot.phase != bootLogs {
 		return
 	}
 	// A crash in the middle of a truncation leaves checkpoints that are above what is
 	// left of the log, one behind a deletion leaves lines about a log that is gone. The
 	// next recovery must not believe them, of this log or one that comes in its place.
-	for kind := range checkpointKinds {
-		if !m.bootTrusts(kind) {
-			m.writeCheckpoint(c, kind)
+	for _, d := range m.online {
+		for kind := range checkpointKinds {
+			if !d.bootTrusts(kind) {
+				d.writeCheckpoint(c, kind)
+			}
 		}
 	}
-	if m.checkpointing() {
-		b.phase = bootCheckpoints
-		return
-	}
-	m.bootOver(c)
+	m.boot.phase = bootCheckpoints
+	m.continueBoot(c)
 }
 
 // bootTrusts says whether all that a checkpoint says is true of a log that is there.
-func (m *Manager) bootTrusts(kind checkpointKind) bool {
+func (d *Dir) bootTrusts(kind checkpointKind) bool {
 	told := 0
-	for _, l := range m.logs {
-		if _, ok := m.boot.checkpoints[kind][l.partition]; ok {
+	for _, l := range d.logs {
+		if _, ok := d.boot.checkpoints[kind][l.partition]; ok {
 			told++
 		}
 		if !l.trusted(kind) {
 			return false
 		}
 	}
-	return told == len(m.boot.checkpoints[kind])
+	return told == len(d.boot.checkpoints[kind])
 }
 
 // bootOver makes the manager ready and starts what it does from time to time.
 func (m *Manager) bootOver(c *step.Context) {
-	b := &m.boot
-	*b = boot{phase: bootDone, clean: b.clean, previousEpoch: b.previousEpoch}
+	m.boot.phase = bootDone
+	for _, d := range m.dirs {
+		d.boot = dirBoot{}
+	}
 	delayed := func(periodMillis int64) step.Task {
 		return step.Task{InitialDelay: millis(m.cfg.LogInitialTaskDelayMillis), Period: millis(periodMillis)}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
-// checkpointKind is one of the data directory's offset checkpoints.
+// checkpointKind is one of a log directory's offset checkpoints.
 type checkpointKind uint8
 
 const (
@@ -42,6 +42,13 @@ func (m *Manager) CheckpointStarts(c *step.Context) { m.writeCheckpoint(c, check
 func (m *Manager) checkpointNow(c *step.Context) {
 	m.writeCheckpoint(c, checkpointRecovery)
 	m.writeCheckpoint(c, checkpointStart)
+}
+
+// writeCheckpoint writes one kind of checkpoint in every log directory that is online.
+func (m *Manager) writeCheckpoint(c *step.Context, kind checkpointKind) {
+	for _, d := range m.online {
+		d.writeCheckpoint(c, kind)
+	}
 }
 
 // checkpointedOffsets is what the checkpoints say of one log, by their kind.
@@ -84,16 +91,20 @@ func (l *Log) trustedAll() bool {
 
 // writeCheckpoint writes one file, unless it says the same already. One write
 // of a file is in flight at a time; another one follows it if asked for.
-func (m *Manager) writeCheckpoint(c *step.Context, kind checkpointKind) {
-	k := &m.checkpoints[kind]
+func (d *Dir) writeCheckpoint(c *step.Context, kind checkpointKind) {
+	m, k := d.m, &d.checkpoints[kind]
+	if d.isOffline {
+		return
+	}
 	if k.underWay {
 		k.again = true
 		return
 	}
 	lines := m.lines[:0]
-	for _, l := range m.logs {
+	for _, l := range d.logs {
 		if kind == checkpointCleaner {
 			if l.gaps == gapsNone && !l.cfg.CleanupPolicy.Has(config.CleanupCompact) {
+				l.checkpointing[kind] = 0 // a deleted log of its name may have had a line
 				continue
 			}
 			l.gaps = max(l.gaps, gapsListed)
@@ -105,41 +116,42 @@ func (m *Manager) writeCheckpoint(c *step.Context, kind checkpointKind) {
 		}
 	}
 	for _, l := range m.all {
-		if l != nil && l.state == deleted {
+		if l != nil && l.state == deleted && l.home == d {
 			l.checkpointing[kind] = 0
 		}
 	}
 	m.lines = lines
 	k.writing = encodeOffsets(k.writing[:0], lines)
 	if bytes.Equal(k.writing, k.written) {
-		m.checkpointApplied(c, kind)
+		d.checkpointApplied(c, kind)
 		return
 	}
 	k.underWay = true
-	m.op(c, replaceOp(c, checkpointFiles[kind], k.writing), tokenCheckpoint, uint64(kind))
+	d.op(c, replaceOp(c, d.path(checkpointFiles[kind]), k.writing), tokenCheckpoint, uint32(kind))
 }
 
-func (m *Manager) checkpointWritten(c *step.Context, kind checkpointKind) {
-	k := &m.checkpoints[kind]
+func (d *Dir) checkpointWritten(c *step.Context, kind checkpointKind) {
+	k := &d.checkpoints[kind]
 	k.written, k.writing, k.underWay = k.writing, k.written, false
-	m.checkpointApplied(c, kind)
+	d.checkpointApplied(c, kind)
 	if k.again {
 		k.again = false
-		m.writeCheckpoint(c, kind)
+		d.writeCheckpoint(c, kind)
 	}
-	if m.boot.phase == bootCheckpoints && !m.checkpointing() {
-		m.bootOver(c)
-	}
+	d.m.continueBoot(c)
+	d.m.commitMoves(c)
 }
 
-// checkpointing says that a checkpoint is on its way to the disk.
+// checkpointing says that a checkpoint is on its way to a disk.
 func (m *Manager) checkpointing() bool {
-	return slices.ContainsFunc(m.checkpoints[:], func(k checkpoint) bool { return k.underWay })
+	return slices.ContainsFunc(m.online, func(d *Dir) bool {
+		return slices.ContainsFunc(d.checkpoints[:], func(k checkpoint) bool { return k.underWay })
+	})
 }
 
-func (m *Manager) checkpointApplied(c *step.Context, kind checkpointKind) {
-	for _, l := range m.all {
-		if l == nil {
+func (d *Dir) checkpointApplied(c *step.Context, kind checkpointKind) {
+	for _, l := range d.m.all {
+		if l == nil || l.home != d {
 			continue
 		}
 		l.checkpointed[kind] = l.checkpointing[kind]
@@ -147,8 +159,10 @@ func (m *Manager) checkpointApplied(c *step.Context, kind checkpointKind) {
 			l.gaps = gapsKnown
 		}
 	}
-	for _, l := range m.logs {
-		l.checkpointsWritten(c)
-		l.deleteSegments(c)
+	for _, l := range d.logs {
+		if l.state != parked {
+			l.checkpointsWritten(c)
+			l.deleteSegments(c)
+		}
 	}
 }

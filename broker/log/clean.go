@@ -121,7 +121,7 @@ type dirt struct {
 // dirt measures a log: sealed segments below the last stable offset whose records
 // are older than min.compaction.lag.ms, as far as they come without a gap.
 func (l *Log) dirt(now int64) dirt {
-	if !l.cfg.Applies(config.CleanupCompact) || l.state != usable || l.uncleanable || !l.configured {
+	if !l.cfg.Applies(config.CleanupCompact) || l.state != usable || l.uncleanable || !l.configured || l.move != nil {
 		return dirt{}
 	}
 	d := dirt{first: max(l.cleaned, l.segments[0].base)}
@@ -298,7 +298,7 @@ func (m *Manager) cleanFollowing(c *step.Context) bool {
 	c.Logf(edge.Info, "log %s: compacted up to offset %d", l.partition, x.until)
 	l.cleaned = x.until
 	x.phase, x.log, x.source, x.out, x.keys, x.txns = cleanIdle, nil, nil, nil, keyMap{}, cleanedTransactions{}
-	m.writeCheckpoint(c, checkpointCleaner)
+	l.home.writeCheckpoint(c, checkpointCleaner)
 	m.cleanNext(c)
 	return false
 }

@@ -226,7 +226,7 @@ func startCompaction(t fataler, operations int, checkpointsFirst bool, segmentBy
 	x.collect()
 	for range operations {
 		queue := x.logQueue()
-		if i := slices.Index(x.disk.queues, x.m.queue); i >= 0 && (checkpointsFirst || queue < 0) {
+		if i := slices.Index(x.disk.queues, x.m.dirs[0].queue); i >= 0 && (checkpointsFirst || queue < 0) {
 			queue = i
 		}
 		if queue < 0 {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
 // Names of files, for programs that work on the directory of a node that does
@@ -24,9 +26,21 @@ const (
 // ParseDir reads the name of a partition's directory.
 func ParseDir(name string) (Partition, bool) { return parsePartitionDir(name) }
 
+// PartitionOf returns the partition to which the path of a file belongs, in any log directory. With isFuture, a move is writing the file.
+func PartitionOf(file string) (p Partition, isFuture, ok bool) {
+	_, name := edge.SplitVolume(file)
+	dir, _, _ := strings.Cut(name, "/")
+	if p, ok = parsePartitionDir(dir); ok {
+		return p, false, true
+	}
+	p, ok = parseFutureDir(dir)
+	return p, ok, ok
+}
+
 // IsDataDirName says whether a node writes, moves or deletes the entry of this name in its data directory, on behalf of its logs.
 func IsDataDirName(name string, isDir bool) bool {
-	if _, isPartition := parsePartitionDir(name); isDir && (isPartition || isDeletedDir(name)) {
+	_, isPartition := parsePartitionDir(name)
+	if isDir && (isPartition || isDeletedDir(name) || futureDirName.MatchString(name)) {
 		return true
 	}
 	return name == cleanShutdownFile || name == MetadataLogFile || slices.Contains(checkpointFiles[:], name)

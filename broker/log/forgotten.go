@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
@@ -37,8 +38,15 @@ func (m *Manager) Forgotten(files []string) []string {
 			}
 		}
 	}
+	for _, x := range m.mover.interrupted {
+		busy[x.target.path(x.name)] = true
+	}
 	return slices.DeleteFunc(slices.Clone(files), func(f string) bool {
 		dir := path.Dir(f)
-		return known[f] || busy[dir] || dir == "." || dir == metadataDir || strings.HasSuffix(dir, strayDirSuffix)
+		volume, name := edge.SplitVolume(f)
+		if m.dirs[volume].isOffline || !strings.Contains(name, "/") {
+			return true
+		}
+		return known[f] || busy[dir] || dir == metadataDir || strings.HasSuffix(dir, strayDirSuffix)
 	})
 }

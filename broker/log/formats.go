@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -28,6 +29,34 @@ const (
 
 // MetadataLogFile is in the data directory, and has the 16 bytes of the meta.LogID that its logs belong to. Kafka has no such file.
 const MetadataLogFile = "metadata-log-id"
+
+// IdentityFile is in each log directory, and has its id (KIP-858). The manager reads it only if there are several directories.
+const IdentityFile = "meta.properties"
+
+const identityKey = "directory.id="
+
+func encodeIdentity(id meta.DirectoryID) []byte { return []byte(identityKey + id.String() + "\n") }
+
+// decodeIdentity returns the zero id if the file has no valid one.
+func decodeIdentity(b []byte) (id meta.DirectoryID) {
+	for line := range strings.Lines(string(b)) {
+		if text, found := strings.CutPrefix(strings.TrimSpace(line), identityKey); found {
+			id, _ = meta.ParseDirectoryID(text)
+		}
+	}
+	return id
+}
+
+var futureDirName = regexp.MustCompile(`^(.+)\.[0-9a-f]{32}` + futureDirSuffix + `$`)
+
+// parseFutureDir reads the name of the directory into which a log is being moved.
+func parseFutureDir(name string) (Partition, bool) {
+	match := futureDirName.FindStringSubmatch(name)
+	if match == nil {
+		return Partition{}, false
+	}
+	return parsePartitionDir(match[1])
+}
 
 // checkpointBytesMax bounds what is read of one checkpoint, index or snapshot file.
 const checkpointBytesMax = 256 << 20
@@ -65,7 +94,7 @@ const (
 // and not listed yet, that is seen to, and the caller tries again later.
 func (l *Log) mayHaveGaps(c *step.Context) bool {
 	if l.gaps != gapsKnown && (l.gaps != gapsNone || l.cfg.CleanupPolicy.Has(config.CleanupCompact)) {
-		l.m.writeCheckpoint(c, checkpointCleaner)
+		l.home.writeCheckpoint(c, checkpointCleaner)
 	}
 	return l.gaps == gapsKnown
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // logState says what a log can do. Transitions: recovering -> usable;
-// usable <-> rebuilding; any -> deleted.
+// usable <-> rebuilding; any -> deleted, also when the log directory fails.
 type logState uint8
 
 const (
@@ -24,6 +24,7 @@ const (
 	usable
 	rebuilding // truncation under way: no appends, no reads
 	deleted
+	parked // files of a move that no replica uses; see move.go
 )
 
 // Log is one partition's log. Its offsets are, from low to high:
@@ -51,6 +52,7 @@ type Log struct {
 	truncation *truncation
 	recovery   *recovery
 	remote     *Remote // nil without tiered storage
+	move       *move   // nil unless it moves to another log directory
 	tail       tail
 
 	// Writes and syncs on queue, in order: from ended on they are in flight, from issued on
@@ -62,6 +64,7 @@ type Log struct {
 	cfg       config.Topic
 
 	partition  Partition
+	home       *Dir
 	dir        string
 	topicID    meta.TopicID
 	configured bool // cfg is the topic's own
@@ -99,6 +102,9 @@ func (l *Log) Partition() Partition { return l.partition }
 // Number tells the logs of a boot apart, also one from a later one of the same
 // partition. It counts from 1.
 func (l *Log) Number() uint32 { return l.id }
+
+// Dir is the log directory in which the log lies.
+func (l *Log) Dir() *Dir { return l.home }
 
 // TopicID is the id of the topic that the log was created for (KIP-516).
 func (l *Log) TopicID() meta.TopicID { return l.topicID }
@@ -337,7 +343,7 @@ func (l *Log) beginWith(c *step.Context, records []edge.Slice) {
 	l.dropSnapshots(c, base+1, 1<<63-1)
 	l.appendEnd = base
 	l.lowerFlushed(base)
-	l.m.writeCheckpoint(c, checkpointStart) // the file's name does not say it any more
+	l.home.writeCheckpoint(c, checkpointStart) // the file's name does not say it any more
 }
 
 func (l *Log) placeAll(c *step.Context, s edge.Slice) error {

@@ -26,11 +26,11 @@ const (
 // maxMillis is what flush.ms says to leave flushing to the operating system.
 const maxMillis = 1<<63 - 1
 
-// Manager holds all logs of one broker, in one data directory. It is made for
+// Manager holds all logs of one broker, in all its log directories. It is made for
 // one boot: Boot reads what is on disk, and once Ready, logs can be used.
 type Manager struct {
 	cfg  config.Broker
-	logs []*Log // sorted by partition
+	logs []*Log // sorted by partition; until Adopt, a partition may have a log in several directories
 	find map[Partition]*Log
 	all  []*Log // by id; 0 is the manager's own, nil when gone
 	// leaving are the logs that have been given up and are not gone yet, oldest first.
@@ -38,20 +38,19 @@ type Manager struct {
 
 	files  uint64 // opened so far
 	queues uint32
-	queue  edge.QueueID // of the manager's own files
 
-	boot        boot
-	changes     []Change
-	checkpoints [checkpointKinds]checkpoint
+	dirs, online []*Dir
+	placement    placement
+	mover        mover
 
-	brokerEpoch int64 // of this incarnation
-	// metadata is the log that has given the broker its replicas, as far as the disk tells,
-	// and followed the one that does so now.
-	metadata, followed meta.LogID
-	strays             int // kept
-	stopping           bool
-	stopped            bool
-	stop               shutdown
+	boot    boot
+	changes []Change
+
+	brokerEpoch int64      // of this incarnation
+	followed    meta.LogID // the metadata log that gives the broker its replicas
+	stopping    bool
+	stopped     bool
+	stop        shutdown
 
 	// Caches, see cache.go.
 	newest, oldest *Log
@@ -74,10 +73,18 @@ type Manager struct {
 	lines   []offsetOf
 }
 
-// NewManager returns a manager without logs; Boot finds them.
-func NewManager(cfg config.Broker) *Manager {
+// NewManager returns a manager without logs; Boot finds them. dirs are the names of the log directories, in the order of the host's
+// volumes. Without any, the manager has one.
+func NewManager(cfg config.Broker, dirs ...string) *Manager {
 	m := &Manager{cfg: cfg, find: make(map[Partition]*Log), leaving: make(map[Partition][]*Log), all: make([]*Log, 1), brokerEpoch: -1, hazards: new(Hazards)}
-	m.queue = m.takeQueues(1)
+	if len(dirs) == 0 {
+		dirs = []string{""}
+	}
+	for i, name := range dirs {
+		m.dirs = append(m.dirs, &Dir{m: m, volume: i, name: name, queue: m.takeQueues(1)})
+	}
+	m.online = slices.Clone(m.dirs)
+	m.mover.copied = quota.NewReplication(quota.NewWindows(cfg.LogDirs.QuotaWindows, cfg.LogDirs.QuotaWindowSeconds))
 	m.limits = limits{tailBytesPerLogMax, tailBytesMax, coldBytes, scanBytes}
 	m.cold.pools[fetchPool].bytesMax, m.cold.pools[otherPool].bytesMax = fetchPoolBytes, otherPoolBytes
 	m.cold.pools[remotePool].bytesMax = remotePoolBytes
@@ -105,9 +112,9 @@ func (m *Manager) nextFile() edge.FileID {
 // Ready says that recovery is over.
 func (m *Manager) Ready() bool { return m.boot.phase == bootDone }
 
-// CleanShutdown says that the shutdown before this boot was a clean one. Known
-// once Ready or AwaitsRecovery.
-func (m *Manager) CleanShutdown() bool { return m.boot.clean }
+// CleanShutdown says that the shutdown before this boot was a clean one, and that every log directory is as that shutdown left it.
+// Known once Ready or AwaitsRecovery.
+func (m *Manager) CleanShutdown() bool { return m.boot.clean && !m.HasOfflineDir() }
 
 // PreviousBrokerEpoch is the broker epoch of the incarnation that shut down
 // cleanly, -1 without one (KIP-966). Known when CleanShutdown is.
@@ -123,10 +130,13 @@ func (m *Manager) Follow(id meta.LogID) { m.followed = id }
 // StraysRemoved says that there are no more logs which the metadata does not know. If none had
 // to be kept, all are of the log that is followed now.
 func (m *Manager) StraysRemoved(c *step.Context) {
-	if m.strays == 0 && m.metadata != m.followed {
-		m.metadata = m.followed
-		m.op(c, replaceOp(c, MetadataLogFile, m.metadata[:]), tokenManagerPlain, 0)
+	for _, d := range m.online {
+		if d.strays == 0 && d.metadata != m.followed {
+			d.metadata = m.followed
+			d.op(c, replaceOp(c, d.path(MetadataLogFile), d.metadata[:]), tokenManagerPlain, 0)
+		}
 	}
+	m.restartMoves(c)
 }
 
 // Logs returns all logs, sorted by topic and index. Do not keep the slice.
@@ -141,11 +151,11 @@ func (m *Manager) Create(c *step.Context, p Partition, id meta.TopicID, cfg conf
 	if m.find[p] != nil {
 		panic(fmt.Sprintf("log manager: create %s, which exists", p))
 	}
-	l := m.addLog(p, cfg)
+	l := m.addLog(m.place(c, p), p, cfg)
 	l.topicID = id
 	l.state, l.configured, l.lastFlush = usable, true, c.Now
 	l.op(c, edge.DiskOp{Kind: edge.OpMkdir, Path: l.dir}, tokenPlain)
-	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenPlain)
+	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: l.home.root()}, tokenPlain)
 	l.replace(c, nil, l.dir+"/"+partitionFile, encodePartitionMetadata(id))
 	l.openSegment(c, 0)
 	l.mayHaveGaps(c)
@@ -158,30 +168,47 @@ func (m *Manager) Create(c *step.Context, p Partition, id meta.TopicID, cfg conf
 	return l
 }
 
-// addLog enters a log into the tables. A log that is created anew while its
-// predecessor's directory is still being renamed shares its queues, so that the
-// new directory comes behind the rename, and what the checkpoints say of it.
-func (m *Manager) addLog(p Partition, cfg config.Topic) *Log {
-	l := &Log{m: m, id: uint32(len(m.all)), partition: p, dir: p.String(), cfg: cfg, whole: true}
-	l.segments, l.epochs.entries = l.inline.segments[:0], l.inline.epochs[:0]
+// addLog enters a log into the tables. All logs of one partition share their queues. A log that is created while its predecessor's
+// directory is still being renamed therefore comes behind the rename.
+func (m *Manager) addLog(d *Dir, p Partition, cfg config.Topic) *Log {
+	l := d.addLog(p, cfg)
 	if earlier := m.leaving[p]; len(earlier) > 0 {
-		o := earlier[len(earlier)-1]
-		l.queue, l.checkpointed, l.checkpointing = o.queue, o.checkpointed, o.checkpointing
+		l.queue = earlier[len(earlier)-1].queue
+	}
+	if twin := m.find[p]; twin != nil {
+		l.queue = twin.queue
 	}
 	if l.queue == 0 {
 		l.queue = m.takeQueues(queuesPerLog)
 	}
-	m.all = append(m.all, l)
 	m.find[p] = l
-	i := sort.Search(len(m.logs), func(i int) bool { return m.logs[i].partition.Compare(p) > 0 })
-	m.logs = slices.Insert(m.logs, i, l)
+	m.logs = insertLog(m.logs, l)
 	return l
+}
+
+func insertLog(sorted []*Log, l *Log) []*Log {
+	i := sort.Search(len(sorted), func(i int) bool { return sorted[i].partition.Compare(l.partition) > 0 })
+	return slices.Insert(sorted, i, l)
+}
+
+// logsOf returns the part of a sorted list that belongs to a partition.
+func logsOf(sorted []*Log, p Partition) []*Log {
+	from := sort.Search(len(sorted), func(i int) bool { return sorted[i].partition.Compare(p) >= 0 })
+	to := from
+	for to < len(sorted) && sorted[to].partition == p {
+		to++
+	}
+	return sorted[from:to]
+}
+
+func withoutLog(list []*Log, l *Log) []*Log {
+	return slices.DeleteFunc(list, func(o *Log) bool { return o == l })
 }
 
 // removeLog forgets a log whose directory is gone.
 func (m *Manager) removeLog(l *Log) {
 	m.all[l.id] = nil
-	m.leaving[l.partition] = slices.DeleteFunc(m.leaving[l.partition], func(o *Log) bool { return o == l })
+	m.leaving[l.partition] = withoutLog(m.leaving[l.partition], l)
 	if len(m.leaving[l.partition]) == 0 {
 		delete(m.leaving, l.partition)
 	}
@@ -189,7 +216,11 @@ func (m *Manager) removeLog(l *Log) {
 
 // Delete removes a partition's log: it is gone at once, its directory renamed
 // to *-delete and removed after file.delete.delay.ms.
-func (m *Manager) Delete(c *step.Context, p Partition) { m.giveUp(c, p, deletedDirSuffix) }
+func (m *Manager) Delete(c *step.Context, p Partition) {
+	for m.find[p] != nil {
+		m.giveUp(c, m.find[p], deletedDirSuffix)
+	}
+}
 
 // RemoveStray gives up a log of which the metadata says nothing, or that it gives to others:
 // its topic was deleted while this broker was down, or the replica moved. That is certain
@@ -197,25 +228,32 @@ func (m *Manager) Delete(c *step.Context, p Partition) { m.giveUp(c, p, deletedD
 // begun anew, having lost its disks, knows of no topic; then the directory is renamed to
 // *-stray, as by Kafka, and left to the operator.
 func (m *Manager) RemoveStray(c *step.Context, p Partition) {
-	suffix := deletedDirSuffix
-	if m.metadata != m.followed {
-		suffix = strayDirSuffix
-		m.strays++
+	for m.find[p] != nil {
+		m.removeStray(c, m.find[p])
 	}
-	m.giveUp(c, p, suffix)
 }
 
-func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
-	l := m.find[p]
-	if l == nil {
-		return
+func (m *Manager) removeStray(c *step.Context, l *Log) {
+	suffix := deletedDirSuffix
+	if l.home.metadata != m.followed {
+		suffix = strayDirSuffix
+		l.home.strays++
 	}
+	m.giveUp(c, l, suffix)
+}
+
+// retire ends the use of a log, and drops what it has not written yet.
+func (m *Manager) retire(c *step.Context, l *Log) {
 	if m.clean.log == l {
 		m.cleanAbort(c)
 	}
-	delete(m.find, p)
-	m.leaving[p] = append(m.leaving[p], l)
-	m.logs = slices.DeleteFunc(m.logs, func(o *Log) bool { return o == l })
+	m.logs, l.home.logs = withoutLog(m.logs, l), withoutLog(l.home.logs, l)
+	if m.find[l.partition] == l {
+		delete(m.find, l.partition)
+		if twins := logsOf(m.logs, l.partition); len(twins) > 0 {
+			m.find[l.partition] = twins[0]
+		}
+	}
 	waiting := l.ops[l.issued:]
 	for i := range waiting {
 		release(waiting[i].slices)
@@ -224,12 +262,21 @@ func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
 	l.ops = l.ops[:l.issued]
 	l.tailCut(-1)
 	l.state = deleted
-	gone := goneDir(p, c.Random.Uint64(), c.Random.Uint64(), suffix)
+}
+
+func (m *Manager) giveUp(c *step.Context, l *Log, suffix string) {
+	p, d := l.partition, l.home
+	if l.move != nil {
+		l.move.end(c)
+	}
+	m.retire(c, l)
+	m.leaving[p] = append(m.leaving[p], l)
+	gone := d.path(goneDir(p, c.Random.Uint64(), c.Random.Uint64(), suffix))
 	if l.stray = suffix == strayDirSuffix; l.stray {
 		c.Logf(edge.Warn, "log of %s belongs to a different metadata log than the controllers': moved its directory to %s", p, gone)
 	}
 	l.op(c, edge.DiskOp{Kind: edge.OpRename, Path: l.dir, NewPath: gone}, tokenPlain)
-	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: ""}, tokenDirRenamed)
+	l.op(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: l.home.root()}, tokenDirRenamed)
 	l.dir = gone
 	at := c.Now.Add(clock.Span(l.cfg.FileDeleteDelayMillis, time.Millisecond))
 	for _, s := range l.segments {
@@ -241,10 +288,11 @@ func (m *Manager) giveUp(c *step.Context, p Partition, suffix string) {
 	// A log that is created under the same name must not be taken for this one after
 	// a crash: the log start of this one would throw its records away, and the
 	// recovery point vouch for them.
-	m.checkpointNow(c)
-	m.writeCheckpoint(c, checkpointHighWatermark)
+	d.writeCheckpoint(c, checkpointRecovery)
+	d.writeCheckpoint(c, checkpointStart)
+	d.writeCheckpoint(c, checkpointHighWatermark)
 	if l.gaps != gapsNone {
-		m.writeCheckpoint(c, checkpointCleaner)
+		d.writeCheckpoint(c, checkpointCleaner)
 	}
 }
 
@@ -254,9 +302,10 @@ const fileNameBytesMax = 255
 const (
 	deletedDirSuffix = "-delete"
 	strayDirSuffix   = "-stray"
+	futureDirSuffix  = "-future"
 )
 
-// goneDir is Kafka's name for the directory of a log that was deleted or set aside: the
+// goneDir is Kafka's name for the directory of a log that was deleted, set aside or is being moved: the
 // topic is cut short where the name would be too long.
 func goneDir(p Partition, unique1, unique2 uint64, suffix string) string {
 	suffix = fmt.Sprintf("-%d.%016x%016x%s", p.Index, unique1, unique2, suffix)
@@ -273,7 +322,7 @@ func (l *Log) removeDir(c *step.Context) {
 	}
 	op := edge.DiskOp{Kind: edge.OpRemove, Path: l.dir}
 	if l.stray {
-		op = edge.DiskOp{Kind: edge.OpSyncDir, Path: ""} // the last of its operations
+		op = edge.DiskOp{Kind: edge.OpSyncDir, Path: l.home.root()} // the last of its operations
 	}
 	l.besideOp(c, queueSyncs, op, tokenDirGone)
 }
@@ -301,47 +350,42 @@ func (m *Manager) changed(l *Log, kind ChangeKind) {
 	m.changes = append(m.changes, Change{l, kind})
 }
 
-// op puts an operation on the manager's own queue.
-func (m *Manager) op(c *step.Context, op edge.DiskOp, kind uint8, b uint64) {
-	op.Queue = m.queue
-	op.Token = edge.Token{Owner: step.OwnerLog, Kind: kind, B: b}
-	c.Out.Disk = append(c.Out.Disk, op)
-}
-
-// Disk handles the result of a disk operation. An operation that fails ends the
-// process, as Kafka halts when its only log directory fails.
-func (m *Manager) Disk(c *step.Context, r *edge.DiskResult) {
-	missing := r.Err == edge.ErrNotFound && (r.Op == edge.OpReadFile || r.Token.Kind == tokenRename || m.renamedBefore(r))
-	if r.Err != edge.DiskOK && !missing {
-		if r.Data != nil {
-			r.Data.Release()
-		}
-		c.Halt("log directory failed: %s of %s: %w", r.Op, m.where(r), edge.DiskFailure{Op: r.Op, Err: r.Err})
-		return
-	}
+// Disk handles the result of a disk operation, and reports whether a log directory has failed with it. The logs of that directory are
+// gone then. A broker that cannot do without the directory halts instead.
+func (m *Manager) Disk(c *step.Context, r *edge.DiskResult) (hasFailed bool) {
+	l := m.all[r.Token.A]
 	switch {
-	case r.Token.A != 0:
-		l := m.all[r.Token.A]
-		switch {
-		case l == nil:
-			if r.Data != nil {
-				r.Data.Release()
-			}
-		case r.Token.Kind == tokenDirGone:
-			m.removeLog(l)
-		default:
-			l.disk(c, r)
-		}
-	case r.Token.Kind == tokenBoot:
-		m.booted(c, r)
-	case r.Token.Kind == tokenCheckpoint:
-		m.checkpointWritten(c, checkpointKind(r.Token.B))
-	case r.Token.Kind == tokenShutdown:
-		m.stop.waiting--
+	case r.Err != edge.DiskOK && !m.isHarmless(r):
+		discard(r)
+		hasFailed = m.fail(c, r)
+	case r.Token.A == 0:
+		m.dirOf(r).disk(c, r)
+	case l == nil:
+		discard(r)
+	case r.Token.Kind == tokenDirGone:
+		m.removeLog(l)
+	default:
+		l.disk(c, r)
 	}
-	if m.stopping && !m.stopped {
+	if m.stopping && !m.stopped && c.Out.Halt == "" {
 		m.shutdownStep(c)
 	}
+	return hasFailed
+}
+
+func discard(r *edge.DiskResult) {
+	if r.Data != nil {
+		r.Data.Release()
+	}
+}
+
+// isHarmless reports whether a failed operation says nothing about its log directory. Some files may be missing, and a log that has
+// moved closes files on the disk that it has left.
+func (m *Manager) isHarmless(r *edge.DiskResult) bool {
+	if r.Op == edge.OpClose && len(m.dirs) > 1 {
+		return true
+	}
+	return r.Err == edge.ErrNotFound && (r.Op == edge.OpReadFile || r.Token.Kind == tokenRename || m.renamedBefore(r))
 }
 
 // renamedBefore says that a directory, whose sync beside the log's queue was overtaken by
@@ -353,11 +397,16 @@ func (m *Manager) renamedBefore(r *edge.DiskResult) bool {
 
 // where names what a failed operation was about.
 func (m *Manager) where(r *edge.DiskResult) string {
-	if r.Token.A == 0 || m.all[r.Token.A] == nil {
+	l := m.all[r.Token.A]
+	if l == nil {
 		return "the data directory"
 	}
-	l := m.all[r.Token.A]
-	for _, s := range append(l.segments[:len(l.segments):len(l.segments)], l.dead...) {
+	_, name := edge.SplitVolume(l.pathOf(r))
+	return name
+}
+
+func (l *Log) pathOf(r *edge.DiskResult) string {
+	for _, s := range slices.Concat(l.segments, l.dead) {
 		if uint64(s.file) == r.Token.B {
 			return l.path(s.base, logSuffix)
 		}

@@ -45,7 +45,7 @@ func TestManyLogsComeBack(t *testing.T) {
 				t.Fatalf("%s while the clean shutdown file is there", line)
 			}
 		}
-		active = max(active, r.m.boot.active)
+		active = max(active, r.m.dirs[0].boot.active)
 		r.one(0)
 	}
 	if !r.m.Ready() || !r.m.CleanShutdown() || r.m.PreviousBrokerEpoch() != 77 || active != recoverParallelMax {

@@ -38,15 +38,12 @@ const (
 	tokenRestored
 	tokenLocalStartCreated // B: offset
 	tokenLocalStartStable  // B: offset
+	tokenMove              // B: the id of the move's parked log
 )
 
 // op puts an operation on the log's ordered queue. The token's B is the
 // operation's own.
-func (l *Log) op(c *step.Context, op edge.DiskOp, kind uint8) {
-	op.Queue = l.queue
-	op.Token.Owner, op.Token.Kind, op.Token.A = step.OwnerLog, kind, l.id
-	c.Out.Disk = append(c.Out.Disk, op)
-}
+func (l *Log) op(c *step.Context, op edge.DiskOp, kind uint8) { l.besideOp(c, queueOrdered, op, kind) }
 
 // The queues of a log: its own is ordered, and two take what may overtake it.
 const (
@@ -60,6 +57,9 @@ const (
 func (l *Log) besideOp(c *step.Context, queue edge.QueueID, op edge.DiskOp, kind uint8) {
 	op.Queue = l.queue + queue
 	op.Token.Owner, op.Token.Kind, op.Token.A = step.OwnerLog, kind, l.id
+	if l.move != nil && l.move.intercept(l, op) {
+		return
+	}
 	c.Out.Disk = append(c.Out.Disk, op)
 }
 
@@ -239,6 +239,8 @@ func (l *Log) disk(c *step.Context, r *edge.DiskResult) {
 		s.ops--
 		s.named = true
 		l.deleteSegments(c)
+	case tokenMove:
+		l.m.moveResult(c, r)
 	case tokenRestored:
 		l.finishRestore(c)
 	case tokenLocalStartCreated:

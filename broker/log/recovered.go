@@ -149,6 +149,6 @@ func (l *Log) recoverStep(c *step.Context) {
 	l.expireProducers(c)
 	l.recovery = nil
 	l.state, l.lastFlush = usable, c.Now
-	l.m.boot.active--
+	l.home.boot.active--
 	l.m.recoverNext(c)
 }

@@ -67,7 +67,7 @@ var deletedDirName = regexp.MustCompile(`-\d+\.[0-9a-f]{32}` + deletedDirSuffix 
 
 // recover starts the recovery of a log that has a directory.
 func (l *Log) recover(c *step.Context) {
-	b := &l.m.boot
+	b := &l.home.boot
 	for kind := range checkpointKinds {
 		l.checkpointed[kind] = b.checkpoints[kind][l.partition]
 	}

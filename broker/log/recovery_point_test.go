@@ -177,7 +177,7 @@ func TestRecoveryPointWaitsForIndexes(t *testing.T) {
 		}
 		r.m.checkpointNow(&r.c)
 		r.collect()
-		for i := slices.Index(r.disk.queues, r.m.queue); i >= 0; i = slices.Index(r.disk.queues, r.m.queue) {
+		for i := slices.Index(r.disk.queues, r.m.dirs[0].queue); i >= 0; i = slices.Index(r.disk.queues, r.m.dirs[0].queue) {
 			r.one(i)
 		}
 		point := l.recoveryPoint

@@ -104,7 +104,7 @@ func TestRecreatedLogWaitsForCheckpoints(t *testing.T) {
 		r.m.Delete(&r.c, thePartition)
 		r.collect()
 		if crash {
-			r.settleBut(r.m.queue)
+			r.settleBut(r.m.dirs[0].queue)
 			r.restart("power")
 			if r.log() != nil {
 				t.Fatal("the log is back")
@@ -112,7 +112,7 @@ func TestRecreatedLogWaitsForCheckpoints(t *testing.T) {
 			r.create()
 		} else {
 			r.create()
-			r.settleBut(r.m.queue)
+			r.settleBut(r.m.dirs[0].queue)
 			if _, err := r.append(batchOptions{bytes: 300}, 0); !errors.Is(err, ErrRebuilding) {
 				t.Fatalf("an append before the checkpoints are written: %v", err)
 			}
@@ -145,7 +145,7 @@ func TestRecreatedLogBeginsWhereItsLeadersDoes(t *testing.T) {
 		r.advance(2 * time.Minute)
 		r.m.Delete(&r.c, thePartition)
 		r.create()
-		r.settleBut(r.m.queue)
+		r.settleBut(r.m.dirs[0].queue)
 		r.log().TruncateFullyAndStartAt(&r.c, start)
 		r.collect()
 		checkTrust(t, r)

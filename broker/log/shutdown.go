@@ -1,6 +1,8 @@
 package log
 
 import (
+	"slices"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/internal/base/mark"
@@ -18,8 +20,7 @@ const (
 )
 
 type shutdown struct {
-	phase   shutdownPhase
-	waiting int
+	phase shutdownPhase
 }
 
 // Shutdown flushes everything, keeps indexes, producer snapshots and
@@ -32,6 +33,7 @@ func (m *Manager) Shutdown(c *step.Context) {
 	}
 	m.stopping = true
 	m.cleanAbort(c)
+	m.interruptMoves(c)
 	if m.boot.phase != bootDone {
 		m.stopped = true
 		return
@@ -50,11 +52,11 @@ func (m *Manager) Stopped() bool { return m.stopped }
 func (m *Manager) shutdownStep(c *step.Context) {
 	s := &m.stop
 	switch {
-	case s.waiting > 0:
+	case slices.ContainsFunc(m.online, func(d *Dir) bool { return d.closing > 0 }):
 		return
 	case s.phase == stopFlushing:
 		for _, l := range m.logs {
-			if l.state != usable || l.inFlight() {
+			if l.state != usable || l.inFlight() || l.move != nil {
 				return
 			}
 			if l.recoveryPoint < l.appendEnd {
@@ -67,11 +69,11 @@ func (m *Manager) shutdownStep(c *step.Context) {
 			m.closeLog(c, l)
 		}
 		if m.cfg.Behavior.IsKafka() {
-			m.syncSealedSegments(c)
+			for _, d := range m.online {
+				d.syncSealedSegments(c)
+			}
 		}
-		if s.waiting == 0 {
-			m.shutdownStep(c)
-		}
+		m.shutdownStep(c)
 	case s.phase == stopFiles:
 		s.phase = stopCheckpoints
 		m.writeCheckpoint(c, checkpointHighWatermark)
@@ -82,9 +84,11 @@ func (m *Manager) shutdownStep(c *step.Context) {
 			return
 		}
 		s.phase = stopMarker
-		s.waiting++
 		mark.If(m.boot.clean && m.brokerEpoch == m.boot.previousEpoch, "stopped-before-it-registered")
-		m.op(c, replaceOp(c, cleanShutdownFile, encodeCleanShutdown(m.brokerEpoch)), tokenShutdown, 0)
+		for _, d := range m.online {
+			d.closing++
+			d.op(c, replaceOp(c, d.path(cleanShutdownFile), encodeCleanShutdown(m.brokerEpoch)), tokenShutdown, 0)
+		}
 	case s.phase == stopMarker:
 		// Followers have gone on fetching. What they have committed since is told to
 		// clients, who must not see the high watermark go back; it ends with the log.
@@ -112,23 +116,23 @@ func (m *Manager) closeLog(c *step.Context, l *Log) {
 		l.writeIndexes(c, s, nil)
 	}
 	l.writeSnapshot(c, l.appendEnd, nil)
-	m.stop.waiting++
-	c.Out.Disk = append(c.Out.Disk, edge.DiskOp{
-		Kind: last, Path: l.dir, Queue: l.queue,
-		Token: edge.Token{Owner: step.OwnerLog, Kind: tokenShutdown},
-	})
+	l.home.closingOp(c, edge.DiskOp{Kind: last, Path: l.dir, Queue: l.queue})
+}
+
+// closingOp issues an operation on a log's queue for which the shutdown waits.
+func (d *Dir) closingOp(c *step.Context, op edge.DiskOp) {
+	d.closing++
+	op.Token = d.token(tokenShutdown, 0)
+	c.Out.Disk = append(c.Out.Disk, op)
 }
 
 // syncSealedSegments takes the time that Apache Kafka needs to close old segments: it syncs each of them once more, in
 // num.recovery.threads.per.data.dir threads. Ours are synced already, so a sync of the directory stands for each.
-func (m *Manager) syncSealedSegments(c *step.Context) {
-	for i, l := range m.logs {
-		thread := m.logs[i%max(1, int(m.cfg.RecoveryThreads))].queue
+func (d *Dir) syncSealedSegments(c *step.Context) {
+	for i, l := range d.logs {
+		thread := d.logs[i%max(1, int(d.m.cfg.RecoveryThreads))].queue
 		for range len(l.segments) - 1 {
-			m.stop.waiting++
-			c.Out.Disk = append(c.Out.Disk, edge.DiskOp{
-				Kind: edge.OpSyncDir, Path: l.dir, Queue: thread, Token: edge.Token{Owner: step.OwnerLog, Kind: tokenShutdown},
-			})
+			d.closingOp(c, edge.DiskOp{Kind: edge.OpSyncDir, Path: l.dir, Queue: thread})
 		}
 	}
 }

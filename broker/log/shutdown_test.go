@@ -30,7 +30,7 @@ func TestCleanShutdownFileIsLast(t *testing.T) {
 		}
 		for r.disk.stable[cleanShutdownFile] == nil {
 			queue := r.logQueue()
-			if i := slices.Index(r.disk.queues, r.m.queue); i >= 0 && (checkpointsFirst || queue < 0) {
+			if i := slices.Index(r.disk.queues, r.m.dirs[0].queue); i >= 0 && (checkpointsFirst || queue < 0) {
 				queue = i
 			}
 			r.one(queue)

@@ -9,6 +9,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/record"
+	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -18,7 +19,8 @@ import (
 // writes at sectors, leave holes, and lose directory entries.
 type simRig struct {
 	rig
-	sim *disk.Disk
+	sim  *disk.Disk
+	dirs []string // nil is one log directory
 }
 
 func (x *simRig) submit() {
@@ -33,6 +35,10 @@ func (x *simRig) submit() {
 func (x *simRig) run(n int) {
 	for range n {
 		at := x.sim.Next()
+		if len(x.m.mover.moves) > 0 && x.timers.Next() < at {
+			x.fireTimer()
+			continue
+		}
 		if at == clock.Never {
 			return
 		}
@@ -255,9 +261,15 @@ func newSimRig(seed uint64, policy config.CleanupPolicy) *simRig {
 // start recovers what is on the disk.
 func (x *simRig) start() {
 	x.out.Reset()
-	x.m = NewManager(x.cfg)
+	x.m = NewManager(x.cfg, x.dirs...)
+	if x.dirs != nil {
+		x.timers = timer.Queue{}
+	}
 	x.m.Boot(&x.c)
 	x.settleSim()
+	if x.dirs != nil {
+		x.m.Adopt(&x.c, thePartition, [16]byte{1})
+	}
 }
 
 func (x *simRig) settleSim() {

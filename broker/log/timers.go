@@ -22,6 +22,7 @@ const (
 	timerGone  // A: log
 	timerFlushScheduler
 	timerReservations
+	timerMove // A: log
 )
 
 // armTimer sets a timer unless it is due earlier already.
@@ -124,6 +125,8 @@ func (m *Manager) logTimer(c *step.Context, id timer.ID) {
 		l.removeDead(c)
 	case timerGone:
 		l.removeDir(c)
+	case timerMove:
+		l.move.resume(c)
 	case timerFlush:
 		l.Flush(c)
 	}

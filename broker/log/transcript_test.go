@@ -166,7 +166,7 @@ func (r *rig) diskCommand(d *datadriven.TestData) {
 	case "settle-logs":
 		r.settleLogs()
 	case "checkpoint": // one of them is written
-		r.one(slices.Index(r.disk.queues, r.m.queue))
+		r.one(slices.Index(r.disk.queues, r.m.dirs[0].queue))
 	case "disk":
 		for range max(1, argument(d, "n")) {
 			r.one(0)
@@ -183,7 +183,7 @@ func (r *rig) settleLogs() {
 
 // logQueue is a busy queue that is not the checkpoints', or -1.
 func (r *rig) logQueue() int {
-	return slices.IndexFunc(r.disk.queues, func(q edge.QueueID) bool { return q != r.m.queue })
+	return slices.IndexFunc(r.disk.queues, func(q edge.QueueID) bool { return q != r.m.dirs[0].queue })
 }
 
 func (r *rig) appendCommand(d *datadriven.TestData) (out string) {

@@ -225,7 +225,7 @@ func (l *Log) startOver(c *step.Context) {
 func (l *Log) awaitCheckpoint(c *step.Context) {
 	for kind := range checkpointKinds {
 		if !l.trusted(kind) {
-			l.m.writeCheckpoint(c, kind)
+			l.home.writeCheckpoint(c, kind)
 		}
 	}
 	l.truncation.checkpoint = !l.trustedAll()

@@ -90,6 +90,8 @@ func (a *applier) apply(r Record) {
 		a.partition(r)
 	case *PartitionChangeRecord:
 		a.changePartition(r)
+	case *ReplicaDirectoryRecord:
+		a.assignDirectory(r)
 	case *ConfigRecord:
 		a.config(r)
 	case *ProducerIdsRecord:
@@ -141,7 +143,7 @@ func (a *applier) brokerIndex(id int32, epoch int64, what string) int {
 func (a *applier) registerBroker(r *RegisterBrokerRecord) {
 	b := &Broker{
 		ID: r.BrokerID, Epoch: r.BrokerEpoch, Incarnation: r.IncarnationID, Rack: r.Rack, Endpoints: r.Endpoints,
-		Fenced: r.Fenced, InControlledShutdown: r.InControlledShutdown, Features: r.Features,
+		Fenced: r.Fenced, InControlledShutdown: r.InControlledShutdown, Features: r.Features, Directories: r.Directories,
 	}
 	own(&a.m.Brokers, &a.brokersOwned)
 	i, ok := slices.BinarySearchFunc(a.m.Brokers, r.BrokerID, compareBroker)
@@ -255,6 +257,9 @@ func (p *Partition) Merge(r *PartitionChangeRecord) *Partition {
 	}
 	set(&next.ISR, r.ISR)
 	set(&next.Replicas, r.Replicas)
+	if r.Replicas != nil && p.Directories != nil {
+		next.Directories = p.directoriesFor(r.Replicas)
+	}
 	set(&next.AddingReplicas, r.AddingReplicas)
 	set(&next.RemovingReplicas, r.RemovingReplicas)
 	set(&next.ELR, r.ELR)

@@ -205,6 +205,7 @@ func DecodeRecords(b []byte) ([]Record, error) {
 		}
 		r := newRecord[t]()
 		r.decode(&body)
+		r = typedRecord(r, &body)
 		if body.err == nil && len(body.b) != 0 {
 			body.err = fmt.Errorf("%d bytes too many", len(body.b))
 		}
@@ -253,11 +254,12 @@ func (r *RegisterBrokerRecord) encode(e *encoder) {
 	}
 	e.flag(r.Fenced)
 	e.flag(r.InControlledShutdown)
-	if len(r.Features) == 0 {
+	features := r.storedFeatures()
+	if len(features) == 0 {
 		return
 	}
-	e.uv(uint64(len(r.Features)))
-	for _, f := range r.Features {
+	e.uv(uint64(len(features)))
+	for _, f := range features {
 		e.str(f.Name)
 		e.i16(f.Min)
 		e.i16(f.Max)
@@ -275,7 +277,7 @@ func (r *RegisterBrokerRecord) decode(d *decoder) {
 		return
 	}
 	for n := d.count(featureBytesMin); n > 0 && d.err == nil; n-- {
-		r.Features = append(r.Features, config.Feature{Name: d.str(), Min: d.i16(), Max: d.i16()})
+		r.addStoredFeature(config.Feature{Name: d.str(), Min: d.i16(), Max: d.i16()})
 	}
 }
 

@@ -74,6 +74,8 @@ type Partition struct {
 	PartitionEpoch   int32
 	// Recovering: elected uncleanly and not yet recovered (KIP-704).
 	Recovering bool
+	// Directories has the log directory of each of Replicas (KIP-858). It is nil while none is assigned.
+	Directories []DirectoryID
 }
 
 // Broker is a broker's registration.
@@ -86,6 +88,7 @@ type Broker struct {
 	Fenced               bool
 	InControlledShutdown bool
 	Features             []config.Feature // what it can work with
+	Directories          []DirectoryID    // those that are online; nil for a broker with one log directory
 }
 
 // Endpoint is where a broker is reached under the name of one of its listeners.

@@ -91,6 +91,7 @@ type RegisterBrokerRecord struct {
 	Fenced               bool
 	InControlledShutdown bool
 	Features             []config.Feature // none in records that are older than it
+	Directories          []DirectoryID
 }
 
 // Fencing says what a BrokerRegistrationChangeRecord does with the fence.

@@ -25,15 +25,12 @@ func (m *Image) Records() []Record {
 		records = append(records, &FeatureLevelRecord{f.Name, f.Level})
 	}
 	for _, b := range m.Brokers {
-		records = append(records, &RegisterBrokerRecord{
-			BrokerID: b.ID, BrokerEpoch: b.Epoch, IncarnationID: b.Incarnation, Rack: b.Rack, Endpoints: b.Endpoints,
-			Fenced: b.Fenced, InControlledShutdown: b.InControlledShutdown, Features: b.Features,
-		})
+		records = append(records, b.Record())
 	}
 	for _, t := range m.Topics {
 		records = append(records, &TopicRecord{t.Name, t.ID})
 		for i, p := range t.Partitions {
-			records = append(records, &PartitionRecord{t.ID, int32(i), *p})
+			records = appendPartitionRecords(records, t.ID, int32(i), *p)
 		}
 	}
 	for _, t := range configResources {
@@ -128,7 +125,7 @@ func checkSnapshot(records []Record) error {
 				return fmt.Errorf("a quota of %+v is removed", r.Entity)
 			}
 		case *ConfigRecord, *RegisterBrokerRecord, *ClusterRecord, *FeatureLevelRecord, *UserScramCredentialRecord, *DelegationTokenRecord,
-			*VotersRecord:
+			*VotersRecord, *ReplicaDirectoryRecord:
 		default:
 			return fmt.Errorf("a record of type %T has no place in a snapshot", r)
 		}
@@ -170,7 +167,7 @@ func (m *Image) equalConfigs(o *Image) bool {
 func equalBroker(a, b *Broker) bool {
 	return a == b || a.ID == b.ID && a.Epoch == b.Epoch && a.Incarnation == b.Incarnation && a.Rack == b.Rack &&
 		slices.Equal(a.Endpoints, b.Endpoints) && a.Fenced == b.Fenced && a.InControlledShutdown == b.InControlledShutdown &&
-		slices.Equal(a.Features, b.Features)
+		slices.Equal(a.Features, b.Features) && slices.Equal(a.Directories, b.Directories)
 }
 
 // equalGiven compares two lists of which an earlier state is known to be equal. The function also gets
@@ -205,7 +202,7 @@ func (p *Partition) Equal(o *Partition) bool {
 		slices.Equal(p.RemovingReplicas, o.RemovingReplicas) && slices.Equal(p.ISR, o.ISR) &&
 		slices.Equal(p.ELR, o.ELR) && slices.Equal(p.LastKnownELR, o.LastKnownELR) &&
 		p.Leader == o.Leader && p.LeaderEpoch == o.LeaderEpoch && p.PartitionEpoch == o.PartitionEpoch &&
-		p.Recovering == o.Recovering
+		p.Recovering == o.Recovering && slices.Equal(p.Directories, o.Directories)
 }
 
 func equalResource(a, b ResourceConfig) bool {

@@ -60,7 +60,7 @@ func (m *Manager) highWatermarkTarget(c *step.Context, p *Partition) int64 {
 // high watermark waits for it. Otherwise a leader alone in its ISR would run
 // ahead of every follower for ever.
 func (m *Manager) awaitsISR(now clock.Instant, p *Partition, f *follower) bool {
-	return m.isCaughtUp(now, p, f) && m.eligible(f)
+	return m.isCaughtUp(now, p, f) && m.eligible(p, f)
 }
 
 // isCaughtUp says that a follower has everything, or had it less than

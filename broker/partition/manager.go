@@ -59,6 +59,7 @@ type Manager struct {
 	// been looked up once is looked up again.
 	topology uint32
 
+	dirs     directories
 	alter    alterQueue
 	produces produceTable
 	fetches  fetchTable
@@ -136,6 +137,8 @@ const (
 	tokenVerify    // A: verification.token
 	tokenRestore   // A: the log's number, B: the attempt
 	timerLists     // a lookup in the object store times out
+	timerAssign
+	tokenAssign
 )
 
 // Timer handles a due timer of step.OwnerPartition or step.OwnerFetcher.
@@ -156,6 +159,8 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 		m.verify.due = true
 	case timerAlter:
 		m.sendAlter(c)
+	case timerAssign:
+		m.dirs.isBusy = false
 	case timerDelete:
 		m.deleteTimeout(c, id.A)
 	case timerFetcher:
@@ -170,6 +175,8 @@ func (m *Manager) Reply(c *step.Context, r *caller.Reply) {
 	switch r.Token.Kind {
 	case tokenAlter:
 		m.alterReply(c, r)
+	case tokenAssign:
+		m.assignReply(c, r)
 	case tokenFetch:
 		m.fetchReply(c, r)
 	case tokenEndOffset:
@@ -199,6 +206,8 @@ func (m *Manager) LogChanges(c *step.Context, changes []log.Change) {
 			p.wake(m)
 		case log.Loaded:
 			p.wake(m)
+		case log.Moved:
+			m.dirs.isDue = true
 		case log.StartOffsetMoved:
 			if f := p.fetch.fetcher; f != nil {
 				f.change(p) // the leader sends readers here, and answers DeleteRecords, by it
@@ -226,6 +235,9 @@ func (m *Manager) settle(c *step.Context) {
 	}
 	if m.alter.dirty && !m.alter.inFlight {
 		m.sendAlter(c)
+	}
+	if m.dirs.isDue && !m.dirs.isBusy {
+		m.sendAssignments(c)
 	}
 	if m.fetchersDue {
 		m.fetchersDue = false

@@ -171,6 +171,9 @@ func (m *Manager) Apply(c *step.Context, old, image *meta.Image) {
 	if configured || !slices.Equal(old.Brokers, image.Brokers) {
 		m.reconsider(c)
 	}
+	if len(m.logs.Dirs()) > 1 && !(slices.Equal(old.Topics, image.Topics) && slices.Equal(old.Brokers, image.Brokers)) {
+		m.dirs.isDue = true
+	}
 	m.brief(c)
 	m.wakeDeletes()
 	m.settle(c)
@@ -189,7 +192,9 @@ func (m *Manager) applyTopic(c *step.Context, before, after *meta.Topic) {
 			m.remove(c, key)
 			continue
 		}
-		m.applyPartition(c, m.ensure(c, key, after.ID), reg)
+		if !m.staysOffline(key, after.ID, reg) {
+			m.applyPartition(c, m.ensure(c, key, after.ID), reg)
+		}
 	}
 }
 
@@ -197,24 +202,20 @@ func (m *Manager) topicGone(c *step.Context, t *meta.Topic) {
 	delete(m.topicNames, t.ID)
 	m.replicas.topic = nil
 	for index := range t.Partitions {
-		m.remove(c, log.Partition{Topic: t.Name, Index: int32(index)})
+		key := log.Partition{Topic: t.Name, Index: int32(index)}
+		m.remove(c, key)
+		m.logs.ForgetPreference(key)
 	}
 }
 
-// ensure returns the replica, made with its log if it is new. A log of the same
-// name but another topic id is of a topic that was deleted while this broker was down
-// (KIP-516).
+// ensure returns the replica, made with its log if it is new.
 func (m *Manager) ensure(c *step.Context, key log.Partition, id meta.TopicID) *Partition {
 	at, ok := m.find(key)
 	if ok {
 		return m.partitions[at]
 	}
 	cfg := m.topicConfig(key.Topic)
-	l := m.logs.Get(key)
-	if l != nil && l.TopicID() != id {
-		m.logs.RemoveStray(c, key)
-		l = nil
-	}
+	l := m.logs.Adopt(c, key, id)
 	if l == nil {
 		l = m.logs.Create(c, key, id, cfg)
 	} else {
@@ -239,10 +240,18 @@ func (m *Manager) ensure(c *step.Context, key log.Partition, id meta.TopicID) *P
 // remove drops a replica that the broker no longer has: its topic is deleted, or
 // it was reassigned.
 func (m *Manager) remove(c *step.Context, key log.Partition) {
+	wasOffline := m.forgetOffline(key)
 	at, ok := m.find(key)
-	if !ok {
-		return
+	if ok {
+		m.drop(c, at)
 	}
+	if ok || wasOffline {
+		m.logs.Delete(c, key)
+	}
+}
+
+// drop ends the replica at a position of m.partitions, and leaves its log alone.
+func (m *Manager) drop(c *step.Context, at int) {
 	p := m.partitions[at]
 	m.stepDown(c, p)
 	m.stopFetching(p)
@@ -255,7 +264,6 @@ func (m *Manager) remove(c *step.Context, key log.Partition) {
 	m.partitions = slices.Delete(m.partitions, at, at+1)
 	m.replicas.remove(p)
 	m.byLog[p.log.Number()] = nil
-	m.logs.Delete(c, key)
 }
 
 // RemoveStrays gives up the logs that the image gives to nobody or to others: a
@@ -268,7 +276,7 @@ func (m *Manager) RemoveStrays(c *step.Context) {
 	}
 	var strays []log.Partition
 	for _, l := range m.logs.Logs() {
-		if m.ofLog(l) == nil {
+		if m.ofLog(l) == nil && !m.IsOffline(l.Partition()) {
 			strays = append(strays, l.Partition())
 		}
 	}

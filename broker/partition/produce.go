@@ -191,6 +191,9 @@ func (m *Manager) produceTarget(s *security.Session, part *ProducePart) (*Partit
 
 // absent is the error for a partition that this broker has no replica of.
 func (m *Manager) absent(topic string, index int32) int16 {
+	if m.IsOffline(log.Partition{Topic: topic, Index: index}) {
+		return errcode.KafkaStorageError
+	}
 	if m.registration(topic, index) != nil {
 		return errcode.NotLeaderForPartition
 	}

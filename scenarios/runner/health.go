@@ -33,6 +33,7 @@ func (r *run) unhealthy() string {
 			case p.Leader != meta.NoLeader && !r.brokerGone(p.Leader):
 				outOfSync += count(p.Replicas, func(id int32) bool {
 					isMissing := !slices.Contains(p.ISR, id) && !r.brokerGone(id)
+					isMissing = isMissing && !r.faults.FailedByFault(id, log.Partition{Topic: t.Name, Index: int32(index)})
 					return isMissing && r.strandedBy(p, id) == nil && !r.catalogStaysOffline(r.restoringFollower(t, index, id))
 				})
 			case !r.candidatesGone(p):

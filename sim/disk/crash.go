@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"math"
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
@@ -35,16 +36,25 @@ func (d *Disk) Lose() {
 	d.closeAll()
 	d.commitJournal()
 	d.drop(d.root)
-	d.root = d.newNode(true)
-	d.root.refs++
+	d.newRoot()
 	d.cache.forgetAll()
+}
+
+// LoseDevice replaces one device, counted from 0, by an empty one. No process may be using the disk.
+func (d *Disk) LoseDevice(index int) {
+	root := d.lookup(edge.VolumeRoot(index))
+	for _, e := range slices.Clone(root.cur) {
+		if e.node.device == root.device {
+			d.remove(0, edge.VolumePath(index, e.name), math.MaxInt)
+		}
+	}
+	d.commitJournal()
 }
 
 // endOperations lets a prefix of each queue happen, if any may, and forgets
 // the rest.
 func (d *Disk) endOperations(mayHappen bool) {
-	errPPM := d.faults.errPPM
-	d.faults.errPPM = 0
+	d.isKilling = true
 	for _, q := range d.queues.list {
 		alive := mayHappen
 		for p := q.head; p != nil; p = q.head {
@@ -55,7 +65,7 @@ func (d *Disk) endOperations(mayHappen bool) {
 			d.release(p)
 		}
 	}
-	d.faults.errPPM = errPPM
+	d.isKilling = false
 	keep := d.running.list[:0]
 	for _, r := range d.running.list {
 		if r.op.node != nil { // a write-back: the others have been released
@@ -74,6 +84,8 @@ func (d *Disk) endKilled(p *pendingOp) bool {
 	switch p.op.Kind {
 	case edge.OpRead, edge.OpReadFile, edge.OpList, edge.OpClose, edge.OpVolume:
 		return whole
+	case edge.OpOpen: // the close before it has been skipped, if the file is opened again in another place
+		d.closeFile(p.op.File)
 	case edge.OpWrite:
 		if n := d.open.Get(p.op.File); !whole && n != nil {
 			// write(2) looks for a signal between two pages.

@@ -7,8 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 )
 
-// device is one of the drives behind the page cache. A directory directly under the root lies on
-// one device with all that it contains, as a partition lies in one of Kafka's log.dirs.
+// device is one of the drives behind the page cache. It holds one data directory: see edge.VolumeRoot.
 type device struct {
 	direct     lane // syncs and reads
 	background lane // write-back
@@ -17,10 +16,11 @@ type device struct {
 	backgroundBytes int64         // of all write-backs in progress
 	coldUntil       clock.Instant // when the last read that missed the page cache ends
 
-	dirty       dirtyList
-	used        int64 // bytes of its files that have not been freed
-	directories int   // that count for the placement of the next one
-	usage       usage
+	dirty  dirtyList
+	used   int64 // bytes of its files that have not been freed
+	usage  usage
+	faults faults
+	stats  Stats
 }
 
 // lane is a pipeline of operations. The next operation starts when the device has room for it,
@@ -61,17 +61,17 @@ func (d *Disk) scaleOf(p *pendingOp) int64 {
 // occupy draws the time of an operation that has waited for a device, and accounts for it.
 func (d *Disk) occupy(v *device, waited, latency time.Duration, bytes, scale int64) service {
 	latency = d.spread(latency)
-	limits := d.limits()
+	limits := d.limits(v)
 	s := d.service(limits, latency, bytes, scale)
 	v.usage.add(latency, s)
 	if d.cfg.QueueDepth > 1 {
 		v.usage.addWait(waited, s)
 	}
 	v.usage.demand += s.held - limits.stream(bytes) // the bytes count when they are written or read
-	if d.faults.throttle != (Throttle{}) {
+	if v.faults.throttle != (Throttle{}) {
 		usual := d.service(Throttle{d.cfg.BytesPerMilli, d.cfg.OperationsPerSecond}, latency, bytes, scale)
 		if s.took > usual.took || s.held > usual.held {
-			d.stats.Throttled++
+			v.stats.Throttled++
 		}
 	}
 	return s
@@ -84,7 +84,7 @@ func (d *Disk) serve(v *device, now clock.Instant, p *pendingOp, latency time.Du
 	start = max(now, v.direct.freeAt)
 	s := d.occupy(v, start.Sub(now), latency, bytes, d.scaleOf(p))
 	shared := max(0, min(s.transfer(), v.background.freeAt.Sub(start)))
-	end = start.Add(s.took + shared - d.burstGain(s, bytes))
+	end = start.Add(s.took + shared - d.burstGain(v, s, bytes))
 	v.direct = lane{freeAt: start.Add(s.held + shared), endsAt: max(v.direct.endsAt, end)}
 	return start, end
 }
@@ -95,10 +95,11 @@ func (d *Disk) SyncTime(write *edge.DiskOp) time.Duration {
 	for _, s := range write.Data {
 		bytes += int64(s.Len())
 	}
-	s := d.service(d.limits(), d.cfg.WriteLatency, bytes, 1)
-	took := s.took - d.burstGain(s, bytes)
-	if d.faults.slowKinds.has(edge.OpSync) {
-		took += d.faults.slow
+	v := d.deviceFor(write)
+	s := d.service(d.limits(v), d.cfg.WriteLatency, bytes, 1)
+	took := s.took - d.burstGain(v, s, bytes)
+	if v.faults.slowKinds.has(edge.OpSync) {
+		took += v.faults.slow
 	}
 	return took
 }
@@ -107,45 +108,46 @@ func (d *Disk) SyncTime(write *edge.DiskOp) time.Duration {
 const BurstCredit = 100 * time.Millisecond
 
 // burstGain is by how much the rate of a burst shortens an operation. A throttled device has no bursts.
-func (d *Disk) burstGain(s service, bytes int64) time.Duration {
-	if d.cfg.BurstBytesPerMilli <= d.cfg.BytesPerMilli || d.faults.throttle != (Throttle{}) {
+func (d *Disk) burstGain(v *device, s service, bytes int64) time.Duration {
+	if d.cfg.BurstBytesPerMilli <= d.cfg.BytesPerMilli || v.faults.throttle != (Throttle{}) {
 		return 0
 	}
 	return min(s.move-transfer(bytes, d.cfg.BurstBytesPerMilli), s.took-s.floor, BurstCredit)
 }
 
-// newChild returns a node for an entry of a directory. Like Kafka's LogManager, the root gives a new
-// directory to the device with the fewest directories, however full or busy that device is.
+// newChild returns a node for an entry of a directory.
 func (d *Disk) newChild(parent *node, isDir bool) *node {
 	n := d.newNode(isDir)
 	n.device = parent.device
-	if !isDir || parent != d.root {
-		return n
-	}
-	for i := range d.devices {
-		if v := &d.devices[i]; v.directories < n.device.directories {
-			n.device = v
-		}
-	}
-	n.device.directories++
-	n.placed = true
 	return n
 }
 
-// unplace stops counting a directory that is freed or renamed. Kafka renames the directory of a log that it deletes.
-func (n *node) unplace() {
-	if n.placed {
-		n.placed = false
-		n.device.directories--
+// newRoot makes an empty tree, with a stable directory for each further device.
+func (d *Disk) newRoot() {
+	d.root = d.newNode(true)
+	d.root.refs++
+	for i := 1; i < len(d.devices); i++ {
+		mount := d.newNode(true)
+		mount.device = &d.devices[i]
+		d.root.cur = d.set(d.root.cur, edge.VolumeRoot(i), mount)
+		d.root.stable = d.set(d.root.stable, edge.VolumeRoot(i), mount)
 	}
 }
 
-// deviceOf returns the device of a node, or the first device if there is no node.
-func (d *Disk) deviceOf(n *node) *device {
-	if n == nil {
+// deviceFor returns the device of an operation's open file, or else of its path.
+func (d *Disk) deviceFor(op *edge.DiskOp) *device {
+	if len(d.devices) == 1 {
 		return &d.devices[0]
 	}
-	return n.device
+	return d.findDevice(op)
+}
+
+func (d *Disk) findDevice(op *edge.DiskOp) *device {
+	if n := d.open.Get(op.File); n != nil {
+		return n.device
+	}
+	volume, _ := edge.SplitVolume(op.Path)
+	return &d.devices[volume]
 }
 
 // FullestBytes is the space taken on the fullest device.

@@ -15,10 +15,10 @@ func parallel(depth, devices int64) Config {
 	return Config{WriteLatency: 10 * time.Millisecond, BytesPerMilli: 100_000, QueueDepth: depth, Devices: devices}
 }
 
-// logs makes some directories with one open file each.
+// logs makes some directories with one open file each, on one device after the other.
 func (r *driver) logs(count int) (files []edge.FileID) {
 	for i := range count {
-		dir := fmt.Sprint("t-", i)
+		dir := edge.VolumePath(i%r.d.Devices(), fmt.Sprint("t-", i))
 		r.do(edge.DiskOp{Kind: edge.OpMkdir, Path: dir})
 		files = append(files, r.file(dir+"/log"))
 	}
@@ -97,13 +97,14 @@ func TestThrottleOfParallelDevices(t *testing.T) {
 	}
 }
 
-// Goal: a new directory goes to the device with the fewest, a deleted log no longer counts, and a file stays on one device.
+// Goal: a file lies on the device of its data directory, and no rename leads to another device.
 func TestPlacement(t *testing.T) {
 	r := newDriver(parallel(32, 3), 1)
 	files := r.logs(4)
-	r.do(edge.DiskOp{Kind: edge.OpRename, Path: "t-2", NewPath: "t-2.delete"})
-	r.do(edge.DiskOp{Kind: edge.OpMkdir, Path: "u-0"})
-	files = append(files, r.file("u-0/log"))
+	if got := r.do(edge.DiskOp{Kind: edge.OpRename, Path: "@2/t-2", NewPath: "t-2"}); got.Err != edge.ErrIO {
+		t.Errorf("a rename across devices: %v", got.Err)
+	}
+	files = append(files, r.file("@2/log"))
 	for i, f := range files {
 		r.appendTo([]edge.FileID{f}, 1, 1_000_000<<i, true)
 	}
@@ -128,7 +129,7 @@ func TestEachDeviceHasItsCapacity(t *testing.T) {
 	full := r.do(edge.DiskOp{Kind: edge.OpWrite, File: files[1], Data: data(strings.Repeat("x", 1001))})
 	other := r.do(edge.DiskOp{Kind: edge.OpWrite, File: files[0], Data: data("fits")})
 	volume := r.do(edge.DiskOp{Kind: edge.OpVolume})
-	if full.Err != edge.ErrNoSpace || other.Err != edge.DiskOK || volume.Length != 996 || volume.Total != 2000 {
+	if full.Err != edge.ErrNoSpace || other.Err != edge.DiskOK || volume.Length != 996 || volume.Total != 1000 {
 		t.Errorf("%+v, %+v, %+v", full, other, volume)
 	}
 	if !r.d.Load(r.now).Full || r.d.FullestBytes() != 1000 || r.d.UsedBytes() != 1004 {
@@ -223,6 +224,36 @@ func TestColdReadsShareTheBandwidth(t *testing.T) {
 		}
 		if percent := 100 * (moved - r.d.DirtyBytes()) / (millis * bandwidth); percent < 90 || percent > 101 {
 			t.Errorf("%+v: the device moves %d %% of its bandwidth", c, percent)
+		}
+	}
+}
+
+// Goal: a fault of one device leaves the others alone, and so does its replacement.
+func TestFaultOfOneDevice(t *testing.T) {
+	for faulty := range 3 {
+		r := newDriver(parallel(1, 3), 1)
+		files := r.logs(3)
+		r.appendTo(files, 1, 10, true)
+		r.drain(nil)
+		r.d.Drive(faulty).SetError(AllKinds, edge.ErrIO, 1_000_000)
+		for i, f := range files {
+			read := r.do(edge.DiskOp{Kind: edge.OpRead, File: f, Length: 1})
+			list := r.do(edge.DiskOp{Kind: edge.OpList, Path: edge.VolumeRoot(i)})
+			if want := i == faulty; (read.Err != edge.DiskOK) != want || (list.Err != edge.DiskOK) != want {
+				t.Errorf("device %d of which %d fails: read %v, list %v", i, faulty, read.Err, list.Err)
+			}
+		}
+		if own, all := r.d.Drive(faulty).Stats().Failed, r.d.Stats().Failed; own != 2 || all != 2 {
+			t.Errorf("%d failures on the device and %d on the disk, want 2", own, all)
+		}
+		r.d.Kill()
+		r.d.LoseDevice(faulty)
+		r.d.PowerLoss()
+		for i := range files {
+			_, exists := r.d.Contents(edge.VolumePath(i, fmt.Sprint("t-", i, "/log")))
+			if exists != (i != faulty) || exists != (r.d.Drive(i).UsedBytes() == 10) {
+				t.Errorf("device %d after %d was replaced: file exists %v, %d bytes", i, faulty, exists, r.d.Drive(i).UsedBytes())
+			}
 		}
 	}
 }

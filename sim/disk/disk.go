@@ -44,8 +44,8 @@ type Config struct {
 	// QueueDepth is how many operations the device serves at once. Their latencies overlap, and they
 	// share its bandwidth and IOPS. 0 is 1.
 	QueueDepth int64
-	// Devices is how many such devices lie behind the one page cache. Each directory directly under the
-	// root is on one of them, and the root's own files are on the first. Faults hit them all. 0 is 1.
+	// Devices is how many such devices lie behind the one page cache. Each holds one data directory:
+	// see edge.VolumeRoot. 0 is 1.
 	Devices int64
 
 	// Spread is the table of quantiles from which each latency's factor is
@@ -96,16 +96,17 @@ type Stats struct {
 
 // Disk is one machine's disk. It outlives the machine's boots.
 type Disk struct {
-	cfg   Config
-	rng   rand.PCG
-	pool  *edge.Pool // where the buffers of reads come from
-	stats Stats
+	Drives // all of them
+
+	cfg  Config
+	rng  rand.PCG
+	pool *edge.Pool // where the buffers of reads come from
 
 	root    *node
 	freed   []*node // for reuse with their slices
 	nodeSeq uint64
 	used    int64                          // bytes of all files that have not been freed
-	open    table.Table[edge.FileID, node] // open files, whose ids are never used twice within a boot
+	open    table.Table[edge.FileID, node] // open files
 
 	journal     []metaOp // directory changes that are not stable yet, oldest first
 	journalHead int      // index of the oldest; some behind it may be stable already
@@ -122,12 +123,12 @@ type Disk struct {
 	coldUntil  clock.Instant // see ColdUntil
 	flushPhase time.Duration
 
-	faults     faults
 	archive    *Archive
 	scratch    []extent
 	needed     []int         // of syncDir: which changes of the journal
 	need       []entryChange // and what they change
 	generators func(path string) Generator
+	isKilling  bool // the operations of a killed process are ending, and meet no injected error
 	hasShare   bool // it counts among the disks of its archive
 }
 
@@ -135,10 +136,10 @@ type Disk struct {
 func New(cfg Config, seed uint64) *Disk {
 	cfg.QueueDepth = max(cfg.QueueDepth, 1)
 	d := &Disk{cfg: cfg, devices: make([]device, max(cfg.Devices, 1))}
+	d.Drives = Drives{disk: d, count: len(d.devices)}
 	d.Share(NewArchive(), new(edge.Pool))
 	d.rng.Seed(seed, 0x6469736b) // "disk"
-	d.root = d.newNode(true)
-	d.root.refs++
+	d.newRoot()
 	if cfg.FlushInterval > 0 {
 		d.flushPhase = time.Duration(d.below(uint64(cfg.FlushInterval)))
 	}
@@ -151,13 +152,6 @@ func New(cfg Config, seed uint64) *Disk {
 func (d *Disk) Share(a *Archive, pool *edge.Pool) {
 	d.archive, d.pool = a, pool
 }
-
-// Stats returns the counters.
-func (d *Disk) Stats() Stats { return d.stats }
-
-// UsedBytes is the space taken, including removed files whose removal is not
-// stable yet or that are still open.
-func (d *Disk) UsedBytes() int64 { return d.used }
 
 // DirtyBytes is what a power loss would put at risk now.
 func (d *Disk) DirtyBytes() int64 { return d.dirtyBytes }
@@ -258,9 +252,10 @@ func (d *Disk) PopInto(now clock.Instant, r *edge.DiskResult) (ended bool) {
 func (d *Disk) end(p *pendingOp, at clock.Instant, r *edge.DiskResult) {
 	d.perform(at, p, r)
 	if r.Err != edge.DiskOK {
-		d.stats.Errors++
-		if r.Err == edge.ErrNoSpace && d.faults.full {
-			d.stats.Refused++
+		v := d.deviceFor(&p.op)
+		v.stats.Errors++
+		if r.Err == edge.ErrNoSpace && v.faults.full {
+			v.stats.Refused++
 		}
 	}
 	next := p.next

@@ -17,7 +17,6 @@ type node struct {
 	refs  int32
 
 	device *device
-	placed bool // it counts among the directories of its device
 
 	cur, stable []entry  // of a directory, in name order
 	unstable    []uint64 // of a directory: the numbers of its changes in the journal, oldest first
@@ -95,7 +94,6 @@ func (d *Disk) drop(n *node) {
 	d.forgetDirty(n)
 	d.used -= n.size
 	n.device.used -= n.size
-	n.unplace()
 	releaseExtents(n.extents)
 	for i := range n.pending {
 		releaseExtents(n.pending[i].displaced)

@@ -13,7 +13,7 @@ import (
 func (d *Disk) perform(at clock.Instant, p *pendingOp, r *edge.DiskResult) {
 	op := &p.op
 	r.Token, r.Op = op.Token, op.Kind
-	if err := d.failure(op.Kind); err != edge.DiskOK {
+	if err := d.failure(d.deviceFor(op), op.Kind); err != edge.DiskOK {
 		r.Err = err
 		d.performFailing(at, p, r)
 		return
@@ -26,10 +26,7 @@ func (d *Disk) perform(at clock.Instant, p *pendingOp, r *edge.DiskResult) {
 	case edge.OpOpen:
 		r.Length, r.Err = d.openFile(at, op.File, op.Path)
 	case edge.OpClose:
-		if n := d.open.Get(op.File); n != nil {
-			d.open.Remove(op.File)
-			d.drop(n)
-		}
+		d.closeFile(op.File)
 	case edge.OpRead:
 		r.Data, r.Err = d.readAt(d.open.Get(op.File), op.Offset, op.Length, edge.ErrIO)
 	case edge.OpReadFile:
@@ -49,7 +46,7 @@ func (d *Disk) perform(at clock.Instant, p *pendingOp, r *edge.DiskResult) {
 	case edge.OpReplaceFile:
 		r.Err = d.replaceFile(at, p, replaceDone)
 	case edge.OpVolume:
-		r.Length, r.Total = d.volume()
+		r.Length, r.Total = d.volume(d.deviceFor(op))
 	case edge.OpAllocate:
 		r.Err = d.allocateFile(at, op)
 	default:
@@ -73,6 +70,8 @@ func (d *Disk) performFailing(at clock.Instant, p *pendingOp, r *edge.DiskResult
 		d.replaceFile(at, p, d.below(replaceDone))
 	case edge.OpRemove:
 		d.removePart(at, p.op.Path)
+	case edge.OpClose: // Linux frees the descriptor whatever close returns
+		d.closeFile(p.op.File)
 	}
 }
 
@@ -141,6 +140,13 @@ func (d *Disk) openFile(at clock.Instant, id edge.FileID, path string) (int64, e
 	n.refs++
 	d.open.Put(id, n)
 	return n.size, edge.DiskOK
+}
+
+func (d *Disk) closeFile(id edge.FileID) {
+	if n := d.open.Get(id); n != nil {
+		d.open.Remove(id)
+		d.drop(n)
+	}
 }
 
 func (d *Disk) readAt(n *node, off, length int64, missing edge.DiskError) (*edge.Buffer, edge.DiskError) {
@@ -273,7 +279,9 @@ func (d *Disk) rename(at clock.Instant, from, to string) edge.DiskError {
 			return edge.ErrIO
 		}
 	}
-	n.unplace()
+	if dir.device != dir2.device {
+		return edge.ErrIO // EXDEV
+	}
 	d.link(at, entryChange{dir: dir, name: name},
 		entryChange{dir: dir2, name: name2, target: n})
 	return edge.DiskOK
@@ -385,20 +393,17 @@ func (d *Disk) replaceFile(at clock.Instant, p *pendingOp, stage uint64) edge.Di
 }
 
 // volume is how many bytes can still be written, and how many there are.
-func (d *Disk) volume() (left, total int64) {
+func (d *Disk) volume(v *device) (left, total int64) {
 	if d.cfg.Capacity == 0 {
 		return -1, -1
 	}
-	for i := range d.devices {
-		left, total = left+d.free(&d.devices[i]), total+d.cfg.Capacity
-	}
-	return left, total
+	return d.free(v), d.cfg.Capacity
 }
 
 // room is free for somebody who wants so much: before a file system says that it is full, it
 // commits its journal, and has the room of what was removed.
 func (d *Disk) room(v *device, want int64) int64 {
-	if want > d.free(v) && !d.faults.full {
+	if want > d.free(v) && !v.faults.full {
 		d.commitJournal()
 	}
 	return d.free(v)
@@ -406,7 +411,7 @@ func (d *Disk) room(v *device, want int64) int64 {
 
 // free is how many bytes the files of a device can still grow.
 func (d *Disk) free(v *device) int64 {
-	if d.faults.full {
+	if v.faults.full {
 		return 0
 	}
 	if d.cfg.Capacity == 0 {

@@ -85,6 +85,7 @@ func (d *Disk) Load(now clock.Instant) Load {
 			l.Queue, l.Bound = other.Queue, other.Bound
 		}
 		l.Busy, l.Demand, l.Written = max(l.Busy, other.Busy), max(l.Demand, other.Demand), l.Written+other.Written
+		l.ExtraLatency, l.Throttled = max(l.ExtraLatency, other.ExtraLatency), l.Throttled || other.Throttled
 		l.DirtyLimited, l.Reading, l.Full = l.DirtyLimited || other.DirtyLimited, l.Reading || other.Reading, l.Full || other.Full
 	}
 	return l
@@ -98,10 +99,10 @@ func (d *Disk) DeviceLoad(now clock.Instant, index int) Load {
 	v, capacity, limit := &d.devices[index], d.cfg.Capacity, d.cfg.DirtyBytesMax
 	booked := max(0, v.direct.freeAt.Sub(now)) + max(0, v.background.freeAt.Sub(now))
 	l := Load{
-		Busy: v.usage.total - booked, Demand: v.usage.demandAt(d.limits()), Written: v.usage.written,
-		Queue: max(0, v.direct.endsAt.Sub(now)), ExtraLatency: d.faults.slow, Throttled: d.faults.throttle != Throttle{},
+		Busy: v.usage.total - booked, Demand: v.usage.demandAt(d.limits(v)), Written: v.usage.written,
+		Queue: max(0, v.direct.endsAt.Sub(now)), ExtraLatency: v.faults.slow, Throttled: v.faults.throttle != Throttle{},
 		DirtyLimited: limit > 0 && v.background.endsAt > now && d.dirtyBytes >= limit-limit/10,
-		Reading:      v.coldUntil > now, Full: d.faults.full || capacity > 0 && v.used >= capacity-capacity/100,
+		Reading:      v.coldUntil > now, Full: v.faults.full || capacity > 0 && v.used >= capacity-capacity/100,
 	}
 	for bound, took := range v.usage.recent {
 		if took > v.usage.recent[l.Bound] {

@@ -17,22 +17,22 @@ type Throttle struct {
 // SetThrottle limits each device from now on, as a cloud volume is limited when its burst credit
 // ends; the zero Throttle ends that. The work that a device has queued takes as much longer or
 // shorter. Next may have moved afterwards.
-func (d *Disk) SetThrottle(now clock.Instant, t Throttle) {
-	old := d.limits()
-	d.faults.throttle = t
-	for i := range d.devices {
-		v := &d.devices[i]
+func (s Drives) SetThrottle(now clock.Instant, t Throttle) {
+	d := s.disk
+	s.each(func(v *device) {
+		old := d.limits(v)
+		v.faults.throttle = t
 		v.usage.demand, v.usage.priced = v.usage.demandAt(old), v.usage.written
-		if before, after := d.queuedWork(v, old), d.queuedWork(v, d.limits()); before != 0 && before != after {
+		if before, after := d.queuedWork(v, old), d.queuedWork(v, d.limits(v)); before != 0 && before != after {
 			d.stretch(v, now, before, after)
 		}
-	}
+	})
 }
 
 // stretch changes the speed of the work that a device has queued, from one total time to another.
 func (d *Disk) stretch(v *device, now clock.Instant, before, after time.Duration) {
 	if after > before {
-		d.stats.Throttled++
+		v.stats.Throttled++
 	}
 	stretch := func(at *clock.Instant) {
 		if *at > now {
@@ -69,8 +69,8 @@ func (d *Disk) queuedWork(v *device, limits Throttle) time.Duration {
 }
 
 // limits are the lower ones of the configuration and the throttle.
-func (d *Disk) limits() Throttle {
-	return d.faults.throttle.Within(Throttle{d.cfg.BytesPerMilli, d.cfg.OperationsPerSecond})
+func (d *Disk) limits(v *device) Throttle {
+	return v.faults.throttle.Within(Throttle{d.cfg.BytesPerMilli, d.cfg.OperationsPerSecond})
 }
 
 // Within returns the lower limits of two throttles.

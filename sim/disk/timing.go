@@ -11,7 +11,7 @@ import (
 // queues run side by side; the others wait for the device of their file.
 func (d *Disk) start(now clock.Instant, p *pendingOp) {
 	now = max(now, p.notBefore)
-	extra := d.extra(p.op.Kind)
+	extra := d.deviceFor(&p.op).extra(p.op.Kind)
 	end := now.Add(d.spread(d.cfg.CacheLatency))
 	switch p.op.Kind {
 	case edge.OpSync:
@@ -52,11 +52,7 @@ func (d *Disk) run(end clock.Instant, p *pendingOp) {
 // startReplace syncs the file and then its directory. Both are queued now: a booking in the future
 // would make the device seem busy until then.
 func (d *Disk) startReplace(now clock.Instant, p *pendingOp) clock.Instant {
-	v := &d.devices[0]
-	if len(d.devices) > 1 {
-		dir, _ := d.parent(p.op.Path)
-		v = d.deviceOf(dir)
-	}
+	v := d.deviceFor(&p.op)
 	_, synced := d.serve(v, now, p, d.cfg.WriteLatency, p.bytes)
 	start, end := d.serve(v, now, p, d.cfg.WriteLatency, page)
 	end += max(0, synced-start)
@@ -78,7 +74,7 @@ func (d *Disk) startRead(now, end clock.Instant, p *pendingOp, n *node) clock.In
 		return end.Add(d.copyTime(to - off))
 	}
 	v := n.device
-	v.usage.demand += d.limits().stream(cold)
+	v.usage.demand += d.limits(v).stream(cold)
 	start, end := d.serve(v, now, p, d.cfg.ReadLatency, cold)
 	v.coldUntil, d.coldUntil = max(v.coldUntil, end), end
 	if b := &v.background; b.freeAt > start { // the flusher makes up later for the bandwidth that the read takes
@@ -92,10 +88,7 @@ func (d *Disk) startRead(now, end clock.Instant, p *pendingOp, n *node) clock.In
 // devices share. Above the limit a writer waits until write-back has made room for its bytes, so that
 // writers go at the pace of their own device, as with Linux's balance_dirty_pages.
 func (d *Disk) startWrite(now, end clock.Instant, p *pendingOp) clock.Instant {
-	v := &d.devices[0]
-	if len(d.devices) > 1 {
-		v = d.deviceOf(d.open.Get(p.op.File))
-	}
+	v := d.deviceFor(&p.op)
 	v.usage.written += p.bytes
 	limit, dirty := d.cfg.DirtyBytesMax, d.dirtyBytes+p.bytes
 	if limit == 0 || dirty <= limit/2 {
@@ -212,7 +205,7 @@ func (d *Disk) endWriteBack(at clock.Instant, p *pendingOp) {
 	v := p.device
 	v.backgroundFrom, v.backgroundBytes = at, v.backgroundBytes-p.moved
 	p.node.writing = 0
-	if d.failure(edge.OpSync) == edge.DiskOK {
+	if d.failure(v, edge.OpSync) == edge.DiskOK {
 		d.settle(p.node, p.upTo)
 	} else {
 		d.forget(p.node, p.upTo)

@@ -25,13 +25,13 @@ func (d *Disk) OpenSource(path string) *Source {
 // a fault has failed the read.
 func (s *Source) Read(now clock.Instant, off, length int64) (end clock.Instant, ok bool) {
 	d := s.disk
-	if off+length > s.file.size || d.failure(edge.OpRead) != edge.DiskOK {
+	if off+length > s.file.size || d.failure(s.file.device, edge.OpRead) != edge.DiskOK {
 		return now, false
 	}
 	read := pendingOp{op: edge.DiskOp{Kind: edge.OpRead, Offset: off, Length: length}}
 	end = d.startRead(now, now.Add(d.cfg.CacheLatency), &read, s.file)
 	d.cache.touch(d, s.file, off, off+length)
-	return end.Add(d.extra(edge.OpRead)), true
+	return end.Add(s.file.device.extra(edge.OpRead)), true
 }
 
 // Close releases the file.

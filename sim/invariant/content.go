@@ -89,7 +89,7 @@ func (c *Checker) compacted(n *nodeState, logs *log.Manager, op *edge.DiskOp) {
 	if lg == nil {
 		return
 	}
-	name := strings.TrimSuffix(op.NewPath[strings.IndexByte(op.NewPath, '/')+1:], ".log")
+	name := strings.TrimSuffix(op.NewPath[strings.LastIndexByte(op.NewPath, '/')+1:], ".log")
 	base, err := strconv.ParseInt(name, 10, 64)
 	if err != nil {
 		return
@@ -173,19 +173,11 @@ func slotOf(base int64) uint64 {
 	return (uint64(base) ^ stretch*golden>>(64-batchesKeptBits)) % batchesKept
 }
 
-// segmentOf names the partition of a segment's path, "topic-0/000.log".
+// segmentOf names the partition of a segment's path, "topic-0/000.log", in any log directory. The copy of a move is no segment yet.
 func segmentOf(path string) (log.Partition, bool) {
-	dir, file, ok := strings.Cut(path, "/")
-	if !ok || !strings.HasSuffix(file, ".log") {
+	if !strings.HasSuffix(path, ".log") {
 		return log.Partition{}, false
 	}
-	at := strings.LastIndexByte(dir, '-')
-	if at <= 0 {
-		return log.Partition{}, false
-	}
-	index, err := strconv.ParseInt(dir[at+1:], 10, 32)
-	if err != nil || index < 0 {
-		return log.Partition{}, false
-	}
-	return log.Partition{Topic: dir[:at], Index: int32(index)}, true
+	key, isFuture, ok := log.PartitionOf(path)
+	return key, ok && !isFuture
 }

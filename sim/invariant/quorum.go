@@ -129,6 +129,7 @@ func (c *Checker) metadataMoved(image *meta.Image) {
 	old := c.newest
 	c.newest = image
 	c.brokerEpochsRise(old, image)
+	c.leadersOnline(old, image)
 	i, j := 0, 0
 	for i < len(old.Topics) || j < len(image.Topics) {
 		switch {
@@ -225,7 +226,7 @@ func (c *Checker) wellFormed(l *ledger, reg *meta.Partition) {
 // change of the leader the leader epoch, and neither ever falls.
 func (c *Checker) epochsRise(l *ledger, old, reg *meta.Partition) {
 	switch {
-	case reg.PartitionEpoch <= old.PartitionEpoch && !reg.Equal(old), reg.LeaderEpoch < old.LeaderEpoch,
+	case reg.PartitionEpoch <= old.PartitionEpoch && !equalButDirectories(reg, old), reg.LeaderEpoch < old.LeaderEpoch,
 		reg.Leader != old.Leader && reg.LeaderEpoch == old.LeaderEpoch:
 		c.violated(ruleEpochsRise, l, "leader %d, leader epoch %d, partition epoch %d after leader %d, leader epoch %d, partition epoch %d",
 			reg.Leader, reg.LeaderEpoch, reg.PartitionEpoch, old.Leader, old.LeaderEpoch, old.PartitionEpoch)

@@ -75,6 +75,7 @@ type replica struct {
 	node    *nodeState
 	life    uint32 // of the node when it was last seen; 0: never
 	removed bool   // the broker gave it up: a topic deleted, a replica moved
+	offline offlineSince
 	// recreatedAt is the partition epoch in which the broker got the replica again after it had given it up; else 0.
 	recreatedAt int32
 
@@ -257,10 +258,15 @@ func (c *Checker) brokerStepped(n *nodeState, process *broker.Node, e *edge.Effe
 func (c *Checker) look(n *nodeState, m *partition.Manager, p *partition.Partition) {
 	r := c.remembered(n, p)
 	if p.Role() == partition.Offline && m.Get(p.Key()) != p { // what is removed stays Offline
-		r.remove()
+		if m.IsOffline(p.Key()) {
+			r.goOffline()
+		} else {
+			r.remove()
+		}
 		n.met[p.Log().Number()] = metReplica{}
 		return
 	}
+	c.staysOffline(r)
 	var v view
 	v.of(p)
 	if r.life == n.life && v.usable && (!r.view.usable || v.appendEnd < r.view.appendEnd) {
@@ -548,6 +554,9 @@ func (c *Checker) leaderHolds(l *ledger, n *nodeState, v *view) {
 // ends before the committed end.
 func (c *Checker) memberHolds(r *replica) {
 	l, n := r.ledger, r.node
+	if r.isOffline() { // it serves nothing, and the controller learns of that
+		return
+	}
 	if l.reg == nil || c.quorumVoid || !n.acts || n.corrupted || c.lastLostTail(l.reg) || r.life != n.life || r.view.leaderEpoch < l.floor ||
 		!slices.Contains(l.reg.ISR, n.ID) {
 		return

@@ -55,12 +55,12 @@ func (c *Checker) comesBack(n *nodeState, process *broker.Node) {
 		if r.life != n.opened || r.removed || !r.view.usable {
 			continue // a stray, or cut or created anew when the process ended
 		}
-		if unassigned(process, l) {
+		if unassigned(process, l) || mayBeOffline(logs, l) {
 			continue
 		}
 		c.checks++
 		v := restored{producers: noProducers} // its directory may have been on its way
-		if g := logs.Get(l.key); g != nil && g.TopicID() == l.id {
+		if g := logs.Furthest(l.key, l.id); g != nil {
 			v = restored{start: g.StartOffset(), end: g.EndOffset(), hw: g.HighWatermark(), producers: producersOf(g.Producers())}
 		}
 		c.survives(r, how, v)

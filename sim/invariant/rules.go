@@ -26,6 +26,8 @@ const (
 	ruleSameContents
 	ruleSequences
 	ruleOwnLog
+	ruleStaysOffline
+	ruleOfflineLeader
 	ruleSurvives
 	ruleProducers
 	ruleSealedOnly
@@ -67,6 +69,8 @@ var ruleNames = [ruleCount]string{
 	ruleSameContents:       "replicas are identical below the high watermark",
 	ruleSequences:          "producers' epochs and sequences are contiguous in the log",
 	ruleOwnLog:             "a recreated topic does not reuse the old topic's log",
+	ruleStaysOffline:       "a replica in a failed log directory stays offline until its broker restarts",
+	ruleOfflineLeader:      "no replica in an offline log directory leads",
 	ruleSurvives:           "a restart loses nothing that was written, a power loss nothing that was synced",
 	ruleProducers:          "replicas with the same records have the same producer state",
 	ruleSealedOnly:         "compaction touches only sealed segments below the high watermark",

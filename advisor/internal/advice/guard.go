@@ -285,6 +285,10 @@ func ownHarm(plan Plan, before []*probe.Outcome, after *probe.Outcome) string {
 	if halts := after.Trial.Halts; len(halts) > 0 && !halted {
 		return fmt.Sprintf("%s halts: %s.", halts[0].Node, strings.TrimSuffix(halts[0].Why, "."))
 	}
+	lostDisk := slices.ContainsFunc(before, func(o *probe.Outcome) bool { return len(o.Trial.FailedDisks) > 0 })
+	if disks := after.Trial.FailedDisks; len(disks) > 0 && !halted && !lostDisk {
+		return "A log directory goes offline: " + disks[0].Summary() + "."
+	}
 	changes := func(rule string) bool {
 		return slices.ContainsFunc(plan.Treatments, func(t Treatment) bool { return t.Rule == rule })
 	}

@@ -104,7 +104,7 @@ func FigureOf(r *reports.Result, c *reports.Cause) *Figure {
 		}
 		return Lost
 	case reports.SymptomHalt:
-		return ofEvent("no node halts", func(r *reports.Result) bool { return len(r.Halts) > 0 })
+		return ofEvent("no node halts", func(r *reports.Result) bool { return len(r.Halts)+len(r.FailedDisks) > 0 })
 	case reports.SymptomStall:
 		if s.Name == c.Group {
 			return ofCount("the number of records that groups miss", missed)

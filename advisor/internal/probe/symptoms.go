@@ -160,6 +160,9 @@ func unrestOf(r *reports.Result, kind drill.Kind) (unrest []string) {
 	if len(r.Halts) > 0 {
 		unrest = append(unrest, "A node halts, or a client exits with an error.")
 	}
+	if len(r.FailedDisks) > 0 {
+		unrest = append(unrest, "A log directory goes offline.")
+	}
 	if missed(r, none(leaderMoves)) != nil {
 		unrest = append(unrest, "The controller elects new leaders.")
 	}

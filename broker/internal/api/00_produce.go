@@ -95,6 +95,7 @@ func (d *Data) AnswerProduce(c *step.Context, p *partition.Produce) {
 		if i == 0 || part.Topic != p.Parts[i-1].Topic || part.TopicID != p.Parts[i-1].TopicID {
 			t = resp.AddTopic(part.Topic, part.TopicID)
 		}
+		part.ErrorCode = knownCode(part.ErrorCode, resp.Version >= produceStorageErrorVersion)
 		d.produced(p.Request, t, part)
 	}
 	resp.NodeEndpoints = append(resp.NodeEndpoints[:0], d.endpoints...)

@@ -170,7 +170,7 @@ func (e *fetchEncoder) topic(f *partition.Fetch, results []partition.FetchResult
 
 func (e *fetchEncoder) partition(f *partition.Fetch, r *partition.FetchResult) {
 	e.int32(r.Partition)
-	e.int16(r.ErrorCode)
+	e.int16(knownCode(r.ErrorCode, e.version >= fetchStorageErrorVersion))
 	e.int64(r.HighWatermark)
 	e.int64(r.LastStableOffset)
 	if e.version >= 5 {

@@ -1,19 +1,17 @@
 package api
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
-// AlterReplicaLogDirs (key 34, versions 1 and 2) says in which directory a replica
-// belongs. A node has one log directory, so that each is there already. Tools take
-// a broker without this key for one of before Kafka 1.0.
+// AlterReplicaLogDirs (key 34, versions 1 and 2) begins to move replicas to other log
+// directories of this broker (KIP-113). DescribeLogDirs shows how far they have come.
 //
 // Authorisation: ALTER on the cluster.
 
@@ -32,13 +30,9 @@ func (s *Server) alterReplicaLogDirs(c *step.Context, r *conn.Request) {
 			for _, index := range dir.Topics[j].Partitions {
 				out := kmsg.NewAlterReplicaLogDirsResponseTopicPartition()
 				out.Partition = index
-				switch {
-				case !allowed:
-					out.ErrorCode = errcode.ClusterAuthorizationFailed
-				case dir.Dir != s.self.LogDir:
-					out.ErrorCode = errcode.LogDirNotFound
-				default:
-					out.ErrorCode = s.lacksReplica(t.Topic, index)
+				out.ErrorCode = errcode.ClusterAuthorizationFailed
+				if allowed {
+					out.ErrorCode = s.data.partitions.MoveReplica(c, log.Partition{Topic: t.Topic, Index: index}, dir.Dir)
 				}
 				t.Partitions = append(t.Partitions, out)
 			}
@@ -46,16 +40,4 @@ func (s *Server) alterReplicaLogDirs(c *step.Context, r *conn.Request) {
 		}
 	}
 	s.responder.Respond(c, r.ID, resp)
-}
-
-// lacksReplica is 0 if this broker has a replica of a partition.
-func (s *Server) lacksReplica(topic string, index int32) int16 {
-	t := s.image.Topic(topic)
-	switch {
-	case t == nil || index < 0 || int(index) >= len(t.Partitions):
-		return errcode.UnknownTopicOrPartition
-	case !slices.Contains(t.Partitions[index].Replicas, s.self.NodeID):
-		return errcode.ReplicaNotAvailable
-	}
-	return 0
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
 	"github.com/windtunnel/windtunnel/broker/log"
+	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
 // DescribeLogDirs (key 35, versions 1 to 5) shows the size of this broker's logs,
-// and how far each is behind the high watermark. A node has one log directory.
-// Version 4 tells how large its volume is, and how much is left (KIP-827).
+// and how far each is behind the high watermark. A replica that moves is also in its
+// future directory. Version 4 tells how large each volume is, and how much is left (KIP-827).
 //
 // Authorisation: DESCRIBE on the cluster.
 
@@ -31,37 +32,62 @@ func (s *Server) describeLogDirs(c *step.Context, r *conn.Request) {
 		s.responder.Respond(c, r.ID, resp)
 		return
 	}
-	dir := kmsg.NewDescribeLogDirsResponseDir()
-	dir.Dir = s.self.LogDir
-	for _, p := range s.data.partitions.Partitions() {
-		key := p.Key()
-		if !asksForLog(&req, key) {
-			continue
+	dirs := s.data.partitions.Logs().Dirs()
+	for _, d := range dirs {
+		dir := kmsg.NewDescribeLogDirsResponseDir()
+		dir.Dir = d.Name()
+		if d.IsOffline() {
+			dir.ErrorCode = errcode.KafkaStorageError
 		}
-		if n := len(dir.Topics); n == 0 || dir.Topics[n-1].Topic != key.Topic {
-			t := kmsg.NewDescribeLogDirsResponseDirTopic()
-			t.Topic = key.Topic
-			dir.Topics = append(dir.Topics, t)
-		}
-		out := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
-		out.Partition, out.Size = key.Index, p.Log().Size()
-		out.OffsetLag = max(0, p.HighWatermark()-p.EndOffset())
-		if l := p.Log(); l.Config().Tiering.Enabled && l.Usable() && l.Remote().IsKnown() {
-			usage := l.Remote().Usage()
-			out.UnknownTags.Set(remotelog.UsageTag, usage.AppendTo(nil))
-		}
-		t := &dir.Topics[len(dir.Topics)-1]
-		t.Partitions = append(t.Partitions, out)
+		resp.Dirs = append(resp.Dirs, dir)
 	}
-	resp.Dirs = append(resp.Dirs, dir)
+	for _, p := range s.data.partitions.Partitions() {
+		if asksForLog(&req, p.Key()) {
+			describeReplica(resp, p)
+		}
+	}
 	if r.Version < logDirsVolumeVersion {
 		s.responder.Respond(c, r.ID, resp)
 		return
 	}
-	s.logDirs = append(s.logDirs, logDirsWait{request: r.ID, response: resp})
-	c.Out.Disk = append(c.Out.Disk, edge.DiskOp{
-		Kind: edge.OpVolume, Queue: volumeQueue, Token: edge.Token{Owner: step.OwnerLogDirs},
-	})
+	wait := logDirsWait{request: r.ID, response: resp}
+	for _, d := range dirs {
+		if !d.IsOffline() {
+			wait.volumes++
+			c.Out.Disk = append(c.Out.Disk, edge.DiskOp{
+				Kind: edge.OpVolume, Queue: volumeQueue, Path: edge.VolumeRoot(d.Volume()),
+				Token: edge.Token{Owner: step.OwnerLogDirs, A: uint32(d.Volume())},
+			})
+		}
+	}
+	s.logDirs = append(s.logDirs, wait)
+}
+
+func describeReplica(resp *kmsg.DescribeLogDirsResponse, p *partition.Partition) {
+	l := p.Log()
+	out := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
+	out.Partition, out.Size = p.Key().Index, l.Size()
+	out.OffsetLag = max(0, p.HighWatermark()-p.EndOffset())
+	if l.Config().Tiering.Enabled && l.Usable() && l.Remote().IsKnown() {
+		usage := l.Remote().Usage()
+		out.UnknownTags.Set(remotelog.UsageTag, usage.AppendTo(nil))
+	}
+	addToDir(&resp.Dirs[l.Dir().Volume()], p.Key().Topic, out)
+	if future, isMoving := l.Future(); isMoving && !future.Dir.IsOffline() {
+		out = kmsg.NewDescribeLogDirsResponseDirTopicPartition()
+		out.Partition, out.Size, out.OffsetLag, out.IsFuture = p.Key().Index, future.Bytes, future.Lag, true
+		addToDir(&resp.Dirs[future.Dir.Volume()], p.Key().Topic, out)
+	}
+}
+
+func addToDir(dir *kmsg.DescribeLogDirsResponseDir, topic string, replica kmsg.DescribeLogDirsResponseDirTopicPartition) {
+	if n := len(dir.Topics); n == 0 || dir.Topics[n-1].Topic != topic {
+		t := kmsg.NewDescribeLogDirsResponseDirTopic()
+		t.Topic = topic
+		dir.Topics = append(dir.Topics, t)
+	}
+	t := &dir.Topics[len(dir.Topics)-1]
+	t.Partitions = append(t.Partitions, replica)
 }
 
 const (
@@ -69,22 +95,27 @@ const (
 	volumeQueue          = edge.QueueID(step.OwnerLogDirs) << 24
 )
 
-// logDirsWait is an answer that lacks the size of the volume. There are no more of
+// logDirsWait is an answer that lacks the sizes of volumes. There are no more of
 // them than requests in flight.
 type logDirsWait struct {
 	request  conn.RequestID
 	response *kmsg.DescribeLogDirsResponse
+	volumes  int // that it still lacks
 }
 
-// Volume completes the oldest answer. Without a size it says -1, as Kafka does.
+// Volume adds a size to the oldest answer. Without a size it says -1, as Kafka does.
 func (s *Server) Volume(c *step.Context, r *edge.DiskResult) {
-	w := s.logDirs[0]
-	s.logDirs = append(s.logDirs[:0], s.logDirs[1:]...)
+	w := &s.logDirs[0]
 	if r.Err == edge.DiskOK {
-		dir := &w.response.Dirs[0]
+		dir := &w.response.Dirs[r.Token.A]
 		dir.TotalBytes, dir.UsableBytes = r.Total, r.Length
 	}
-	s.responder.Respond(c, w.request, w.response)
+	w.volumes--
+	if w.volumes == 0 {
+		complete := *w
+		s.logDirs = slices.Delete(s.logDirs, 0, 1)
+		s.responder.Respond(c, complete.request, complete.response)
+	}
 }
 
 // asksForLog: null topics are all of them.

@@ -129,7 +129,7 @@ func (s *Server) liveLeader(p *meta.Partition) int32 {
 // offline lists the replicas whose brokers are fenced or gone.
 func (s *Server) offline(p *meta.Partition) (ids []int32) {
 	for _, id := range p.Replicas {
-		if b := s.image.Broker(id); b == nil || b.Fenced {
+		if b := s.image.Broker(id); b == nil || b.Fenced || s.image.InOfflineDirectory(p, id) {
 			ids = append(ids, id)
 		}
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/windtunnel/windtunnel/broker/internal/conn"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/internal/security"
 	"github.com/windtunnel/windtunnel/broker/listener"
 	"github.com/windtunnel/windtunnel/broker/partition"
@@ -58,4 +59,18 @@ func (d *Data) endpoint(id conn.RequestID, leader int32) {
 		d.endpoints = append(d.endpoints, wire.NodeEndpoint{NodeID: leader, Host: e.Host, Port: e.Port,
 			Rack: wire.NullableString{String: b.Rack, Valid: b.Rack != ""}})
 	}
+}
+
+// The first versions of Produce and Fetch whose clients know KAFKA_STORAGE_ERROR (KIP-112).
+const (
+	produceStorageErrorVersion = 4
+	fetchStorageErrorVersion   = 6
+)
+
+// knownCode gives an older client an error that makes it look for the new leader.
+func knownCode(code int16, knowsStorageError bool) int16 {
+	if code == errcode.KafkaStorageError && !knowsStorageError {
+		return errcode.NotLeaderForPartition
+	}
+	return code
 }

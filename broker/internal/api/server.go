@@ -160,7 +160,6 @@ func served(r *config.Release) (table [kmsg.MaxKey + 1]Key) {
 type Self struct {
 	NodeID    int32
 	ClusterID string
-	LogDir    string // as DescribeLogDirs names the data directory
 	Listeners []listener.Listener
 }
 

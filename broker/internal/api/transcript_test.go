@@ -70,10 +70,10 @@ func newDesk(t *testing.T) *desk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	partitions := partition.NewManager(cfg, 1, log.NewManager(cfg), d)
+	partitions := partition.NewManager(cfg, 1, log.NewManager(cfg, "/data"), d)
 	listeners := []listener.Listener{{Name: "PLAINTEXT"}, {Name: "EXTERNAL", Protocol: listener.SSL}}
 	d.txns = txn.NewManager(cfg, 1, partitions, d, d)
-	d.server = NewServer(Self{NodeID: 1, ClusterID: "desk", LogDir: "/data", Listeners: listeners}, cfg, static, d, d, d,
+	d.server = NewServer(Self{NodeID: 1, ClusterID: "desk", Listeners: listeners}, cfg, static, d, d, d,
 		NewData(partitions, d, listeners), nil, nil, d.txns, nil)
 	d.image = meta.Empty()
 	records := []meta.Record{}

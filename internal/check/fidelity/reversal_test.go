@@ -95,8 +95,13 @@ func TestEverySurroundingIsNamed(t *testing.T) {
 		"application-threads":      {rest: `expect: { thresholds: { produce_throughput: ">=1KB" } }`},
 		"other-memory":             {change: func(s *scenario) { s.Layout.Brokers.Heap = 1 << 30 }},
 		"tiered-storage":           {change: func(s *scenario) { s.Layout.Tiered = true }},
-		"log-directories":          {rest: slowDisk, change: func(s *scenario) { s.Layout.Disks.Count = 2 }},
-		"proxies":                  {change: func(s *scenario) { s.Network.IdleTimeout = time.Second }},
+		"log-directories": {rest: slowDisk, change: func(s *scenario) {
+			s.Layout.Disks.Count = 2
+			if err := s.Brokers.Settings.Release.Parse("3.6"); err != nil {
+				t.Fatal(err)
+			}
+		}},
+		"proxies": {change: func(s *scenario) { s.Network.IdleTimeout = time.Second }},
 	}
 	for _, d := range ofSurroundings {
 		if d.Scope == &noScenario || d.subjects != nil { // see TestLibrariesWithoutAModelAreNamed

@@ -48,9 +48,10 @@ var ofSurroundings = []Difference{
 		Ours:  "A topic without `remote.storage.enable` keeps all records on the brokers' disks.",
 	},
 	{
-		ID: "log-directories", Title: "several log directories", Evidence: Read, Scope: &faultsOfSeveralDisks,
-		Kafka: "Each log directory fills and fails by itself, and the broker goes on with the others.",
-		Ours:  "A broker has one log directory, and halts when that fails.",
+		ID: "log-directories", Title: "failed log directories before Kafka 3.7", Evidence: Read, Scope: &faultsOfSeveralDisks,
+		Kafka: "Before 3.7, a KRaft broker never tells the controller of a failed log directory, so the partitions there stay without " +
+			"a working leader.",
+		Ours: "Every release handles a failed directory as 3.7 does.",
 	},
 	{
 		ID: "proxies", Title: "proxies and load balancers", Evidence: Read,
@@ -89,8 +90,9 @@ var (
 	}}
 	statedHeap           = Scope{"`brokers.heap`", func(s *scenario) bool { return s.Layout.Brokers.Heap > 0 }}
 	undescribedTiering   = Scope{"`cluster.tiered`", func(s *scenario) bool { return s.Layout.Tiered }}
-	faultsOfSeveralDisks = Scope{"several disks, with a fault of a disk", func(s *scenario) bool {
-		return s.Layout.Disks.Count > 1 && anyEvent(s, func(e *event) bool {
+	faultsOfSeveralDisks = Scope{"several disks before release 3.7, with a fault of a disk", func(s *scenario) bool {
+		isEarlyKRaft := s.Brokers.Settings.Release.Before("3.7") && !s.Layout.UsesZooKeeper()
+		return isEarlyKRaft && s.Layout.Disks.Count > 1 && anyEvent(s, func(e *event) bool {
 			return plan.Is[*spec.DiskFault](e) || e.Has(spec.ReplacesDisk|spec.DamagesData|spec.FailsSyncs)
 		})
 	}}

@@ -103,6 +103,7 @@ func (j *joint) addLists(part *decision) {
 	res.Nodes = append(res.Nodes, own.Nodes...)
 	res.Damaged = append(res.Damaged, own.Damaged...)
 	res.Halts = append(res.Halts, own.Halts...)
+	res.FailedDisks = append(res.FailedDisks, own.FailedDisks...)
 	res.ObjectStores = append(res.ObjectStores, own.ObjectStores...)
 	res.Limits = append(res.Limits, own.Limits...)
 	if res.Shortage == nil {

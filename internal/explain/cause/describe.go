@@ -181,6 +181,7 @@ var describers = [recorder.ReasonCount]func(*explainer, *recorder.Part) descript
 		return say(reports.CauseUnknown, "no cause found", nil, "No cause was found for %s of the wait", quantity.LengthText(p.Time))
 	},
 	recorder.DiskFull:              func(x *explainer, p *recorder.Part) description { return x.describeFullDisk(p.Node) },
+	recorder.DiskOffline:           (*explainer).describeOfflineDisk,
 	recorder.NodeDown:              (*explainer).describeDown,
 	recorder.NodeStarting:          (*explainer).describeStarting,
 	recorder.NodeRegistering:       (*explainer).describeRegistering,

@@ -341,7 +341,7 @@ func (x *explainer) explainFullDisks() {
 	for _, id := range nodes {
 		d := x.describeFullDisk(id)
 		x.add(reports.Cause{
-			Effect: x.name(id) + " halted, because it could no longer write to its disk.",
+			Effect: x.fullDiskEffect(id),
 			Kind:   d.kind, Text: d.sentence, Node: x.name(id), Setting: d.setting, With: d.with, Count: 1,
 			FromSeconds: history.Seconds(fullAt(id)), ToSeconds: history.Seconds(x.History.Now()),
 		}, reports.Symptom{Kind: reports.SymptomHalt, Name: x.name(id)})

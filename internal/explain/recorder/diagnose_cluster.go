@@ -152,6 +152,14 @@ func (d *diagnosis) ofNode(id netsim.HostID) Wait {
 	return first(d.quorum, d.heartbeats(id), d.lookup(id), waitOn(own, id))
 }
 
+// ofDirectory returns the wait for a replica in a failed log directory.
+func (d *diagnosis) ofDirectory(id netsim.HostID, key log.Partition) Wait {
+	if id != NoHost && !d.failed(id) && d.Hosts[id].process.Partitions().IsOffline(key) {
+		return waitOn(DiskOffline, id)
+	}
+	return Unexplained
+}
+
 func (d *diagnosis) lookup(id netsim.HostID) Wait {
 	if !d.net.ResolvesNames(id) {
 		return waitOn(DNS, id)
@@ -184,18 +192,21 @@ func (d *diagnosis) leaderOf(key log.Partition) (leader, Wait) {
 	case registration == nil:
 		return leader{host: NoHost}, Unexplained
 	case registration.Leader == meta.NoLeader:
-		return leader{host: NoHost}, d.ofOffline(registration).via(ViaOffline).in(key.Topic)
+		return leader{host: NoHost}, d.ofOffline(key, registration).via(ViaOffline).in(key.Topic)
 	}
 	id := d.hostOf(registration.Leader)
 	if d.failed(id) {
 		// Without a successor, neither the quorum nor the end of the session would bring the partition back.
 		if !slices.ContainsFunc(registration.Replicas, func(other int32) bool { return !d.failed(d.hostOf(other)) }) {
-			return leader{host: id}, d.ofOffline(registration).via(ViaOffline).in(key.Topic)
+			return leader{host: id}, d.ofOffline(key, registration).via(ViaOffline).in(key.Topic)
 		}
 		return leader{host: id}, first(d.quorum, waitOn(LeaderUnfenced, id))
 	}
 	if replica := d.replica(id, key); replica != nil && replica.Role() == partition.Leader {
 		return leader{replica, id}, Unexplained
+	}
+	if w := d.ofDirectory(id, key); w.found() {
+		return leader{host: id}, first(d.quorum, d.heartbeats(id), w)
 	}
 	return leader{host: id}, first(d.isolated(id), d.overloaded(id), waitOn(LeaderChanging, id))
 }
@@ -209,11 +220,11 @@ func (d *diagnosis) isolated(id netsim.HostID) Wait {
 }
 
 // ofOffline returns why no replica can be elected. An election with eligible leader replicas may need any of them.
-func (d *diagnosis) ofOffline(p *meta.Partition) Wait {
+func (d *diagnosis) ofOffline(key log.Partition, p *meta.Partition) Wait {
 	for _, candidates := range [][]int32{p.ISR, p.ELR, p.LastKnownELR, p.Replicas} {
 		best := Unexplained
 		for _, id := range candidates {
-			if w := d.ofNode(d.hostOf(id)); w.Reason > best.Reason {
+			if w := first(d.ofNode(d.hostOf(id)), d.ofDirectory(d.hostOf(id), key)); w.Reason > best.Reason {
 				best = w
 			}
 		}
@@ -466,7 +477,7 @@ func (d *diagnosis) ofReplica(id netsim.HostID, key log.Partition, l leader) Wai
 	if id == NoHost {
 		return Unexplained
 	}
-	if w := first(d.ofNode(id), d.unsent(id, l.host, kmsg.Fetch)); w.found() {
+	if w := first(d.ofNode(id), d.ofDirectory(id, key), d.unsent(id, l.host, kmsg.Fetch)); w.found() {
 		return w
 	}
 	replica := d.replica(id, key)

@@ -358,7 +358,11 @@ func (r *Recorder) noteFullDisk(now clock.Instant, id netsim.HostID) {
 	d, replicas, topics := r.cluster.World.Disk(id), map[string]size{}, map[string]FullDisk{}
 	full := FullDisk{}
 	d.Walk(func(f disk.FileInfo) { // in the order of paths, so the newest segment comes last
-		directory, _, nested := strings.Cut(f.Path, "/")
+		volume, name := edge.SplitVolume(f.Path)
+		if d.Devices() > 1 && !d.DeviceLoad(now, volume).Full {
+			return
+		}
+		directory, _, nested := strings.Cut(name, "/")
 		dash := strings.LastIndexByte(directory, '-')
 		if !nested || dash < 0 || !strings.HasSuffix(f.Path, ".log") {
 			return

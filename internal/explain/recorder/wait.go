@@ -85,6 +85,7 @@ const (
 
 	// The states of a broker (Node) that does not serve, in the order of its return.
 	DiskFull
+	DiskOffline // the replica is in a failed log directory of Node, which runs
 	NodeDown
 	NodeStarting
 	NodeRegistering

@@ -173,7 +173,7 @@ func (l *loader) checkTargets(s *Scenario, e *Event, v *Verb, path string) *yaml
 	if e.To().Kind == TargetClients {
 		return l.Refuse(path+"/to", v.Name+" affects nodes, not clients")
 	}
-	return nil
+	return l.checkDisk(s, e, v, path)
 }
 
 // checkTarget refuses a target that is nothing.

@@ -46,7 +46,7 @@ var nearestEvents = []nearestWay{
 		"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, full: true }"},
 	{"slow_disk disk_slow disk_latency io_delay", "disk can delay every operation",
 		"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, latency: 250ms }"},
-	{"disk_failure disk_error log_dir_failure jbod_failure", "a simulated broker has one disk, and halts when that disk fails",
+	{"disk_failure disk_error log_dir_failure jbod_failure", "disk can make operations fail, also on one disk of several",
 		"{ at: 10s, for: 8s, fault: disk, target: { node: broker-1 }, error: 100% }"},
 	{"clock_skew clock_drift time_skew ntp_failure", "clock makes a machine's clock jump or drift",
 		"{ at: 10s, for: 8s, fault: clock, target: { node: broker-1 }, drift: 50ms }"},
@@ -64,14 +64,14 @@ var nearestEvents = []nearestWay{
 		"{ at: 10s, fault: stop_cleaner, target: brokers }"},
 }
 
-const oneDisk = "a simulated broker has one disk; give cluster.disks the total capacity and bandwidth of the broker's disks"
+const severalDisks = "cluster.disks.count gives each broker several disks, with one log directory on each"
 
 // nearestKeys has the parts of a deployment that are not simulated. They may be named as a key at any level, a node or a fault.
 var nearestKeys = []nearestWay{
 	{"tiered_storage remote_storage remote_log tiering s3",
 		"cluster.object_store describes the store of the topics with remote.storage.enable; the brokers need their own switch",
 		"cluster.brokers.config.remote.log.storage.system.enable=true"},
-	{"jbod log_dirs volumes disks_per_broker", oneDisk, "cluster.disks.capacity=4TB"},
+	{"jbod log_dirs volumes disks_per_broker", severalDisks, "cluster.disks.count=4"},
 	{"connect kafka_connect connect_worker connectors debezium",
 		"Kafka Connect is not simulated; model a source connector as a producer, and a sink connector as a consumer",
 		"workload.consumers.reader.processing_time=2ms"},

@@ -89,7 +89,7 @@ func TestSeveralLogDirectories(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(strings.Join(s.Warnings(), " "), oneDisk) != want {
+		if strings.Contains(strings.Join(s.Warnings(), " "), severalDisks) != want {
 			t.Errorf("log.dirs=%s: %q", dirs, s.Warnings())
 		}
 	}

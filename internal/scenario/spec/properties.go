@@ -131,7 +131,7 @@ func decodeConfig(d *yamltree.Decoder, n *yamltree.Node, path string, f *yamltre
 	}
 	d.Note(ignoredProperties, ignored...)
 	if slices.ContainsFunc(written, func(kv KV) bool { return kv.Name == "log.dirs" && strings.Contains(kv.Value, ",") }) {
-		d.Note(severalLogDirs, "log.dirs names several directories, but "+oneDisk+".")
+		d.Note(severalLogDirs, "log.dirs names several directories, but the simulator does not read that property: "+severalDisks+".")
 	}
 	var plain []KV
 	for _, kv := range applied {

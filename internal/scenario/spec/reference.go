@@ -131,6 +131,7 @@ func Reference() []byte {
 		fmt.Fprintf(&b, "- `%s`: %s\n", form.written, form.doc)
 	}
 	b.WriteString("\nThe roles may also be written as `{ role: active_controller }` and `{ role: \"leader_of: orders/3\" }`.\n")
+	b.WriteString("\n" + diskTargetDoc + "\n")
 	writeExpectations(&b)
 	return withContents(b.Bytes())
 }
@@ -507,8 +508,14 @@ func schemaOfTarget() object {
 	for _, key := range keys {
 		properties[key] = object{"type": []string{"string", "integer", "array", "object"}}
 	}
+	withDisk := maps.Clone(properties)
+	withDisk[diskKey] = object{"type": "integer", "minimum": 0}
 	return object{"oneOf": []object{
 		{"enum": words},
 		{"type": "object", "additionalProperties": false, "minProperties": 1, "maxProperties": 1, "properties": properties},
+		{
+			"type": "object", "additionalProperties": false, "minProperties": 2, "maxProperties": 2, "properties": withDisk,
+			"required": []string{diskKey},
+		},
 	}}
 }

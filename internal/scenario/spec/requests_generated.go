@@ -18,6 +18,7 @@ var kmsgRequests = []route{
 	{brokers, controllers, []string{
 		"AllocateProducerIDs",
 		"AlterPartition",
+		"AssignReplicasToDirs",
 		"BrokerHeartbeat",
 		"BrokerRegistration",
 		"CreateTopics",

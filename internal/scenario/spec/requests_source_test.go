@@ -34,6 +34,7 @@ var routes = []struct{ prefix, route string }{
 	{"sim/client/", "consumers, brokers"},
 	{"broker/internal/api/", "brokers, controllers"},
 	{"broker/lifecycle/", "brokers, controllers"},
+	{"broker/partition/directories", "brokers, controllers"},
 	{"broker/partition/isr", "brokers, controllers"},
 	{"broker/internal/txn/producer_ids", "brokers, controllers"},
 	{"broker/caller/authenticate", ""},             // a simulation has no SASL

@@ -47,6 +47,9 @@ type Target struct {
 	Count     int64    // TargetRandom
 	Text      string   // as written, for reports
 	Cluster   string   // TargetCluster
+	// Disk is the one disk of each node that the event hits, counted from 0, if HasDisk is set.
+	Disk    int64
+	HasDisk bool
 }
 
 // targetForms documents every way to write a target; the loader's own list of
@@ -93,8 +96,15 @@ func targetWords() (keys, words []string) {
 	return append(keys, "role"), words
 }
 
-// decodeTarget reads a bare word or a mapping with one key.
+// decodeTarget reads a bare word or a mapping with one key, and perhaps a disk.
 func decodeTarget(d *yamltree.Decoder, n *yamltree.Node, path string, _ *yamltree.Field, out *Target) *yamltree.Error {
+	if n.Kind == yamltree.Mapping && n.Get(diskKey) != nil {
+		return decodeDiskTarget(d, n, path, out)
+	}
+	return decodeNodeTarget(d, n, path, out)
+}
+
+func decodeNodeTarget(d *yamltree.Decoder, n *yamltree.Node, path string, out *Target) *yamltree.Error {
 	keys, words := targetWords()
 	switch {
 	case n.Kind == yamltree.Scalar:
@@ -210,6 +220,9 @@ func ParsePartition(text string) (topic string, partition int32, ok bool) {
 }
 
 func encodeTarget(t Target) *yamltree.Node {
+	if t.HasDisk {
+		return encodeDiskTarget(t)
+	}
 	value := ""
 	switch t.Kind {
 	case TargetNone:

@@ -108,6 +108,7 @@ const (
 	AtNodes Aims = 1 << iota
 	AtZones
 	AtClients
+	AtDisks // one disk of a broker
 )
 
 // NeedsEnd reports whether the verb needs the key for.

@@ -17,14 +17,17 @@ type DiskFault struct {
 	BitFlip   int64         `key:"bitflip" need:"one" once:"yes" default:"0" min:"0" max:"1000" doc:"bits to flip in segments that are on disk, each in one drawn from the seed."`
 	Truncate  Size          `key:"truncate" need:"one" once:"yes" default:"0B" max:"1GiB" doc:"bytes to cut off the newest segment of one partition, drawn from the seed."`
 	Lose      bool          `key:"lose" need:"one" once:"yes" default:"false" doc:"the disk is replaced by an empty one. An earlier event must have taken the node down."`
+
+	Restart bool `key:"restart" default:"false" doc:"with full or error: brokers with several disks restart when the fault ends."`
 }
 
 func init() {
 	defineVerb(&DiskFault{}, Verb{
-		Name: "disk", noun: "disk fault", lasts: optional, target: required, targets: AtZones | AtNodes,
+		Name: "disk", noun: "disk fault", lasts: optional, target: required, targets: AtZones | AtNodes | AtDisks,
 		Odds:    Odds{Scopes: Budgeted | Unrestricted, Weight: 2, Aims: AtNodes},
 		Example: "{ at: 10s, for: 8s, fault: disk, target: { leader_of: orders/0 }, latency: 250ms }",
-		doc:     "Disks are slow, throttled, full or faulty for a while, or damaged once.",
+		doc: "Disks are slow, throttled, full or faulty for a while, or damaged once. " +
+			"A target without the key disk hits all disks of its nodes.",
 	})
 }
 
@@ -52,6 +55,8 @@ func (d *DiskFault) check(l *loader, s *Scenario, e *Event, path string) *yamltr
 		return l.Refuse(path+"/for", "bitflip, truncate and lose happen once and do not take the key \"for\"")
 	case d.Bandwidth > 0 && d.Bandwidth.BytesPerSecond() < 1000:
 		return l.Refuse(path+"/bandwidth", "a throttled disk's bandwidth must be at least 1kB/s", "1kB")
+	case d.Restart && !d.Full && d.Error == 0:
+		return l.Refuse(path+"/restart", "restart needs full or error: nothing else takes a log directory offline")
 	case d.Lose:
 		return l.checkDown(s, e, path, "lose")
 	}
@@ -74,6 +79,12 @@ func (d *DiskFault) draw(g *Generator, e *Event) bool {
 		d.Full = true
 	default:
 		d.Latency = harsh[time.Duration](g, "disk latency", 1, 50, 200, 500, 2000) * time.Millisecond
+	}
+	if g.Scenario.hasSeveralDisks() {
+		d.Restart = d.Full || d.Error > 0
+		if !e.has(DamagesData) && g.chance("one disk", 70) {
+			g.drawDisk(e)
+		}
 	}
 	return true
 }

@@ -23,6 +23,8 @@ var eventLimits = []eventLimit{
 	{"stop_cleaner", "", Real, "simrun cannot stop one thread of a broker; simulate the fault", nil},
 	{"poison_pill", "", Kafka, "the driver of a real library deserializes nothing; simulate the bad record", nil},
 
+	{"disk", "on one disk of several", Real | VirtualKafka, "these nodes have one log directory; simulate the fault",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Target.HasDisk }},
 	{"disk", "other than full or lose", Real, "the nodes write to this machine's file system; use pause for a stalled broker",
 		func(_ *plan.Cluster, e *plan.Event) bool {
 			keys := spec.As[spec.DiskFault](e.Action)

@@ -1,7 +1,7 @@
 # Rule: A group cannot commit while a leader with a wrong clock rejects the records of its changelog.
 name: changelog-meets-wrong-clock
 description: "A random cluster under random load and random faults."
-seed: 220
+seed: 224
 duration: 2s
 settle: 75s
 

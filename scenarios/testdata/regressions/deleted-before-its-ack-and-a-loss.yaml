@@ -1,6 +1,6 @@
 name: deleted-before-its-ack-and-a-loss
 description: "A batch is deleted while its response is in flight, and then the only disk is lost."
-seed: 0
+seed: 42
 duration: 31s
 settle: 75s
 

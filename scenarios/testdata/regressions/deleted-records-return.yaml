@@ -1,6 +1,6 @@
 name: deleted-records-return
 description: "A follower that has missed delete_records becomes the leader, after a group has moved past the deleted records."
-seed: 1861052
+seed: 1861064
 duration: 23s
 settle: 75s
 

@@ -1,6 +1,6 @@
 name: elected-while-it-restores
 description: "An unclean election chooses a new replica whose state from the object store is not yet synced."
-seed: 24
+seed: 110
 duration: 10s
 settle: 75s
 

@@ -1,6 +1,6 @@
 name: lost-tail-of-a-compacted-segment
 description: "A power loss takes the records of a segment that has just rolled, and leaves the next segment."
-seed: 122474674
+seed: 122474676
 duration: 19s
 settle: 75s
 

@@ -1,6 +1,6 @@
 name: marker-at-the-delivery-limit
 description: "Two closing members of a share group each acquire a transaction marker. It reaches the delivery limit, and needs no dead-letter record."
-seed: 16
+seed: 19
 duration: 5s
 settle: 75s
 

@@ -1,5 +1,6 @@
 name: restart-between-two-rebalances
 description: "A static member of a cooperative group exits after it has revoked a partition, which then gets no owner."
+seed: 4
 duration: 6s
 settle: 75s
 

@@ -1,6 +1,6 @@
 name: timeout-after-a-rejected-changelog
 description: "A leader with a wrong clock rejects a changelog, so the members crash and their transactions time out."
-seed: 4
+seed: 28
 duration: 20s
 settle: 75s
 

@@ -153,7 +153,7 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	}
 	cfg := &broker.Config{
 		NodeID: int32(n.NodeID), IsBroker: isBroker, IsController: isController,
-		Listeners: *s.listeners, LogDir: dir, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
+		Listeners: *s.listeners, LogDirs: []string{dir}, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
 		Overrides: described(s.options.Settings), Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes, RenewsStoreMarker: s.store != nil,
 	}
 	if cfg.Security, err = s.sasl(); err != nil {

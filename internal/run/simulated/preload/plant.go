@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 	"github.com/windtunnel/windtunnel/sim/disk"
@@ -20,42 +21,68 @@ const (
 // plant puts history in place of the empty logs that a broker has left at a clean shutdown. The
 // newest records fill its page cache, as they would on a broker that has written them.
 func (l *Logs) plant(d *disk.Disk, cfg *disk.Config, catalogs catalogLogs) error {
-	var held []log.Partition
-	ends := catalogs.plant(d)
-	total := int64(0)
+	held, total := make([][]log.Partition, d.Devices()), int64(0)
 	d.Walk(func(f disk.FileInfo) {
-		p, _ := log.ParseDir(path.Dir(f.Path))
+		p, _, _ := log.PartitionOf(f.Path)
 		if t := l.byName[p.Topic]; t != nil && path.Base(f.Path) == log.PartitionMetadataFile {
-			held, total = append(held, p), total+t.localBytes(p.Index)
-			ends[p] = t.Records
+			volume, _ := edge.SplitVolume(f.Path)
+			held[volume], total = append(held[volume], p), total+t.localBytes(p.Index)
 		}
 	})
-	for _, p := range held { // all small files first: they must not push records out of the cache
-		l.plantIndexes(d, p)
+	ends := make([]map[log.Partition]int64, len(held))
+	for i := range held { // all small files first: they must not push records out of the cache
+		ends[i] = catalogs.plant(logDir{d, i})
+		for _, p := range held[i] {
+			l.plantIndexes(logDir{d, i}, p)
+			ends[i][p] = l.byName[p.Topic].Records
+		}
 	}
-	for _, p := range held {
-		t := l.byName[p.Topic]
-		cached := t.localBytes(p.Index) / (total/cfg.CacheBytes + 1)
-		for _, s := range t.localSegments(p.Index) {
-			behind := (t.batches - s.end) * t.batchBytes
-			d.PlantGenerated(t.file(p, s.first, ".log"), (s.end-s.first)*t.batchBytes, cached-behind)
+	for i := range held {
+		for _, p := range held[i] {
+			l.plantSegments(logDir{d, i}, p, total/cfg.CacheBytes+1)
 		}
 	}
 	if cfg.Capacity > 0 && d.FullestBytes() >= cfg.Capacity {
 		return fmt.Errorf("its replicas hold %d bytes, and its disk has %d: raise disks.capacity or lower history.size",
 			total/max(cfg.Devices, 1), cfg.Capacity)
 	}
-	for _, file := range []string{log.RecoveryPointFile, highWatermarkFile} {
-		if err := advanceCheckpoint(d, file, ends); err != nil {
-			return fmt.Errorf("advance %s: %w", file, err)
+	for i := range held {
+		for _, file := range []string{log.RecoveryPointFile, highWatermarkFile} {
+			if err := advanceCheckpoint(logDir{d, i}, file, ends[i]); err != nil {
+				return fmt.Errorf("advance %s: %w", file, err)
+			}
 		}
+		l.markCleaned(logDir{d, i}, held[i])
 	}
-	l.markCleaned(d, held)
 	return nil
 }
 
+// logDir is one log directory of a broker's disk.
+type logDir struct {
+	disk   *disk.Disk
+	volume int
+}
+
+func (d logDir) plant(name string, contents []byte) {
+	d.disk.Plant(edge.VolumePath(d.volume, name), contents)
+}
+
+func (d logDir) contents(name string) ([]byte, bool) {
+	return d.disk.Contents(edge.VolumePath(d.volume, name))
+}
+
+// plantSegments writes a partition's records, of which the newest part in so many is in the page cache.
+func (l *Logs) plantSegments(d logDir, p log.Partition, parts int64) {
+	t := l.byName[p.Topic]
+	cached := t.localBytes(p.Index) / parts
+	for _, s := range t.localSegments(p.Index) {
+		behind := (t.batches - s.end) * t.batchBytes
+		d.disk.PlantGenerated(edge.VolumePath(d.volume, t.file(p, s.first, ".log")), (s.end-s.first)*t.batchBytes, cached-behind)
+	}
+}
+
 // markCleaned tells the cleaner that the sealed segments of compacted topics need no pass.
-func (l *Logs) markCleaned(d *disk.Disk, held []log.Partition) {
+func (l *Logs) markCleaned(d logDir, held []log.Partition) {
 	offsets := map[log.Partition]int64{}
 	for _, p := range held {
 		if t := l.byName[p.Topic]; t.encoder.Keyed {
@@ -63,7 +90,7 @@ func (l *Logs) markCleaned(d *disk.Disk, held []log.Partition) {
 		}
 	}
 	if len(offsets) > 0 {
-		d.Plant(cleanerOffsetFile, log.EncodeOffsets(offsets))
+		d.plant(cleanerOffsetFile, log.EncodeOffsets(offsets))
 	}
 }
 
@@ -110,19 +137,19 @@ func fileAt(p log.Partition, offset int64, suffix string) string {
 }
 
 // plantIndexes writes the files beside a partition's segments, in Kafka's formats.
-func (l *Logs) plantIndexes(d *disk.Disk, p log.Partition) {
+func (l *Logs) plantIndexes(d logDir, p log.Partition) {
 	t := l.byName[p.Topic]
-	d.Plant(p.String()+"/"+log.EpochFile, log.EncodeFirstEpoch(0, t.Records))
+	d.plant(p.String()+"/"+log.EpochFile, log.EncodeFirstEpoch(0, t.Records))
 	segments := t.localSegments(p.Index)
 	if first := segments[0].first; first > 0 { // the broker's recovery removes the empty segment of the prelude
-		d.Plant(t.file(p, first, remotelog.LocalStartSuffix), nil)
-		d.Plant(t.file(p, first, ".snapshot"), emptySnapshot())
+		d.plant(t.file(p, first, remotelog.LocalStartSuffix), nil)
+		d.plant(t.file(p, first, ".snapshot"), emptySnapshot())
 	}
 	for _, s := range segments {
 		x := t.indexes(s, max(1, l.indexBytes/t.batchBytes))
-		d.Plant(t.file(p, s.first, ".index"), x.offsets)
-		d.Plant(t.file(p, s.first, ".timeindex"), x.times)
-		d.Plant(t.file(p, s.end, ".snapshot"), emptySnapshot())
+		d.plant(t.file(p, s.first, ".index"), x.offsets)
+		d.plant(t.file(p, s.first, ".timeindex"), x.times)
+		d.plant(t.file(p, s.end, ".snapshot"), emptySnapshot())
 	}
 }
 
@@ -171,15 +198,15 @@ func emptySnapshot() []byte {
 }
 
 // advanceCheckpoint sets the offsets of some partitions in a checkpoint to the end of their history.
-func advanceCheckpoint(d *disk.Disk, file string, ends map[log.Partition]int64) error {
+func advanceCheckpoint(d logDir, file string, ends map[log.Partition]int64) error {
 	offsets := map[log.Partition]int64{}
-	if old, found := d.Contents(file); found {
+	if old, found := d.contents(file); found {
 		var err error
 		if offsets, err = log.DecodeOffsets(old); err != nil {
 			return err
 		}
 	}
 	maps.Copy(offsets, ends)
-	d.Plant(file, log.EncodeOffsets(offsets))
+	d.plant(file, log.EncodeOffsets(offsets))
 	return nil
 }

@@ -126,7 +126,7 @@ func (l *Logs) Generator(file string) disk.Generator {
 	if !isSegment {
 		return nil
 	}
-	p, _ := log.ParseDir(path.Dir(file))
+	p, _, _ := log.PartitionOf(file)
 	t := l.byName[p.Topic]
 	if t == nil || p.Index >= t.partitions || base >= t.Records || base%t.RecordsPerBatch != 0 {
 		return nil

@@ -9,7 +9,6 @@ import (
 	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 	"github.com/windtunnel/windtunnel/sim"
-	"github.com/windtunnel/windtunnel/sim/disk"
 )
 
 // remoteIndexEntriesMax bounds the indexes of an object, which a broker keeps in memory while it reads the object.
@@ -124,18 +123,18 @@ func (c *catalogLog) append(records []catalogRecord, timestamp int64) {
 }
 
 // plant replaces the logs of which a disk has a replica, and returns their end offsets. The prelude has only recorded owners there.
-func (logs catalogLogs) plant(d *disk.Disk) (ends map[log.Partition]int64) {
+func (logs catalogLogs) plant(d logDir) (ends map[log.Partition]int64) {
 	ends = map[log.Partition]int64{}
 	for i, c := range logs {
 		p := log.Partition{Topic: remotelog.Topic, Index: int32(i)}
-		if _, isHeld := d.Contents(p.String() + "/" + log.PartitionMetadataFile); !isHeld || c.end == 0 {
+		if _, isHeld := d.contents(p.String() + "/" + log.PartitionMetadataFile); !isHeld || c.end == 0 {
 			continue
 		}
-		d.Plant(p.String()+"/"+log.EpochFile, log.EncodeFirstEpoch(0, c.end))
-		d.Plant(fileAt(p, 0, ".log"), c.batches)
-		d.Plant(fileAt(p, 0, ".index"), c.indexes.offsets)
-		d.Plant(fileAt(p, 0, ".timeindex"), c.indexes.times)
-		d.Plant(fileAt(p, c.end, ".snapshot"), emptySnapshot())
+		d.plant(p.String()+"/"+log.EpochFile, log.EncodeFirstEpoch(0, c.end))
+		d.plant(fileAt(p, 0, ".log"), c.batches)
+		d.plant(fileAt(p, 0, ".index"), c.indexes.offsets)
+		d.plant(fileAt(p, 0, ".timeindex"), c.indexes.times)
+		d.plant(fileAt(p, c.end, ".snapshot"), emptySnapshot())
 		ends[p] = c.end
 	}
 	return ends

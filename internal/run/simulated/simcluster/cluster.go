@@ -353,6 +353,7 @@ func (c *Cluster) Describe(res *reports.Result) {
 		if halt := c.HaltOf(netsim.HostID(i)); halt.Count > 0 {
 			res.Halts = append(res.Halts, halt)
 		}
+		res.FailedDisks = append(res.FailedDisks, c.describeFailedDisks(netsim.HostID(i))...)
 	}
 	c.describeStore(res)
 	stats := c.World.Network().Stats()

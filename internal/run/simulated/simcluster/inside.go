@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/partition"
 	"github.com/windtunnel/windtunnel/broker/record"
@@ -127,7 +128,7 @@ func (c *Cluster) offsetOf(b *client.Batch) int64 {
 	directory := history.PartitionName(c.History.Topics[b.Topic].Name, b.Partition) + "/"
 	offset := int64(-1)
 	d.Walk(func(f disk.FileInfo) {
-		if !strings.HasPrefix(f.Path, directory) || !strings.HasSuffix(f.Path, ".log") {
+		if _, name := edge.SplitVolume(f.Path); !strings.HasPrefix(name, directory) || !strings.HasSuffix(f.Path, ".log") {
 			return
 		}
 		data, _ := d.Contents(f.Path)

@@ -82,6 +82,7 @@ type Host struct {
 	// Predecessor is the process in another cluster whose load a producer continues at its next boot.
 	Predecessor *client.Producer
 	machine     *spec.Machine // of controllers and brokers
+	disks       diskHistory   // of a broker with several
 }
 
 // Layout lists the hosts of a scenario: nodes, then clients.
@@ -242,7 +243,7 @@ func (l *Layout) node(h *Host) broker.Config {
 	settings.BrokerRack, settings.Release = h.Zone, h.Software
 	return broker.Config{
 		NodeID: h.NodeID, ClusterID: clusterID, Voters: l.voters,
-		IsBroker: h.Role == RoleBroker, IsController: h.Role == RoleController, Broker: settings,
+		IsBroker: h.Role == RoleBroker, IsController: h.Role == RoleController, Broker: settings, LogDirs: h.LogDirs(),
 		Overrides: append(slices.Clip(h.machine.Config),
 			config.KV{Name: "broker.rack", Value: h.Zone}, config.KV{Name: "windtunnel.kafka.release", Value: h.Software.String()}),
 	}
@@ -270,6 +271,7 @@ func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostCo
 				id, _ := c.World.Host(h.Name)
 				n.RenewIdlePolls(func(conn edge.ConnID) (time.Duration, bool) { return c.World.RenewPoll(id, conn) })
 			}
+			c.watchDisks(h, n)
 			booted(h, n)
 			return n
 		},

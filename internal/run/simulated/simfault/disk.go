@@ -3,12 +3,15 @@ package simfault
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -23,23 +26,25 @@ func init() {
 			for _, h := range f.Hosts {
 				if in.setDisk(h); !in.heldByOther(f, h, plan.With(spec.TakesDown)) {
 					in.start(h) // a broker that its disk has halted
+					in.restartAfterFault(f, h)
 				}
 			}
 		},
 		counter: perHost(disturbedOperations),
 		whyNoEffect: func(in *Injector, f *Fault) string {
-			switch hosts := in.listed(f.Hosts); {
+			switch hosts, disks := in.listed(f.Hosts), in.disksOf(f); {
 			case f.Event.Has(spec.DamagesData):
 				return "no segment of " + hosts + " contained data"
 			case spec.As[spec.DiskFault](f.Event.Action).Lose:
-				return "there was no data on the disk of " + hosts
+				return "there was no data on " + disks
 			default:
-				return "the disk of " + hosts + " did no I/O that the fault could affect"
+				return disks + " did no I/O that the fault could affect"
 			}
 		},
 		details: func(e *plan.Event) []string {
 			keys := spec.As[spec.DiskFault](e.Action)
-			return options{}.delay("latency", keys.Latency).add(keys.Bandwidth > 0, fmt.Sprintf("%g MB/s", float64(keys.Bandwidth)/8e6)).
+			return options{}.add(e.Target.HasDisk, fmt.Sprint("disk ", e.Target.Disk)).delay("latency", keys.Latency).
+				add(keys.Bandwidth > 0, fmt.Sprintf("%g MB/s", float64(keys.Bandwidth)/8e6)).
 				add(keys.IOPS > 0, fmt.Sprintf("%d IOPS", keys.IOPS)).share("EIO", keys.Error).add(keys.Full, "full").add(keys.Lose, "lost")
 		},
 	})
@@ -56,19 +61,76 @@ func disturbDisks(in *Injector, f *Fault) {
 		}
 		in.flipBits(f, h)
 		if keys.Truncate > 0 {
-			if c, ok := w.Disk(h).TruncateFile("*.log", int64(keys.Truncate)); ok {
+			if c, ok := drives(w, h, e).TruncateFile("*.log", int64(keys.Truncate)); ok {
 				in.damaged(f, h, c.Path)
 				f.Notes = append(f.Notes, fmt.Sprintf("%s: %s truncated to %d B", w.Name(h), c.Path, c.Offset))
 			}
 		}
 		if keys.Lose {
-			if w.Disk(h).UsedBytes() > 0 {
+			if drives(w, h, e).UsedBytes() > 0 {
 				f.effects++
 			}
-			w.LoseDisk(h)
-			in.Invariants.LostTail(h)
+			in.emptyDisk(h, &e.Target)
 		}
 	}
+}
+
+// emptyDisk puts an empty disk in the place of the one that a target names, or of all.
+func (in *Injector) emptyDisk(h netsim.HostID, t *spec.Target) {
+	if t.HasDisk {
+		in.World.LoseDevice(h, int(t.Disk))
+	} else {
+		in.World.LoseDisk(h)
+	}
+	in.Invariants.LostTail(h)
+}
+
+// drives returns the devices of a host that an event hits.
+func drives(w *sim.World, h netsim.HostID, e *plan.Event) disk.Drives {
+	if e.Target.HasDisk {
+		return w.Disk(h).Drive(int(e.Target.Disk))
+	}
+	return w.Disk(h).Drives
+}
+
+// disksOf names the disks that an event hits.
+func (in *Injector) disksOf(f *Fault) string {
+	if t := &f.Event.Target; t.HasDisk {
+		return fmt.Sprintf("disk %d of %s", t.Disk, in.listed(f.Hosts))
+	}
+	return "the disk of " + in.listed(f.Hosts)
+}
+
+// restartAfterFault is the key restart of a fault that ends. A broker with one disk has halted, and is started anyway.
+func (in *Injector) restartAfterFault(f *Fault, h netsim.HostID) {
+	if spec.As[spec.DiskFault](f.Event.Action).Restart && in.Hosts[h].LogDirs() != nil && in.Alive(h) && in.IsMember(h) {
+		in.World.Shutdown(h, max(orchestratorDelay, in.downtimeLeft(h)))
+	}
+}
+
+// FailedByFault reports whether a broker's replica is offline, and faults of the timeline have failed all its offline log directories.
+// No cluster gets such a replica back by itself. A disk that the load has filled is no fault.
+func (in *Injector) FailedByFault(broker int32, key log.Partition) bool {
+	h, known := in.Broker(broker)
+	if !known || in.Node(h) == nil || !in.Node(h).Partitions().IsOffline(key) {
+		return false
+	}
+	return !slices.ContainsFunc(in.DiskFailures(h), func(failure simcluster.DiskFailure) bool {
+		return failure.IsOffline && in.FaultBehind(h, failure) == nil
+	})
+}
+
+// failureLag is how much later than the end of a fault a broker may see one of its errors.
+const failureLag = time.Second
+
+// FaultBehind returns the fault that has failed a log directory, or nil. The error of a write-back waits for the next sync of its file.
+func (in *Injector) FaultBehind(h netsim.HostID, failure simcluster.DiskFailure) *Fault {
+	return lists.First(in.Begun, func(f *Fault) bool {
+		keys := spec.As[spec.DiskFault](f.Event.Action)
+		hasFilled := keys.Full && failure.Err == edge.ErrNoSpace && !f.Over(failure.At.Add(-failureLag))
+		hasBroken := keys.Error > 0 && failure.Err != edge.ErrNoSpace
+		return (hasFilled || hasBroken) && f.From <= failure.At && slices.Contains(f.Hosts, h) && f.Event.Target.HitsDisk(failure.Disk)
+	})
 }
 
 // everyOperation is everything that a disk does.
@@ -77,24 +139,30 @@ var everyOperation = disk.KindsOf(edge.OpMkdir, edge.OpList, edge.OpOpen, edge.O
 
 // setDisk combines the active events of a disk: the longest delay, the lowest limits, the largest share of errors, and full if any is.
 func (in *Injector) setDisk(h netsim.HostID) {
+	for device := range in.World.Disk(h).Devices() {
+		in.setDevice(h, device)
+	}
+}
+
+func (in *Injector) setDevice(h netsim.HostID, device int) {
 	latency, share, full := time.Duration(0), spec.PPM(0), false
 	var throttle disk.Throttle
 	for f := range in.active(h) {
-		if !plan.Is[*spec.DiskFault](f.Event) {
+		if !plan.Is[*spec.DiskFault](f.Event) || !f.Event.Target.HitsDisk(device) {
 			continue
 		}
 		keys := spec.As[spec.DiskFault](f.Event.Action)
 		throttle = throttle.Within(disk.Throttle{BytesPerMilli: keys.Bandwidth.BytesPerSecond() / 1000, OperationsPerSecond: keys.IOPS})
 		latency, share, full = max(latency, keys.Latency), max(share, keys.Error), full || keys.Full
 	}
-	d, problem := in.World.Disk(h), edge.DiskOK
+	d, problem := in.World.Disk(h).Drive(device), edge.DiskOK
 	if share > 0 {
 		problem = edge.ErrIO
 	}
 	d.SetLatency(everyOperation, latency)
 	d.SetError(everyOperation, problem, uint32(share))
 	d.SetFull(full)
-	in.World.ThrottleDisk(h, throttle)
+	in.World.ThrottleDisk(h, device, throttle)
 }
 
 // FlipsNamedMax is how many flipped bits of one disk a report names.
@@ -103,7 +171,7 @@ const FlipsNamedMax = 3
 func (in *Injector) flipBits(f *Fault, h netsim.HostID) {
 	flipped, name := 0, in.World.Name(h)
 	for range spec.As[spec.DiskFault](f.Event.Action).BitFlip {
-		c, ok := in.World.Disk(h).FlipBit("*.log")
+		c, ok := drives(in.World, h, f.Event).FlipBit("*.log")
 		if !ok {
 			continue
 		}
@@ -126,7 +194,7 @@ func (in *Injector) damaged(f *Fault, h netsim.HostID, segment string) {
 
 // disturbedOperations counts the operations of a disk that an event has delayed or failed.
 func disturbedOperations(w *sim.World, h netsim.HostID, e *plan.Event) (n int64) {
-	stats := w.Disk(h).Stats()
+	stats := drives(w, h, e).Stats()
 	keys := spec.As[spec.DiskFault](e.Action)
 	if keys.Latency > 0 {
 		n += int64(stats.Slowed)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/lifecycle"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -28,7 +29,10 @@ func (in *Injector) Problem() string {
 			if in.LeaderLogNamed(t.Name, int32(i)) == nil || in.HoldsBrokerDown(p.Leader) {
 				return fmt.Sprintf("%s/%d has no leader", t.Name, i)
 			}
-			if slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(p.ISR, id) == in.HoldsBrokerDown(id) }) {
+			isAway := func(id int32) bool {
+				return in.HoldsBrokerDown(id) || in.FailedByFault(id, log.Partition{Topic: t.Name, Index: int32(i)})
+			}
+			if slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(p.ISR, id) == isAway(id) }) {
 				return fmt.Sprintf("%s/%d has the replicas %v and the ISR %v", t.Name, i, p.Replicas, p.ISR)
 			}
 		}
