@@ -41,7 +41,7 @@ type metadataFetcher struct {
 	nodeID      int32
 	incarnation [16]byte
 	caller      *caller.Caller
-	discovery   *voterDiscovery // nil once the voters are known
+	discovery   *voterDiscovery
 	follower    *meta.Follower
 	request     []byte // encoded; its memory serves the next
 	response    meta.FetchResponse
@@ -94,7 +94,7 @@ func (m *metadataFetcher) stage(c *step.Context) {
 }
 
 func (m *metadataFetcher) fetch(c *step.Context) {
-	if m.discovery != nil {
+	if m.discovery.isPending {
 		m.discovery.request(c)
 		return
 	}
@@ -130,9 +130,8 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 		m.later(c)
 		return false
 	}
-	if m.discovery != nil {
+	if m.discovery.isPending {
 		m.discovery.reply(c, r)
-		m.discovery = nil
 		m.fetch(c)
 		return false
 	}
@@ -164,6 +163,7 @@ func (m *metadataFetcher) reply(c *step.Context, r *caller.Reply) bool {
 		m.later(c)
 		return false
 	}
+	m.discovery.follow(m.follower.Image())
 	m.isCurrent = m.follower.Image().Offset >= m.response.Committed
 	m.fetch(c)
 	if m.behavior.IsKafka() {

@@ -55,9 +55,10 @@ type Config struct {
 	// Seed feeds every random choice of the node: election time-outs, placement,
 	// ids, jitter. A real host draws it from the system.
 	Seed uint64
-	// BootstrapControllers is controller.quorum.bootstrap.servers, for a node that is only
-	// a broker and has no Voters.
+	// BootstrapControllers is controller.quorum.bootstrap.servers, through which a node without Voters finds the quorum.
 	BootstrapControllers []caller.Address
+	// Quorum lets the voters change (KIP-853). Without its Directory the node lacks kraft.version; a broker needs nothing else of it.
+	Quorum controller.Dynamic
 	// LongRunning makes the process count as one that has run for weeks, as the nodes at the
 	// start of a scenario do: with Kafka's behavior, Seed then decides the phase of every
 	// periodic task.
@@ -116,6 +117,12 @@ var _ edge.Inspected = (*Node)(nil)
 
 // New returns a node that waits for EventBoot.
 func New(cfg Config) *Node {
+	if cfg.Quorum.Directory.IsKnown() {
+		cfg.Broker.Release = cfg.Broker.Release.WithDynamicQuorum()
+	}
+	if !cfg.Broker.Release.HasDynamicQuorum() {
+		cfg.Quorum = controller.Dynamic{}
+	}
 	n := &Node{cfg: cfg, random: rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.NodeID))), image: meta.Empty(), epoch: -1}
 	// The pool is no field of the node: buffers know theirs, and a simulated disk keeps them when the node is dead.
 	n.ctx = step.Context{Timers: &n.timers, Random: n.random, Buffers: new(edge.Pool), Conditions: cfg.Conditions}
@@ -125,12 +132,7 @@ func New(cfg Config) *Node {
 	}
 	n.connections = quota.NewConnections(quota.NewWindows(cfg.Broker.QuotaWindows, cfg.Broker.QuotaWindowSeconds))
 	n.caller = caller.New(cfg.NodeID, time.Duration(cfg.Broker.RequestTimeoutMillis)*time.Millisecond)
-	voters := make([]caller.NodeID, 0, len(cfg.Voters))
-	for _, v := range cfg.Voters {
-		voters = append(voters, v.ID)
-		n.caller.SetController(v.ID, caller.Address{Host: v.Host, Port: v.Port})
-	}
-	n.caller.SetControllers(voters)
+	discovery := newVoterDiscovery(&cfg, n.caller)
 	n.caller.SetListeners(cfg.Listeners.InterBroker, cfg.Listeners.Controllers)
 	nonces := security.NewNonces(cfg.Security.Secret)
 	if cfg.IsController {
@@ -138,7 +140,7 @@ func New(cfg Config) *Node {
 		n.controller = controller.New(controller.Config{
 			NodeID: cfg.NodeID, ClusterID: cfg.ClusterID, Voters: cfg.Voters, Broker: cfg.Broker, Overrides: cfg.Overrides,
 			Listener: cfg.Listeners.Of(cfg.Listeners.Controllers).Name, Users: n.bootstrap, Tokens: cfg.Security.Tokens,
-			InFlightBytes: cfg.InFlightBytes,
+			InFlightBytes: cfg.InFlightBytes, Bootstrap: discovery.fallbacks, Dynamic: cfg.Quorum,
 		}, n.caller, n.conns)
 	}
 	if cfg.IsController {
@@ -147,6 +149,7 @@ func New(cfg Config) *Node {
 	n.secure(nonces)
 	if cfg.IsBroker {
 		n.newBroker()
+		n.metadata.discovery = discovery
 		gate := cfg.Broker.Authorization.Gate()
 		n.server.SetGate(gate)
 		n.partitions.SetGate(gate)
@@ -182,7 +185,6 @@ func (n *Node) newBroker() {
 		n.lifecycle.Hold()
 	}
 	n.metadata = newMetadataFetcher(n.cfg.NodeID, id.Incarnation, n.caller, cfg.Behavior)
-	n.metadata.discovery = newVoterDiscovery(n.cfg.ClusterID, n.cfg.BootstrapControllers, n.caller)
 	self := api.Self{NodeID: n.cfg.NodeID, ClusterID: n.cfg.ClusterID, Listeners: n.cfg.Listeners.All}
 	n.server = api.NewServer(self, cfg, n.cfg.Overrides, n.conns, n.caller, n.caller,
 		api.NewData(n.partitions, n.conns, n.cfg.Listeners.All), n.groups, n.shares, n.txns, n.shareState)

@@ -114,7 +114,9 @@ func New(self NodeID, timeout time.Duration) *Caller {
 
 // SetControllers names the voters of the metadata quorum, which are asked in
 // turn while the active one is not known.
-func (k *Caller) SetControllers(ids []NodeID) { k.controllers = ids }
+func (k *Caller) SetControllers(ids []NodeID) {
+	k.controllers, k.probe = ids, 0
+}
 
 // SetListeners says by which of their listeners brokers and controllers are
 // reached.

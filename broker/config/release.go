@@ -18,6 +18,8 @@ type Release struct {
 	name     string
 	versions *kversion.Versions
 	features []Feature
+	// hasDynamicQuorum adds kraft.version and the requests that change the voters.
+	hasDynamicQuorum bool
 }
 
 // Equal says that two nodes pass for the same.
@@ -38,6 +40,7 @@ var ofKRaft = []struct {
 }{
 	{kmsg.DescribeQuorum, "3.9", 2}, {kmsg.DescribeQuorum, "3.6", 1}, {kmsg.UnregisterBroker, "3.6", 0},
 	{kmsg.ListConfigResources, "3.7", 0}, {kmsg.DescribeTopicPartitions, "3.8", 0},
+	{kmsg.AddRaftVoter, "3.9", 0}, {kmsg.RemoveRaftVoter, "3.9", 0},
 }
 
 // releaseText matches 3.9, and also 3.9.1, v3.9, 4 and Amazon MSK's 3.7.x.kraft.
@@ -70,6 +73,9 @@ func (r *Release) Parse(text string) error {
 // Newest returns the newest version of an API that is served, of those up to ours; ok is false if
 // the release did not have the API.
 func (r *Release) Newest(key kmsg.Key, ours int16) (version int16, ok bool) {
+	if ChangesVoters(key) && !r.hasDynamicQuorum {
+		return 0, false
+	}
 	if r.versions == nil {
 		return ours, true
 	}
@@ -86,6 +92,14 @@ func (r *Release) Newest(key kmsg.Key, ours int16) (version int16, ok bool) {
 
 // Features are those that the release had, sorted by name.
 func (r *Release) Features() []Feature {
+	if r.hasDynamicQuorum {
+		return append(slices.Clip(r.metadataFeatures()), Feature{KRaftVersion, 0, 1})
+	}
+	return r.metadataFeatures()
+}
+
+// metadataFeatures are the features that a new cluster gets with its metadata.version.
+func (r *Release) metadataFeatures() []Feature {
 	if r.versions != nil {
 		return r.features
 	}

@@ -35,6 +35,11 @@ type active struct {
 	pending    []pendingResponse
 	sessions   sessions
 	ticked     clock.Instant // when the node last showed that it runs; see stoodStill
+
+	// votersOffset is that of a change of the voters until it is applied, and then 0; confirmationOffset follows it. See confirmVoters.
+	votersOffset, confirmationOffset int64
+	quorumChangedAt                  clock.Instant
+	waiting                          []member // controllers whose id belongs to another directory
 }
 
 // speculation is the image that a proposed batch will lead to.
@@ -66,6 +71,8 @@ type change struct {
 	inBatch map[partitionKey]struct{}
 
 	mutator mutator
+	// successor is the raft id of the voter that must take over, and then get the request; 0 is none.
+	successor uint64
 }
 
 type partitionKey struct {
@@ -107,7 +114,10 @@ func (t *change) add(records ...meta.Record) {
 // activate makes this node the active controller: its first entry has been
 // applied, hence everything that earlier controllers have committed.
 func (k *Controller) activate(c *step.Context) {
-	k.active = &active{term: int32(k.quorum.term), head: k.image, nextOffset: k.applied + 1, ticked: c.Now}
+	k.active = &active{term: int32(k.quorum.term), head: k.image, nextOffset: k.applied + 1, ticked: c.Now, quorumChangedAt: c.Now}
+	if k.image.Quorum.IsDynamic() {
+		k.active.votersOffset = k.applied // the leader before may not have confirmed its last change
+	}
 	if k.cfg.Broker.Bugs.Has(bugs.GiveProducerIDsAgain) {
 		head := *k.image
 		head.NextProducerID = max(0, head.NextProducerID-producerIDBlock)
@@ -129,6 +139,7 @@ func (k *Controller) activate(c *step.Context) {
 		return
 	}
 	t.oneMinimum()
+	t.maintainQuorum()
 	k.propose(t)
 }
 
@@ -257,6 +268,11 @@ func (k *Controller) perform(c *step.Context, to *asker, key, version int16, bod
 	if !refused {
 		resp = t.join(operations[key](t, req), resp)
 	}
+	if t.successor != 0 {
+		k.notController(c, to, req)
+		k.transferLeadership(c, t.successor)
+		return
+	}
 	k.throttle(c, to, t.mutator.wait, resp)
 	k.propose(t)
 	k.respond(c, to, req, resp)
@@ -281,6 +297,8 @@ var operations = [kmsg.MaxKey + 1]func(*change, kmsg.Request) kmsg.Response{
 	kmsg.ListPartitionReassignments: with((*change).listReassignments),
 	kmsg.UpdateFeatures:             with((*change).updateFeatures),
 	kmsg.DescribeQuorum:             with((*change).describeQuorum),
+	kmsg.AddRaftVoter:               with((*change).addVoter),
+	kmsg.RemoveRaftVoter:            with((*change).removeVoter),
 	kmsg.CreateACLs:                 with((*change).createACLs),
 	kmsg.DeleteACLs:                 with((*change).deleteACLs),
 	kmsg.AlterUserSCRAMCredentials:  with((*change).alterUserScramCredentials),

@@ -2,7 +2,6 @@ package controller
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/windtunnel/windtunnel/broker/config"
@@ -51,6 +50,7 @@ func (t *change) updateFeatures(req *kmsg.UpdateFeaturesRequest) kmsg.Response {
 	if !req.ValidateOnly {
 		t.add(records...)
 		t.oneMinimum()
+		t.recordVoters()
 	}
 	resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 	if req.Version <= 1 { // later ones have one result for all
@@ -107,6 +107,9 @@ func (t *change) refuseLevel(wanted config.FeatureLevel, update int8, next confi
 	if wanted.Level == t.image.FeatureLevel(wanted.Name) {
 		return ""
 	}
+	if wanted.Name == config.KRaftVersion {
+		return t.refuseKRaftVersion(wanted.Level, update)
+	}
 	return t.image.Features.Refuse(wanted, update >= safeDowngrade, next)
 }
 
@@ -133,7 +136,7 @@ const observerSessionMillis = 300_000
 // metadataTopic is the name under which DescribeQuorum knows the log.
 const metadataTopic = "__cluster_metadata"
 
-// describeQuorum is DescribeQuorum (55). Observers are the brokers that do not vote; they report
+// describeQuorum is DescribeQuorum (55). Observers are the controllers and the brokers that do not vote; brokers report
 // their offsets with their heartbeats. Who has fetched last, in Kafka's words, is who was heard of last.
 func (t *change) describeQuorum(req *kmsg.DescribeQuorumRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.DescribeQuorumResponse)
@@ -157,7 +160,7 @@ func (t *change) describeQuorum(req *kmsg.DescribeQuorumRequest) kmsg.Response {
 	if !described {
 		return resp // nor are its nodes
 	}
-	for _, v := range t.k.cfg.Voters {
+	for _, v := range t.k.Voters() {
 		n := kmsg.NewDescribeQuorumResponseNode()
 		n.NodeID = v.ID
 		l := kmsg.NewDescribeQuorumResponseNodeListener()
@@ -189,22 +192,36 @@ func (l *lag) hear(now clock.Wall, offset, committed int64) {
 
 func (k *Controller) fillQuorum(c *step.Context, p *kmsg.DescribeQuorumResponseTopicPartition) {
 	p.LeaderID, p.LeaderEpoch, p.HighWatermark = k.quorum.leader, k.Term(), k.applied+1
-	replica := func(id int32, last int64, l lag) kmsg.DescribeQuorumResponseTopicPartitionReplicaState {
+	replica := func(of *meta.Controller, last int64, l lag) kmsg.DescribeQuorumResponseTopicPartitionReplicaState {
 		r := kmsg.NewDescribeQuorumResponseTopicPartitionReplicaState()
-		r.ReplicaID, r.LogEndOffset, r.LastFetchTimestamp, r.LastCaughtUpTimestamp = id, last+1, int64(l.heard), int64(l.caughtUp)
+		r.ReplicaID, r.ReplicaDirectoryID, r.LogEndOffset = of.ID, of.Directory, last+1
+		r.LastFetchTimestamp, r.LastCaughtUpTimestamp = int64(l.heard), int64(l.caughtUp)
 		return r
 	}
+	observe := func(of *meta.Controller, last int64, l lag) {
+		if l.heard >= 0 && c.Wall-l.heard < observerSessionMillis {
+			p.Observers = append(p.Observers, replica(of, last, l))
+		}
+	}
+	members := k.quorum.members
 	k.quorum.node.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-		l := k.quorum.heard[slices.Index(k.quorum.ids, id)]
-		if nodeID(id) == k.cfg.NodeID {
-			l = lag{heard: c.Wall, caughtUp: c.Wall}
+		switch m := members.find(nodeID(id)); {
+		case m.ID == k.cfg.NodeID:
+			p.CurrentVoters = append(p.CurrentVoters, replica(&m.Controller, int64(progress.Match), lag{heard: c.Wall, caughtUp: c.Wall}))
+		case m.isVoter:
+			p.CurrentVoters = append(p.CurrentVoters, replica(&m.Controller, int64(progress.Match), m.lag))
+		default:
+			observe(&m.Controller, int64(progress.Match), m.lag)
 		}
-		p.CurrentVoters = append(p.CurrentVoters, replica(nodeID(id), int64(progress.Match), l))
 	})
-	for _, s := range k.active.sessions {
-		if slices.Contains(k.quorum.ids, raftID(s.id)) || c.Wall-s.heard.heard >= observerSessionMillis {
-			continue // a node is one replica of the log, also if it is a broker besides
+	for _, m := range k.active.waiting {
+		if members.findReplica(&m.Controller) == nil {
+			observe(&m.Controller, -1, m.lag)
 		}
-		p.Observers = append(p.Observers, replica(s.id, s.offset, s.heard))
+	}
+	for _, s := range k.active.sessions {
+		if members.find(s.id) == nil && c.Wall-s.heard.heard < observerSessionMillis { // a node that is also a controller is one replica
+			p.Observers = append(p.Observers, replica(&meta.Controller{ID: s.id}, s.offset, s.heard))
+		}
 	}
 }

@@ -26,10 +26,11 @@ import (
 	"github.com/windtunnel/windtunnel/clock"
 )
 
-// The private API keys on the controller listener. Their version is 0.
+// The private API keys on the controller listener. Their version is 0, but see raftVersionDynamic.
 const (
 	KeyMetadataFetch int16 = 32000 // meta.FetchRequest, meta.FetchResponse
-	KeyRaft          int16 = 32001 // the sender's meta.LogID and a group of raft messages; see supportsTiering for the response
+	KeyRaft          int16 = 32001 // a raftHeader and a group of raft messages; see appendRaftResponse for the response
+	KeyAnnounce      int16 = 32004 // see observers.go
 )
 
 // Dir is where the quorum's files are, relative to the data directory.
@@ -44,17 +45,34 @@ const Queue = edge.QueueID(step.OwnerController) << 24
 const firstFile = edge.FileID(step.OwnerController) << 24
 
 // Voter is one node of the quorum.
-type Voter struct {
-	ID   int32
-	Host string
-	Port int32
+type Voter = meta.Controller
+
+// Sender sends requests to other controllers.
+type Sender interface {
+	caller.Sender
+	// SetController says where a controller listens.
+	SetController(id caller.NodeID, a caller.Address)
+}
+
+// Dynamic is what a controller needs for a quorum whose voters change (KIP-853).
+type Dynamic struct {
+	// Directory is unknown on a node that lacks kraft.version 1.
+	Directory meta.ReplicaDirectory
+	// Address is where the other controllers reach this node. If its host is a guess, the one in the metadata is better.
+	Address          caller.Address
+	IsAddressGuessed bool
+	// StartsDynamic makes the active controller upgrade kraft.version by itself, once it knows the directory of each voter.
+	StartsDynamic bool
 }
 
 // Config is what a controller is told once.
 type Config struct {
 	NodeID    int32
 	ClusterID string
-	Voters    []Voter          // the same on every node, this one included
+	// Voters are those of a static quorum, or the first ones of a dynamic quorum; the same on each of them. A node that joins later has none.
+	Voters    []Voter
+	Bootstrap []caller.Address // the controllers that the configuration names, which Sender knows under their BootstrapID
+	Dynamic
 	Listener  string           // the name of the quorum's listener
 	Users     []meta.ScramUser // of a new cluster
 	Tokens    config.DelegationTokens
@@ -80,12 +98,13 @@ func (r Role) String() string { return [...]string{"unattached", "follower", "ca
 // Controller is one node of the quorum. Its parts:
 //
 //	quorum   the raft node and its timers           (quorum.go, messages.go)
+//	members  its voters and observers              (members.go, voters.go, observers.go)
 //	journal  the raft log on disk                   (journal.go, frame.go, recover.go)
 //	active   what only the active controller has    (active.go, sessions.go)
 //	handlers (head image, request) -> records, response: one file per subject
 type Controller struct {
 	cfg       Config
-	sender    caller.Sender
+	sender    Sender
 	responder conn.Responder
 	gate      *security.Gate
 	// strangerQuiet is until when nothing is logged of nodes that may not take part.
@@ -103,10 +122,11 @@ type Controller struct {
 
 	tieringVoters         []int32 // the other voters that have tiered storage
 	nextTieringRefusalLog clock.Instant
+	nextAnnouncementLog   clock.Instant
 }
 
 // New returns a controller that waits for Boot.
-func New(cfg Config, sender caller.Sender, responder conn.Responder) *Controller {
+func New(cfg Config, sender Sender, responder conn.Responder) *Controller {
 	k := &Controller{cfg: cfg, sender: sender, responder: responder, image: meta.Empty(),
 		mutations: quota.NewMutations(quota.NewWindows(cfg.Broker.ControllerQuotaWindows, cfg.Broker.ControllerQuotaWindowSeconds))}
 	k.quorum = quorum{leader: -1, snapshotEntries: snapshotEntriesMax, keptEntries: keptEntries}
@@ -169,6 +189,8 @@ func (k *Controller) Timer(c *step.Context, id timer.ID) {
 		k.idleTimer(c)
 	case timerFetch:
 		k.fetchTimer(c)
+	case timerAnnounce:
+		k.announceTimer(c)
 	}
 }
 
@@ -189,7 +211,7 @@ func (k *Controller) logStranger(c *step.Context, r *conn.Request) {
 // the answer depends on a commit, later.
 func (k *Controller) Handle(c *step.Context, r *conn.Request) {
 	switch r.Key {
-	case KeyRaft, KeyMetadataFetch:
+	case KeyRaft, KeyMetadataFetch, KeyAnnounce:
 		k.gate.SetBindings(k.image.ACLs)
 		if !k.gate.MayCluster(r.Session, acl.ClusterAction) {
 			k.logStranger(c, r)
@@ -206,6 +228,8 @@ func (k *Controller) Handle(c *step.Context, r *conn.Request) {
 			return
 		}
 		k.receive(c, r)
+	case KeyAnnounce:
+		k.receiveAnnouncement(c, r)
 	case KeyMetadataFetch:
 		k.fetch(c, r)
 	case int16(kmsg.ApiVersions):

@@ -1,11 +1,10 @@
 package controller
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/broker/internal/conn"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/internal/security/acl"
@@ -51,7 +50,9 @@ func (k *Controller) apiVersions(c *step.Context, r *conn.Request) {
 		return
 	}
 	for _, key := range servedKeys {
-		resp.ApiKeys = append(resp.ApiKeys, versionsOf(key))
+		if k.cfg.Broker.Release.HasDynamicQuorum() || !config.ChangesVoters(key) {
+			resp.ApiKeys = append(resp.ApiKeys, versionsOf(key))
+		}
 	}
 	lifecycle.TellFeatures(resp, k.cfg.Broker.Release.Features(), k.image)
 	k.responder.Respond(c, r.ID, resp)
@@ -88,11 +89,10 @@ func (k *Controller) describeCluster(c *step.Context, r *conn.Request) {
 		return
 	}
 	resp.ClusterID, resp.ControllerID = k.cfg.ClusterID, k.quorum.leader
-	for _, v := range k.cfg.Voters {
+	for _, v := range k.Voters() {
 		b := kmsg.NewDescribeClusterResponseBroker()
 		b.NodeID, b.Host, b.Port = v.ID, v.Host, v.Port
 		resp.Brokers = append(resp.Brokers, b)
 	}
-	slices.SortFunc(resp.Brokers, func(a, b kmsg.DescribeClusterResponseBroker) int { return int(a.NodeID - b.NodeID) })
 	k.responder.Respond(c, r.ID, resp)
 }

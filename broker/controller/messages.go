@@ -27,8 +27,10 @@ var errUnacceptable = errors.New("is controller.quorum.voters the same on both?"
 // which is empty; the sender's connection does. Without one, nothing but TCP's quarter
 // of an hour would tell that it leads to an address where nobody is any more.
 func (k *Controller) receive(c *step.Context, r *conn.Request) {
-	var log meta.LogID
-	body := r.Body[copy(log[:], r.Body):]
+	header, body, err := cutRaftHeader(r.Version, r.Body)
+	if err != nil {
+		c.Logf(edge.Warn, "metadata log: raft messages from %s: %v", r.Peer, err)
+	}
 	for i := 0; len(body) > 0 && i < raftGroupMax && !k.halted; i++ {
 		n, used := binary.Uvarint(body)
 		if used <= 0 || n > uint64(len(body)-used) {
@@ -38,7 +40,7 @@ func (k *Controller) receive(c *step.Context, r *conn.Request) {
 		m := new(pb.Message)
 		err := proto.Unmarshal(body[used:used+int(n)], m)
 		body = body[used+int(n):]
-		if err == nil && !k.acceptable(m) {
+		if err == nil && !k.acceptable(&header, m) {
 			err = errUnacceptable
 		}
 		if err != nil {
@@ -46,33 +48,48 @@ func (k *Controller) receive(c *step.Context, r *conn.Request) {
 				m.GetType(), nodeID(m.GetFrom()), nodeID(m.GetTo()), r.Peer, err)
 			continue
 		}
-		if k.another(log) {
+		if k.another(header.log) {
 			k.meetAnother(c, m)
 			continue
 		}
-		k.stepMessage(c, m)
-		k.quorum.node.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-			if id == m.GetFrom() {
-				k.quorum.heard[slices.Index(k.quorum.ids, id)].hear(c.Wall, int64(progress.Match), k.applied)
-			}
-		})
+		k.noteHeader(c, &header, m)
+		if k.isBetweenReplicas(&header, m) {
+			k.stepMessage(c, m)
+			k.noteProgress(c, &header, m)
+		}
 	}
 	k.received(c, r) // the frame, and with it the body, is given back
 	k.drive(c)
 }
 
-func (k *Controller) received(c *step.Context, r *conn.Request) {
-	head := k.responder.ResponseHead(r.ID, c.Out.Head())
-	if k.cfg.Broker.Tiering.Enabled {
-		head = append(head, supportsTiering)
+// noteProgress remembers when a member was last heard of, and how much of the log it had then.
+func (k *Controller) noteProgress(c *step.Context, h *raftHeader, m *pb.Message) {
+	from := k.quorum.members.find(nodeID(m.GetFrom()))
+	if from == nil || !from.hasDirectory(h.from.Directory) {
+		return
 	}
+	k.quorum.node.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
+		if id == m.GetFrom() {
+			from.lag.hear(c.Wall, int64(progress.Match), k.applied)
+		}
+	})
+}
+
+func (k *Controller) received(c *step.Context, r *conn.Request) {
+	head := k.appendRaftResponse(k.responder.ResponseHead(r.ID, c.Out.Head()))
 	k.responder.RespondEncoded(c, r.ID, edge.Send{Head: head})
 }
 
 // acceptable keeps from raft what it would panic about.
-func (k *Controller) acceptable(m *pb.Message) bool {
+func (k *Controller) acceptable(h *raftHeader, m *pb.Message) bool {
 	q := &k.quorum
-	if m.GetTo() != raftID(k.cfg.NodeID) || m.GetFrom() == m.GetTo() || !slices.Contains(q.ids, m.GetFrom()) {
+	if m.GetTo() != raftID(k.cfg.NodeID) || m.GetFrom() == m.GetTo() {
+		return false
+	}
+	// In a dynamic quorum the sender may be a member that this node does not know yet.
+	isDynamic := h.from.Directory.IsKnown() && k.cfg.Directory.IsKnown()
+	isMember := slices.ContainsFunc(q.members, func(x member) bool { return raftID(x.ID) == m.GetFrom() })
+	if isDynamic && raftID(h.from.ID) != m.GetFrom() || !isDynamic && !isMember {
 		return false
 	}
 	switch m.GetType() {
@@ -85,7 +102,8 @@ func (k *Controller) acceptable(m *pb.Message) bool {
 		return true
 	case pb.MsgSnap:
 		s := m.GetSnapshot().GetMetadata()
-		return s.GetIndex() > 0 && slices.Equal(s.GetConfState().GetVoters(), q.ids)
+		voters := s.GetConfState().GetVoters()
+		return s.GetIndex() > 0 && (isDynamic && len(voters) > 0 || slices.Equal(voters, q.members.confState().GetVoters()))
 	case pb.MsgAppResp, pb.MsgVote, pb.MsgVoteResp, pb.MsgPreVote, pb.MsgPreVoteResp, pb.MsgHeartbeat, pb.MsgHeartbeatResp, pb.MsgTimeoutNow:
 		return true
 	}
@@ -145,8 +163,11 @@ func (k *Controller) stepMessage(c *step.Context, m *pb.Message) {
 			return // it has committed more than there is here, and raft would count it as a copy of what comes
 		}
 	case pb.MsgTimeoutNow:
-		if q.fresh {
-			return // it may lack what was committed
+		if q.isDynamic {
+			k.drive(c) // applies what the messages before this one have committed
+		}
+		if q.fresh || k.halted || !k.mayCampaign() {
+			return // it may lack what was committed, or is no voter
 		}
 	case pb.MsgVote, pb.MsgPreVote:
 		if q.fresh && m.GetIndex() > firstIndex {
@@ -207,7 +228,12 @@ func (k *Controller) protest(c *step.Context, m *pb.Message) {
 // send groups the messages of one Ready by receiver. A snapshot goes its own way: what
 // is behind it would not arrive in time.
 func (k *Controller) send(c *step.Context, messages []*pb.Message) {
-	for _, id := range k.quorum.ids {
+	receivers := make([]uint64, 0, 8)
+	for _, m := range messages {
+		receivers = append(receivers, m.GetTo())
+	}
+	slices.Sort(receivers)
+	for _, id := range slices.Compact(receivers) {
 		var body, snapshot []byte
 		for _, m := range messages {
 			if m.GetTo() != id {
@@ -219,12 +245,15 @@ func (k *Controller) send(c *step.Context, messages []*pb.Message) {
 			}
 			n := proto.Size(m)
 			if *to == nil {
-				*to = append(make([]byte, 0, len(k.image.LogID)+binary.MaxVarintLen64+n), k.image.LogID[:]...)
+				*to = k.appendRaftHeader(make([]byte, 0, len(k.image.LogID)+binary.MaxVarintLen64+n), nodeID(id))
 			}
 			*to = binary.AppendUvarint(slices.Grow(*to, binary.MaxVarintLen64+n), uint64(n))
 			*to = appendMarshalled(*to, m)
 		}
 		call := caller.Call{To: nodeID(id), Key: KeyRaft, Token: edge.Token{Owner: step.OwnerController}}
+		if k.quorum.isDynamic {
+			call.Version = raftVersionDynamic
+		}
 		if call.Channel, call.Body = caller.ChannelSnapshot, snapshot; len(snapshot) > 0 {
 			call.Token.Kind, call.Token.B = tokenSnapshot, k.quorum.term
 			call.Timeout = millis(k.cfg.Broker.RequestTimeoutMillis) + time.Duration(len(snapshot))*time.Second/snapshotBytesPerSecond
@@ -249,9 +278,14 @@ const tokenSnapshot uint8 = 1
 // only has to know when a snapshot is no longer under way, since it sends the follower
 // nothing else until then, and no second one.
 func (k *Controller) Reply(c *step.Context, r *caller.Reply) {
+	if r.Token.Kind == tokenAnnouncement {
+		k.announcementReply(c, r)
+		return
+	}
 	mark.If(r.Status == caller.TimedOut, "leader-speaks-into-the-void")
 	mark.If(r.Status == caller.TimedOut, "quorum-at-old-addresses")
 	k.noteTieringSupport(r)
+	k.noteDirectory(r)
 	if r.Token.Kind != tokenSnapshot || k.halted || r.Token.B != k.quorum.term {
 		return
 	}

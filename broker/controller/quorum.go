@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -46,6 +47,7 @@ const (
 	timerFetch          // active: the earliest metadata fetch ends its wait
 	timerTokens         // active: delegation.token.expiry.check.interval.ms
 	timerIdle           // active: metadata.max.idle.interval.ms
+	timerAnnounce       // in a dynamic quorum: see observers.go
 )
 
 // writing says what the disk does for the quorum: one write at a time, so that a crash
@@ -70,8 +72,7 @@ const (
 type quorum struct {
 	node    *raft.RawNode
 	storage *raft.MemoryStorage
-	ids     []uint64 // of the voters, sorted
-	heard   []lag    // of each, by its messages
+	members members
 	role    Role
 	term    uint64
 	vote    uint64
@@ -79,13 +80,16 @@ type quorum struct {
 	leased  bool  // the election timer runs for the lease
 	// searching: this node is to hand over, and has yet to find a successor.
 	searching bool
+	// transferredIn is the term in which this node has last begun to hand over.
+	transferredIn uint64
+	dynamicState
 	// campaigned is when the last round of our own began.
 	campaigned clock.Instant
 	// fresh: the log began with nothing in this directory, and nothing proves
 	// yet that it is not a replaced disk that held promises. Until it has all
 	// that was committed when a leader first wrote to it (target), the node votes
-	// only for candidates whose logs are as empty: a new cluster. KRaft tells a
-	// replaced disk by its directory id (KIP-853).
+	// only for candidates whose logs are as empty: a new cluster. A dynamic quorum also
+	// tells a replaced disk by its directory id (KIP-853).
 	fresh     bool
 	target    uint64
 	protested bool // has been logged
@@ -112,18 +116,13 @@ func (k *Controller) start(c *step.Context) {
 	q := &k.quorum
 	v := k.journal.recover
 	k.journal.clean(c)
-	q.ids = q.ids[:0]
-	for _, voter := range k.cfg.Voters {
-		q.ids = append(q.ids, raftID(voter.ID))
-	}
-	slices.Sort(q.ids)
-	q.heard = slices.Repeat([]lag{neverHeard}, len(q.ids))
+	k.restoreMembers()
 	q.storage = raft.NewMemoryStorage()
 	s := v.segment
 	must(q.storage.ApplySnapshot(&pb.Snapshot{
 		Data: v.snapshot,
 		Metadata: &pb.SnapshotMetadata{
-			ConfState: &pb.ConfState{Voters: q.ids}, Index: new(s.base.Index), Term: new(s.base.Term),
+			ConfState: q.members.confState(), Index: new(s.base.Index), Term: new(s.base.Term),
 		},
 	}))
 	must(q.storage.Append(s.entries))
@@ -140,13 +139,14 @@ func (k *Controller) start(c *step.Context) {
 		Storage: q.storage, Applied: s.base.Index, AsyncStorageWrites: true,
 		MaxSizePerMsg: messageBytesMax, MaxInflightMsgs: inflightMessagesMax,
 		CheckQuorum: !k.lacks(bugs.QuorumWithoutCheck, "3.7"), PreVote: !k.lacks(bugs.QuorumWithoutPreVote, "4.0"),
-		DisableProposalForwarding: true, Logger: silent{},
+		DisableProposalForwarding: true, StepDownOnRemoval: true, Logger: silent{},
 	})
 	must(err)
 	q.node, q.leader, q.term, q.vote = node, -1, hard.GetTerm(), hard.GetVote()
 	k.applied = int64(s.base.Index)
 	c.Logf(edge.Info, "metadata log: recovered up to offset %d, term %d", last, q.term)
 	k.armElection(c, false)
+	k.startAnnouncing(c)
 	k.drive(c)
 }
 
@@ -176,7 +176,7 @@ func (k *Controller) armElection(c *step.Context, lease bool) {
 	}
 	span := k.cfg.Broker.ControllerQuorumElectionTimeoutMillis
 	after := time.Duration(0)
-	if len(k.quorum.ids) > 1 {
+	if !k.isSoleVoter() {
 		after = time.Duration(c.Random.Int64N(int64(millis(span)))) + millis(span)/10
 	}
 	k.setTimer(c, timerElection, after)
@@ -190,13 +190,14 @@ func (k *Controller) electionTimer(c *step.Context) {
 	if q.leased {
 		must(q.node.ForgetLeader())
 		k.armElection(c, false)
-	} else if q.writing == writeLog || q.fresh && k.lastIndex() > firstIndex {
-		// The vote of the last round is being written; or we may lack what was committed.
+	} else if q.writing == writeLog || q.fresh && k.lastIndex() > firstIndex || !k.mayCampaign() {
+		// The vote of the last round is being written; or we may lack what was committed; or we are no voter.
 		k.armElection(c, false)
-		if mark.If(len(q.ids) == 1, "sole-voter-on-a-slow-disk") { // its timer is due at once, and this step would never end
+		if mark.If(k.isSoleVoter(), "sole-voter-on-a-slow-disk") { // its timer is due at once, and this step would never end
 			k.prolongRound(c, millis(k.cfg.Broker.ControllerQuorumElectionTimeoutMillis))
 		}
 	} else {
+		k.setAddresses()
 		must(q.node.Campaign())
 		q.campaigned = c.Now
 		k.armElection(c, false)
@@ -224,7 +225,9 @@ func (k *Controller) tick(c *step.Context) {
 	k.setTimer(c, timerTick, k.tickInterval())
 	if k.active != nil {
 		k.stoodStill(c)
+		k.maintainQuorum(c)
 	}
+	k.resumeAfterFailedTransfer()
 	if !k.isHeldByDisk(c) {
 		k.quorum.node.Tick()
 	}
@@ -301,41 +304,6 @@ func (k *Controller) observe(c *step.Context) {
 	}
 }
 
-// HandOver gives the leadership to the voter that is furthest along before this node
-// stops, as Kafka does with EndQuorumEpoch: the others need not wait until they miss it.
-func (k *Controller) HandOver(c *step.Context) {
-	q := &k.quorum
-	k.leaving = true
-	if k.halted || !k.Ready() || q.role != Leader || len(q.ids) == 1 || q.node.BasicStatus().LeadTransferee != raft.None {
-		return
-	}
-	progress := q.node.Status().Progress
-	successor, best := uint64(raft.None), uint64(0)
-	for _, id := range q.ids {
-		if p := progress[id]; id != raftID(k.cfg.NodeID) && p.RecentActive && p.Match > best {
-			successor, best = id, p.Match
-		}
-	}
-	if successor == raft.None {
-		// Raft may just have begun to find out anew who lives: it knows at the next tick.
-		q.searching = !q.searching
-		return
-	}
-	q.searching = false
-	if k.active != nil {
-		k.resign(c) // raft takes no proposals from now on
-	}
-	q.node.TransferLeader(successor)
-	k.drive(c)
-}
-
-// HandingOver tells whether the successor has yet to be elected. It takes the fetch
-// timeout at most.
-func (k *Controller) HandingOver() bool {
-	q := &k.quorum
-	return !k.halted && k.Ready() && q.role == Leader && (q.searching || q.node.BasicStatus().LeadTransferee != raft.None)
-}
-
 // drive lets raft go on until it has nothing to say and the disk is busy or has nothing to do.
 func (k *Controller) drive(c *step.Context) {
 	q := &k.quorum
@@ -385,6 +353,7 @@ func (k *Controller) obey(c *step.Context, rd raft.Ready) {
 			}
 		}
 		k.deliver(c, m.GetResponses())
+		k.confirmVoters(c)
 		k.committed(c)
 	}
 }
@@ -394,7 +363,10 @@ func (k *Controller) deliver(c *step.Context, responses []*pb.Message) {
 	var remote []*pb.Message
 	for _, m := range responses {
 		if m.GetTo() == raftID(k.cfg.NodeID) {
-			must(k.quorum.node.Step(m))
+			// Raft does not know this node any more if the node has left the quorum during the write.
+			if err := k.quorum.node.Step(m); !errors.Is(err, raft.ErrStepPeerNotFound) {
+				must(err)
+			}
 		} else {
 			remote = append(remote, m)
 		}
@@ -471,6 +443,9 @@ func (k *Controller) written(c *step.Context) {
 			}
 			must(q.storage.ApplySnapshot(s))
 			k.image, k.applied = image, int64(s.GetMetadata().GetIndex())
+			if image.Quorum.IsDynamic() {
+				k.adoptMembers(c) // raft has taken its configuration from the snapshot
+			}
 		}
 		must(q.storage.Append(m.GetEntries()))
 		if m.Term != nil {
@@ -514,6 +489,7 @@ func (k *Controller) apply(c *step.Context, e *pb.Entry) {
 	if offset <= k.applied {
 		panic(fmt.Sprintf("controller: entry %d applied after %d", offset, k.applied))
 	}
+	before := k.image
 	if image := k.active.speculated(offset); image != nil {
 		k.image = image
 	} else {
@@ -528,6 +504,9 @@ func (k *Controller) apply(c *step.Context, e *pb.Entry) {
 		k.image = k.image.Apply(records, offset, int32(e.GetTerm()))
 	}
 	k.applied = offset
+	if !k.image.Quorum.Equal(&before.Quorum) {
+		k.applyMembers(c)
+	}
 	// One that is handing over before it was active stays as it is: raft takes no proposals from it.
 	if k.active == nil && k.quorum.role == Leader && e.GetTerm() == k.quorum.term && len(e.GetData()) == 0 &&
 		k.quorum.node.BasicStatus().LeadTransferee == raft.None {
@@ -536,14 +515,16 @@ func (k *Controller) apply(c *step.Context, e *pb.Entry) {
 }
 
 // roll starts a new segment when the live one has become long. Everything after the
-// checkpoint moves to the new segment.
+// checkpoint moves to the new segment. It also does so after a change of the members: a new observer accepts
+// only a snapshot that names it, and a node that starts again finds the voters in its checkpoint.
 func (k *Controller) roll(c *step.Context) bool {
 	q := &k.quorum
 	after := uint64(k.applied) - k.journal.id.Index
-	if after == 0 || after < q.snapshotEntries && k.journal.end < k.cfg.Broker.MetadataSnapshotBytesMax {
+	isLong := after >= q.snapshotEntries || k.journal.end >= k.cfg.Broker.MetadataSnapshotBytesMax
+	if after == 0 || !isLong && q.membersOffset <= k.journal.id.Index {
 		return false
 	}
-	snap, err := q.storage.CreateSnapshot(uint64(k.applied), nil, k.image.AppendTo(nil))
+	snap, err := q.storage.CreateSnapshot(uint64(k.applied), q.members.confState(), k.image.AppendTo(nil))
 	must(err)
 	hard, _, err := q.storage.InitialState()
 	must(err)

@@ -185,3 +185,17 @@ func (j *journal) clean(c *step.Context) {
 	}
 	j.recover = nil
 }
+
+// CheckpointPattern matches the checkpoints in a data directory.
+const CheckpointPattern = Dir + "/*" + checkpointSuffix
+
+// QuorumOfCheckpoint returns the dynamic quorum in the contents of a checkpoint, for a host that checks its configuration before the boot.
+// The quorum is empty if it is static, or if the checkpoint is damaged.
+func QuorumOfCheckpoint(file []byte) meta.Quorum {
+	payload, _ := frameAt(file, 0)
+	image, err := meta.DecodeImage(payload)
+	if err != nil {
+		return meta.Quorum{}
+	}
+	return image.Quorum
+}

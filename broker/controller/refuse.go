@@ -33,6 +33,10 @@ func refuse(req kmsg.Request, e *kerr.Error) kmsg.Response {
 		resp.ErrorCode, resp.ErrorMessage = code, message
 	case *kmsg.DescribeQuorumResponse:
 		resp.ErrorCode, resp.ErrorMessage = code, message
+	case *kmsg.AddRaftVoterResponse:
+		resp.ErrorCode, resp.ErrorMessage = code, message
+	case *kmsg.RemoveRaftVoterResponse:
+		resp.ErrorCode, resp.ErrorMessage = code, message
 	case *kmsg.CreateACLsResponse:
 		for range req.(*kmsg.CreateACLsRequest).Creations {
 			resp.Results = append(resp.Results, kmsg.CreateACLsResponseResult{ErrorCode: code, ErrorMessage: message})

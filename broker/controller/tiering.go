@@ -45,7 +45,7 @@ func (t *change) nodeWithoutTiering() string {
 	if !t.k.cfg.Broker.Tiering.Enabled {
 		return fmt.Sprintf("controller %d", t.k.cfg.NodeID)
 	}
-	for _, v := range t.k.cfg.Voters {
+	for _, v := range t.k.Voters() {
 		if v.ID != t.k.cfg.NodeID && !slices.Contains(t.k.tieringVoters, v.ID) {
 			return fmt.Sprintf("controller %d", v.ID)
 		}

@@ -44,20 +44,23 @@ type world struct {
 	diskTakes      time.Duration
 	bytesPerSecond int // of each message by itself; 0 is any number
 	snapshots      int // that were sent
+	// configure changes the configuration of a node that boots; it may be nil.
+	configure func(n *toyNode, cfg *Config)
 }
 
 // happening is a message or a disk result on its way.
 type happening struct {
-	at   clock.Instant
-	seq  int
-	node int
-	boot int
-	body []byte // raft messages, or
-	disk *edge.DiskResult
-	call *snapshotCall // how a snapshot's call ends; with a body, when it has arrived
+	at           clock.Instant
+	seq          int
+	node         int
+	boot         int
+	body         []byte // a request between controllers, or
+	key, version int16
+	disk         *edge.DiskResult
+	call         *snapshotCall // how a snapshot's call ends; with a body, when it has arrived
 }
 
-// snapshotCall is who waits for the end of a call with a snapshot.
+// snapshotCall is who waits for the end of a call with a snapshot, or of any call of a node with a directory.
 type snapshotCall struct {
 	node, boot int
 	reply      caller.Reply
@@ -78,13 +81,20 @@ type toyNode struct {
 	fetched   map[conn.RequestID]meta.FetchResponse
 	halted    string
 	peer      *security.Session // who asks
+	response  []byte            // to the last request of another controller
+	disks     int               // that were replaced
 	hashed    *meta.Image       // most steps leave the image as it is
 	hash      uint64
 }
 
 func newWorld(t testing.TB, seed uint64, nodes int) *world {
+	return newConfiguredWorld(t, seed, nodes, nil)
+}
+
+func newConfiguredWorld(t testing.TB, seed uint64, nodes int, configure func(*toyNode, *Config)) *world {
 	w := &world{
-		t: t, random: rand.New(rand.NewPCG(seed, 1)), hash: make(map[int64]uint64), leader: make(map[int32]int32),
+		configure: configure,
+		t:         t, random: rand.New(rand.NewPCG(seed, 1)), hash: make(map[int64]uint64), leader: make(map[int32]int32),
 		cut: make([]bool, nodes), now: clock.Instant(time.Second),
 	}
 	for i := range nodes {
@@ -118,7 +128,11 @@ func (w *world) boot(i int) {
 	n.up = true
 	n.timers = &timer.Queue{}
 	n.random = rand.New(rand.NewPCG(w.random.Uint64(), uint64(i)))
-	n.k = New(testConfig(i, len(w.nodes)), n, n)
+	cfg := testConfig(i, len(w.nodes))
+	if w.configure != nil {
+		w.configure(n, &cfg)
+	}
+	n.k = New(cfg, n, n)
 	n.k.quorum.snapshotEntries, n.k.quorum.keptEntries = 40, 10
 	n.responses = make(map[conn.RequestID]kmsg.Response)
 	n.fetched = make(map[conn.RequestID]meta.FetchResponse)
@@ -175,18 +189,26 @@ func (w *world) push(h happening, op *edge.DiskOp) {
 	w.queue = append(w.queue, h)
 }
 
+// SetController implements Sender. The toy network knows a node by its id.
+func (*toyNode) SetController(caller.NodeID, caller.Address) {}
+
 // Send implements caller.Sender.
 func (n *toyNode) Send(_ *step.Context, call caller.Call) {
 	w := n.w
-	if call.Key != KeyRaft || call.Channel != caller.ChannelRaft && call.Channel != caller.ChannelSnapshot {
+	if call.Key != KeyRaft && call.Key != KeyAnnounce || call.Channel != caller.ChannelRaft && call.Channel != caller.ChannelSnapshot {
 		w.t.Fatalf("unexpected call %+v", call)
 	}
-	h := happening{node: int(call.To), boot: -1, body: call.Body}
-	if call.Channel == caller.ChannelSnapshot {
+	h := happening{node: int(call.To), boot: -1, body: call.Body, key: call.Key, version: call.Version}
+	if h.node >= len(w.nodes) { // the bootstrap servers are the nodes, in order
+		h.node = int(BootstrapID(0) - call.To)
+	}
+	if call.Token.Kind == tokenSnapshot {
 		w.snapshots++
+	}
+	if call.Channel == caller.ChannelSnapshot || n.k.cfg.Directory.IsKnown() {
 		h.call = &snapshotCall{n.index, n.boot, caller.Reply{Token: call.Token, From: call.To}}
 	}
-	if w.cut[n.index] || w.cut[call.To] || w.random.IntN(100) < w.drop {
+	if w.cut[n.index] || w.cut[h.node] || w.random.IntN(100) < w.drop {
 		w.ended(&h, caller.TimedOut)
 		return
 	}
@@ -279,7 +301,12 @@ func (w *world) deliver(h happening) {
 	}
 	w.ended(&h, caller.OK)
 	w.note("%d raft %d %x", w.now, h.node, h.body)
-	n.do(func(c *step.Context) { n.k.Handle(c, &conn.Request{Key: KeyRaft, Body: h.body, Peer: "peer"}) })
+	n.do(func(c *step.Context) {
+		n.k.Handle(c, &conn.Request{Key: h.key, Version: h.version, Body: h.body, Peer: "peer"})
+	})
+	if h.call != nil {
+		h.call.reply.Body = n.response
+	}
 }
 
 func (w *world) run(d time.Duration) {
@@ -363,7 +390,8 @@ func (n *toyNode) Respond(_ *step.Context, id conn.RequestID, resp kmsg.Response
 
 func (n *toyNode) RespondEncoded(_ *step.Context, id conn.RequestID, send edge.Send) {
 	if id == 0 { // raft messages
-		if len(send.Head) != 0 {
+		n.response = slices.Clone(send.Head)
+		if len(send.Head) != 0 && n.w.configure == nil {
 			n.w.t.Fatalf("raft messages are answered with %x", send.Head)
 		}
 		return

@@ -64,6 +64,8 @@ var access = map[kmsg.Key]string{
 	kmsg.DescribeCluster:              "nothing; DESCRIBE cluster to see one's own rights",
 	kmsg.DescribeProducers:            "READ topic",
 	kmsg.UnregisterBroker:             "ALTER cluster",
+	kmsg.AddRaftVoter:                 "ALTER cluster",
+	kmsg.RemoveRaftVoter:              "ALTER cluster",
 	kmsg.DescribeTransactions:         "DESCRIBE transactional id; DESCRIBE topic to see its partitions",
 	kmsg.ListTransactions:             "DESCRIBE transactional id",
 	kmsg.ConsumerGroupHeartbeat:       "READ group, DESCRIBE of each topic that is subscribed to by name",

@@ -131,6 +131,8 @@ func init() {
 		{kmsg.ShareGroupDescribe, 1, 1, ofGroups((*group.Manager).ShareGroupDescribe)},
 		{kmsg.ShareFetch, 1, 2, ofShares((*share.Manager).ShareFetch)},
 		{kmsg.ShareAcknowledge, 1, 2, ofShares((*share.Manager).ShareAcknowledge)},
+		{kmsg.AddRaftVoter, 0, 1, (*Server).forward},
+		{kmsg.RemoveRaftVoter, 0, 0, (*Server).forward},
 		{kmsg.InitializeShareGroupState, 0, 0, ofShareCoordinator((*state.Manager).InitializeShareGroupState)},
 		{kmsg.ReadShareGroupState, 0, 0, ofShareCoordinator((*state.Manager).ReadShareGroupState)},
 		{kmsg.WriteShareGroupState, 0, 1, ofShareCoordinator((*state.Manager).WriteShareGroupState)},

@@ -136,7 +136,8 @@ func (a *App) Root() *cobra.Command {
 	})
 	root.SetUsageTemplate(usageTemplate(root.UsageTemplate()))
 	root.AddCommand(a.clusterCommand(), a.topicCommand(), a.produceCommand(), a.consumeCommand(), a.groupCommand(), a.transactionCommand(),
-		a.aclCommand(), a.userCommand(), a.tokenCommand(), a.quotaCommand(), a.configCommand(), a.featureCommand(), a.reassignCommand(), a.logDirsCommand(), a.profileCommand(), a.consoleCommand())
+		a.aclCommand(), a.userCommand(), a.tokenCommand(), a.quotaCommand(), a.configCommand(), a.featureCommand(),
+		a.quorumCommand(), a.reassignCommand(), a.logDirsCommand(), a.profileCommand(), a.consoleCommand())
 	for _, s := range connect.Settings {
 		if s.Words != nil {
 			completeFlag(root, s.Name, words(s.Words...))

@@ -150,8 +150,8 @@ func (s *session) version() (string, error) {
 }
 
 // notEverywhere leaves out the APIs for clients' metrics, which Apache Kafka has where a
-// plug-in receives them, and those for what brokerd does without: voters that change, and
-// descriptions of topologies.
+// plug-in receives them, those that change voters, which older releases of brokerd lack, and those for
+// what brokerd does without: registered controllers, and descriptions of topologies.
 var notEverywhere = kversion.SkipKeys(int16(kmsg.GetTelemetrySubscriptions), int16(kmsg.PushTelemetry),
 	int16(kmsg.AddRaftVoter), int16(kmsg.RemoveRaftVoter), int16(kmsg.UnregisterController), int16(kmsg.StreamsGroupTopologyDescriptionUpdate))
 

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
-	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/windtunnel/windtunnel/cmd/brokerctl/internal/show"
 )
 
 // silentTime is for how long a controller may be silent, which speaks to the active one several
@@ -20,14 +22,9 @@ const silentTime = 10 * time.Second
 // controller, also when there is none: metadata tells the truth afterwards. controllers is nil if
 // the cluster does not tell, being no KRaft or, which is limited, not for this user to look at.
 func (s *Session) AssessQuorum(metadata *kadm.Metadata) (controllers *show.Share, findings []Finding, limited bool) {
-	partition := kmsg.NewDescribeQuorumRequestTopicPartition()
-	topic := kmsg.NewDescribeQuorumRequestTopic()
-	topic.Topic, topic.Partitions = "__cluster_metadata", append(topic.Partitions, partition)
-	req := kmsg.NewPtrDescribeQuorumRequest()
-	req.Topics = append(req.Topics, topic)
 	ctx, cancel := s.Limited()
 	defer cancel()
-	resp, err := req.RequestWith(ctx, s.client)
+	resp, err := describeQuorumRequest().RequestWith(ctx, s.client)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
@@ -41,6 +38,14 @@ func (s *Session) AssessQuorum(metadata *kadm.Metadata) (controllers *show.Share
 	metadata.Controller = quorum.LeaderID
 	controllers, findings = assessVoters(quorum)
 	return controllers, findings, false
+}
+
+func describeQuorumRequest() *kmsg.DescribeQuorumRequest {
+	topic := kmsg.NewDescribeQuorumRequestTopic()
+	topic.Topic, topic.Partitions = "__cluster_metadata", append(topic.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
+	req := kmsg.NewPtrDescribeQuorumRequest()
+	req.Topics = append(req.Topics, topic)
+	return req
 }
 
 // assessVoters finds controllers that the active one has not heard of. It goes by its own clock.
@@ -64,6 +69,10 @@ func assessVoters(quorum *kmsg.DescribeQuorumResponseTopicPartition) (live *show
 		since := "has not contacted the active controller"
 		if v.LastFetchTimestamp >= 0 {
 			since = "for " + silent.Round(time.Second).String()
+		}
+		isReplacement := func(o kmsg.DescribeQuorumResponseTopicPartitionReplicaState) bool { return o.ReplicaID == v.ReplicaID }
+		if slices.ContainsFunc(quorum.Observers, isReplacement) {
+			since = "has a new disk, and cannot vote until brokerctl quorum has removed and added it"
 		}
 		findings = append(findings, Finding{"controller silent", fmt.Sprintf("controller %d", v.ReplicaID),
 			fmt.Sprintf("%s; %d of %d must be running", since, live.Of/2+1, live.Of)})

@@ -132,6 +132,7 @@ func (e emitter) node(s *snapshot) {
 		e.gauge(brokerInfo, 1, strconv.Itoa(int(id)), address)
 	}
 	e.gauge(activeCount, float64(s.active))
+	e.quorum(s.quorum)
 	e.gauge(offlineCount, float64(s.cluster.leaderless))
 	e.gauge(topicCount, float64(s.cluster.topics))
 	e.gauge(globalCount, float64(s.cluster.partitions))

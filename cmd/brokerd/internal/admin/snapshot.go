@@ -29,6 +29,7 @@ type snapshot struct {
 	brokers     map[int32]string // alive, as far as this node knows, and their addresses
 	active      int              // 1 on the active controller
 	cluster     clusterState
+	quorum      *quorumState // nil unless the node is a controller
 	traffic     partition.Traffic
 	isrChanges  partition.ISRChanges
 	requests    map[string]uint64
@@ -102,6 +103,7 @@ func take(n *broker.Node) *snapshot {
 	s := &snapshot{ready: n.Ready(), state: n.State(), brokers: make(map[int32]string), requests: make(map[string]uint64), silenced: make(map[string]uint64)}
 	image := n.Image()
 	if c := n.Controller(); c != nil {
+		s.quorum = takeQuorum(c)
 		if c.IsActive() {
 			s.active = 1
 			image = c.Image()

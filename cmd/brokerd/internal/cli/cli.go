@@ -50,10 +50,11 @@ type runFlags struct {
 	logFormat string
 	logLevel  string
 
-	strict             bool
-	kafkaEnv           bool
-	standalone         bool
-	initialControllers string
+	strict               bool
+	kafkaEnv             bool
+	standalone           bool
+	initialControllers   string
+	noInitialControllers bool
 }
 
 // Main is the program: it returns the exit status for the arguments.
@@ -113,6 +114,7 @@ func (a *App) root() *cobra.Command {
 	flags.StringVar(&f.clusterID, "cluster-id", "", "the cluster's `id`; needed at a node's first start")
 	flags.BoolVar(&f.standalone, "standalone", false, "make this controller the only voter of a new cluster")
 	flags.StringVar(&f.initialControllers, "initial-controllers", "", "the `voters` of a new cluster, as id@host:port[:directory-id],...")
+	flags.BoolVar(&f.noInitialControllers, "no-initial-controllers", false, "let this new controller join a running quorum as an observer")
 	flags.BoolVar(&f.kafkaEnv, "kafka-env", false, "read KAFKA_* variables and CLUSTER_ID as Apache's, Confluent's and Bitnami's images do")
 	flags.BoolVar(&f.strict, "strict", false, "refuse repeated keys, and properties that have no effect, also in admin requests")
 	flags.StringVar(&f.data, "data", "data", "data `directory` of --dev")

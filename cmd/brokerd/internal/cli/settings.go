@@ -55,7 +55,7 @@ const disposableVariable = "BROKERD_DISPOSABLE_DATA"
 
 func (a *App) serverOptions(f *runFlags, s *settings.Parsed, log *slog.Logger) (server.Options, error) {
 	o := server.Options{Settings: s.Settings, ClusterID: f.clusterID, Standalone: f.standalone, InitialControllers: f.initialControllers, Logger: log}
-	o.Dev, o.OpenS3 = f.dev, a.OpenS3
+	o.Dev, o.OpenS3, o.NoInitialControllers = f.dev, a.OpenS3, f.noInitialControllers
 	o.HasDisposableData = settings.Getenv(a.Environ, disposableVariable) == "true"
 	if !f.kafkaEnv {
 		return o, nil
@@ -63,7 +63,7 @@ func (a *App) serverOptions(f *runFlags, s *settings.Parsed, log *slog.Logger) (
 	id, err := settings.ClusterID(a.Environ)
 	o.ClusterID = cmp.Or(o.ClusterID, id)
 	o.DefaultClusterID = imageClusterID
-	if !o.Standalone && s.Node.QuorumVoters == "" {
+	if !o.Standalone && !o.NoInitialControllers && s.Node.QuorumVoters == "" {
 		o.InitialControllers = cmp.Or(o.InitialControllers, settings.Getenv(a.Environ, "KAFKA_INITIAL_CONTROLLERS"))
 	}
 	return o, err

@@ -100,33 +100,36 @@ func refuseOrphanedLogs(dir string, nodeID int32) error {
 	return nil
 }
 
-// claim writes meta.properties if the directory is new or its content has changed, and returns the cluster's id. Only a node that
-// is alone may generate that id. A broker with tiered storage marks the directory before any topic can be tiered.
-func (s *Server) claim(stored *metaProperties, q *quorum) (clusterID string, err error) {
+// claim writes meta.properties if the directory is new or its content has changed, and returns the content. Only a node that
+// is alone may generate the cluster's id. A broker with tiered storage marks the directory before any topic can be tiered.
+func (s *Server) claim(stored *metaProperties, q *quorum) (p metaProperties, err error) {
 	o, dir, hasTiering := &s.options, s.dataDir, s.store != nil
 	if stored != nil {
-		p := *stored
-		p.Voters, p.MayBeTiered = q.first, stored.MayBeTiered || hasTiering
-		if p != *stored {
-			err = write(filepath.Join(dir, propertiesFile), p.encode())
-		}
-		return p.ClusterID, err
+		p = *stored
+	} else {
+		p = metaProperties{NodeID: int32(o.Settings.Node.NodeID), ClusterID: cmp.Or(o.ClusterID, o.DefaultClusterID)}
+		p.DirectoryID, p.StartsDynamic = q.givenDirectory(p.NodeID), q.startsDynamic
 	}
-	p := metaProperties{NodeID: int32(o.Settings.Node.NodeID), ClusterID: cmp.Or(o.ClusterID, o.DefaultClusterID), Voters: q.first}
-	p.MayBeTiered = hasTiering
-	if p.ClusterID == "" {
+	p.Voters, p.MayBeTiered = q.first, p.MayBeTiered || hasTiering
+	if p.ClusterID == "" && stored == nil {
 		if alone := len(q.voters) == 1 && q.voters[0].ID == p.NodeID; !alone {
-			return "", fmt.Errorf("%s is new, and this node is one of several: pass the cluster's id (see brokerctl cluster info) with --cluster-id. "+
-				"For a new cluster, generate one id with brokerd cluster-id and pass it to every node", dir)
+			return p, fmt.Errorf("%s is new, and this node is one of several: pass the cluster's id (see brokerctl cluster info) "+
+				"with --cluster-id. For a new cluster, generate one id with brokerd cluster-id and pass it to every node", dir)
 		}
 		if p.ClusterID, err = NewClusterID(); err != nil {
-			return "", err
+			return p, err
 		}
 	}
-	if _, err := rand.Read(p.DirectoryID[:]); err != nil {
-		return "", fmt.Errorf("generate an id: %w", err)
+	if p.DirectoryID == [16]byte{} {
+		if _, err := rand.Read(p.DirectoryID[:]); err != nil {
+			return p, fmt.Errorf("generate an id: %w", err)
+		}
+		p.DirectoryID[0] &= 0x7f // as the cluster's id, it must not begin with a dash
 	}
-	return p.ClusterID, write(filepath.Join(dir, propertiesFile), p.encode())
+	if stored != nil && p == *stored {
+		return p, nil
+	}
+	return p, write(filepath.Join(dir, propertiesFile), p.encode())
 }
 
 // settleVersion lets older releases open the directory again if the metadata has no property of tiered storage. The broker must have

@@ -17,6 +17,8 @@ type metaProperties struct {
 	DirectoryID [16]byte // KIP-858
 	// Voters is ours: the first voters of a quorum without controller.quorum.voters.
 	Voters string
+	// StartsDynamic is ours too: the quorum is to have kraft.version 1 from its start.
+	StartsDynamic bool
 	// MayBeTiered makes the version 2, which the releases up to 483e1fa6 refuse. A release without tiered storage cannot parse its
 	// properties, and would give their topics the default retention. It would also take the local segments for the whole log.
 	MayBeTiered bool
@@ -28,7 +30,10 @@ const tieredVersionNote = `# Version 2: the cluster may use tiered storage.
 # Release 483e1fa6 is safe with it. To go back to that release, stop the node and set the version to 1.
 `
 
-const votersKey = "windtunnel.initial.controllers"
+const (
+	votersKey       = "windtunnel.initial.controllers"
+	kraftVersionKey = "windtunnel.initial.kraft.version"
+)
 
 // encode writes the file as Java's Properties would, keys in name order.
 func (p *metaProperties) encode() []byte {
@@ -41,6 +46,9 @@ func (p *metaProperties) encode() []byte {
 		properties.Line("cluster.id", p.ClusterID), base64.RawURLEncoding.EncodeToString(p.DirectoryID[:]), p.NodeID, version)
 	if p.Voters != "" {
 		fmt.Fprintln(&out, properties.Line(votersKey, p.Voters))
+	}
+	if p.StartsDynamic {
+		fmt.Fprintln(&out, properties.Line(kraftVersionKey, "1"))
 	}
 	return out.Bytes()
 }
@@ -64,6 +72,8 @@ func parseMetaProperties(b []byte) (metaProperties, error) {
 			p.ClusterID = value
 		case votersKey:
 			p.Voters = value
+		case kraftVersionKey:
+			p.StartsDynamic = value == "1"
 		case "node.id":
 			n, err := strconv.ParseInt(value, 10, 32)
 			if err != nil || n < 0 {

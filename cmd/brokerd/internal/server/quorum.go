@@ -14,6 +14,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/controller"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/system/loopback"
 )
@@ -29,9 +30,11 @@ const (
 // quorum is how a node finds the controllers.
 type quorum struct {
 	voters    []controller.Voter
-	bootstrap []caller.Address // of a broker without voters
+	bootstrap []caller.Address // where else the node looks for the voters
 	// first is what meta.properties keeps of --standalone and --initial-controllers.
 	first string
+	// startsDynamic is set if one of those flags is given. A new directory then gets kraft.version 1, as with kafka-storage format.
+	startsDynamic bool
 }
 
 // quorumInput is everything that says who the voters are.
@@ -43,8 +46,12 @@ type quorumInput struct {
 
 	voters, bootstrap string // the two properties
 	standalone        bool
-	initial           string // --initial-controllers
-	stored            string // quorum.first of an earlier start
+	initial           string      // --initial-controllers
+	noInitial         bool        // --no-initial-controllers
+	stored            string      // quorum.first of an earlier start
+	isNew             bool        // the data directory is
+	recorded          meta.Quorum // by the metadata log
+	isAdvertised      bool        // advertised.listeners has the controller listener
 }
 
 // resolve decides the voters. Its one rule: a controller never forms a quorum that leaves
@@ -54,6 +61,10 @@ func (in *quorumInput) resolve() (quorum, error) {
 	switch {
 	case in.standalone && in.initial != "":
 		return quorum{}, errors.New("--standalone and --initial-controllers exclude each other: give one")
+	case flagged && in.noInitial:
+		return quorum{}, errors.New("--no-initial-controllers excludes --standalone and --initial-controllers: give one")
+	case in.isController && in.recorded.IsDynamic():
+		return in.resolveRecorded()
 	case flagged && in.voters != "":
 		return quorum{}, wrong(votersProperty, in.voters, "already names the voters: leave out --standalone and --initial-controllers")
 	case in.voters != "":
@@ -70,6 +81,8 @@ func (in *quorumInput) resolve() (quorum, error) {
 	switch {
 	case err != nil:
 		return quorum{}, wrong(bootstrapProperty, in.bootstrap, err.Error())
+	case in.isController && (in.stored == joinsLater || in.noInitial && in.isNew):
+		return in.resolveJoining(bootstrap)
 	case in.isController:
 		return in.firstVoters(bootstrap)
 	case in.standalone:
@@ -88,9 +101,9 @@ func (in *quorumInput) resolve() (quorum, error) {
 
 // firstVoters is resolve for a controller without controller.quorum.voters.
 func (in *quorumInput) firstVoters(bootstrap []caller.Address) (quorum, error) {
-	// A node that names only its own loopback address, as Kafka's sample files do, can have no peers elsewhere.
-	obviouslyAlone := len(bootstrap) == 1 && loopback.IsHost(bootstrap[0].Host) && in.isSelf(bootstrap[0])
-	q, source := quorum{first: in.stored}, "the data directory's "+propertiesFile
+	obviouslyAlone := in.isObviouslyAlone(bootstrap)
+	q := quorum{first: in.stored, bootstrap: bootstrap, startsDynamic: in.standalone || in.initial != ""}
+	source := "the data directory's " + propertiesFile
 	switch {
 	case in.standalone:
 		q.first, source = standalone, "--standalone"
@@ -103,7 +116,8 @@ func (in *quorumInput) firstVoters(bootstrap []caller.Address) (quorum, error) {
 		return quorum{voters: []controller.Voter{in.self}}, nil
 	default:
 		return q, wrong(bootstrapProperty, in.bootstrap, "does not name the initial voters: start every controller once with the same "+
-			"--initial-controllers "+exampleVoters(bootstrap)+" (each ID is that controller's node.id), or the only controller with --standalone")
+			"--initial-controllers "+exampleVoters(bootstrap)+" (each ID is that controller's node.id), or the only controller with --standalone. "+
+			"To join a running cluster, pass --no-initial-controllers")
 	}
 	var err error
 	if q.voters, err = in.votersOf(q.first); err == nil {
@@ -116,11 +130,17 @@ func (in *quorumInput) firstVoters(bootstrap []caller.Address) (quorum, error) {
 	case alone && slices.ContainsFunc(bootstrap, func(a caller.Address) bool { return a != addressOf(q.voters[0]) && !in.isSelf(a) }),
 		!alone && len(bootstrap) > len(q.voters):
 		return q, wrong(bootstrapProperty, in.bootstrap, "names controllers that "+source+" leaves out, which would split the cluster: "+
-			"start every controller of a new cluster with the same --initial-controllers "+exampleVoters(bootstrap)+". Voters cannot be added later")
+			"start every controller of a new cluster with the same --initial-controllers "+exampleVoters(bootstrap)+". "+
+			"To add a voter to a running cluster, start the new controller with --no-initial-controllers")
 	case !alone && obviouslyAlone: // with an empty disk, it would found a cluster of its own
 		return q, wrong(bootstrapProperty, in.bootstrap, "names only this node, and "+source+" names others too: list every controller")
 	}
 	return q, nil
+}
+
+// isObviouslyAlone reports whether a node names only its own loopback address, as Kafka's sample files do. It can have no peers elsewhere.
+func (in *quorumInput) isObviouslyAlone(bootstrap []caller.Address) bool {
+	return len(bootstrap) == 1 && loopback.IsHost(bootstrap[0].Host) && in.isSelf(bootstrap[0])
 }
 
 func (in *quorumInput) votersOf(first string) ([]controller.Voter, error) {
@@ -132,12 +152,16 @@ func (in *quorumInput) votersOf(first string) ([]controller.Voter, error) {
 
 // sameAsStored refuses other voters than the quorum was formed with. Their addresses may change.
 func (in *quorumInput) sameAsStored(voters []controller.Voter) error {
+	if in.stored == joinsLater {
+		return errors.New("is for a static quorum, and this controller is joining a dynamic one: use " + bootstrapProperty)
+	}
 	if in.stored == "" || !in.isController {
 		return nil
 	}
 	stored, err := in.votersOf(in.stored)
 	if err == nil && !slices.Equal(idsOf(stored), idsOf(voters)) {
-		err = fmt.Errorf("names the voters %v, but this quorum was formed with %v, and voters cannot be changed", idsOf(voters), idsOf(stored))
+		err = fmt.Errorf("names the voters %v, but this quorum was formed with %v: change the voters with brokerctl quorum",
+			idsOf(voters), idsOf(stored))
 	}
 	return err
 }
@@ -152,15 +176,16 @@ func idsOf(voters []controller.Voter) (ids []int32) {
 
 func addressOf(v controller.Voter) caller.Address { return caller.Address{Host: v.Host, Port: v.Port} }
 
-// parseVoters reads id@host:port,... Each may end in :directory-id, as Kafka's format tool
-// takes them; our quorum does not use it. The error continues a sentence.
-func (in *quorumInput) parseVoters(list string) (voters []controller.Voter, err error) {
+// parseVoterList reads id@host:port,... Each may end in :directory-id, as Kafka's format tool takes them. The error continues a sentence.
+func parseVoterList(list string) (voters []controller.Voter, err error) {
 	for _, item := range lists.Split(list) {
 		id, rest, _ := strings.Cut(item, "@")
 		number, err := strconv.ParseInt(id, 10, 32)
 		address, ok := parseAddress(rest)
-		if i := strings.LastIndexByte(rest, ':'); !ok && i >= 0 && len(rest)-i-1 == directoryIDLength {
+		var directory meta.ReplicaDirectory
+		if i := strings.LastIndexByte(rest, ':'); !ok && i >= 0 && err == nil {
 			address, ok = parseAddress(rest[:i])
+			directory, err = meta.ParseReplicaDirectory(rest[i+1:])
 		}
 		if !ok || err != nil || number < 0 {
 			return nil, fmt.Errorf("has %q, which is not id@host:port", item)
@@ -168,7 +193,16 @@ func (in *quorumInput) parseVoters(list string) (voters []controller.Voter, err 
 		if slices.Contains(idsOf(voters), int32(number)) {
 			return nil, fmt.Errorf("names node %d twice", number)
 		}
-		voters = append(voters, controller.Voter{ID: int32(number), Host: address.Host, Port: address.Port})
+		voters = append(voters, controller.Voter{ID: int32(number), Host: address.Host, Port: address.Port, Directory: directory})
+	}
+	return voters, nil
+}
+
+// parseVoters is parseVoterList for a list that must have this node if, and only if, it is a controller.
+func (in *quorumInput) parseVoters(list string) ([]controller.Voter, error) {
+	voters, err := parseVoterList(list)
+	if err != nil {
+		return nil, err
 	}
 	switch listed := slices.Contains(idsOf(voters), in.self.ID); {
 	case in.isController && !listed:
@@ -180,9 +214,6 @@ func (in *quorumInput) parseVoters(list string) (voters []controller.Voter, err 
 	}
 	return voters, nil
 }
-
-// directoryIDLength is that of 16 bytes in base64.
-const directoryIDLength = 22
 
 func parseAddresses(list string) (addresses []caller.Address, err error) {
 	for _, item := range lists.Split(list) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/windtunnel/windtunnel/broker/controller"
+	"github.com/windtunnel/windtunnel/broker/meta"
 )
 
 // Goal: no combination of properties, flags and stored voters lets a controller form a quorum
@@ -35,7 +36,7 @@ func TestResolveQuorum(t *testing.T) {
 		"standalone naming another":  {in: quorumInput{bootstrap: "127.0.0.2:9001", standalone: true}, want: "would split the cluster"},
 		"itself as the first voter":  {in: quorumInput{bootstrap: three, initial: "1@127.0.0.1:9001"}, want: "would split the cluster"},
 		"two of three":               {in: quorumInput{bootstrap: three, initial: "1@127.0.0.1:9001,2@127.0.0.1:9002"}, want: "would split the cluster"},
-		"grown after standalone":     {in: quorumInput{bootstrap: three, stored: standalone}, want: "Voters cannot be added later"},
+		"grown after standalone":     {in: quorumInput{bootstrap: three, stored: standalone}, want: "with --no-initial-controllers"},
 		"alone once its disk is new": {in: quorumInput{bootstrap: "127.0.0.1:9001", initial: voters}, want: "list every controller"},
 		"other voters by flag":       {in: quorumInput{stored: voters, standalone: true}, want: "was formed with [1 2 3]"},
 		"other voters by property":   {in: quorumInput{stored: standalone, voters: voters}, want: "was formed with [1]"},
@@ -60,6 +61,38 @@ func TestResolveQuorum(t *testing.T) {
 		}
 		if !strings.Contains(got, c.want) || (err == nil) != strings.HasPrefix(c.want, "voters") {
 			t.Errorf("%s: %s\nwant %s", name, got, c.want)
+		}
+	}
+}
+
+// Goal: once the log names the voters, it overrules the configuration, unless that could found a second cluster on an empty disk.
+func TestResolveDynamicQuorum(t *testing.T) {
+	const others = "127.0.0.1:9002,127.0.0.1:9003"
+	self := controller.Voter{ID: 1, Host: "127.0.0.1", Port: 9001, Directory: meta.ReplicaDirectory{1}}
+	grown := meta.Quorum{Voters: []controller.Voter{self, {ID: 4}}}
+	ofAnotherDisk := meta.Quorum{Voters: []controller.Voter{{ID: 1, Directory: meta.ReplicaDirectory{2}}}}
+	for want, in := range map[string]quorumInput{
+		"voters [] bootstrap 2":    {bootstrap: others, noInitial: true, isNew: true},
+		"voters [] bootstrap 1":    {bootstrap: "127.0.0.1:9002", stored: joinsLater},
+		"voters [1 4] bootstrap 2": {bootstrap: others, stored: standalone, recorded: grown},
+		"voters [1 4] bootstrap 3": {voters: "1@a:1,2@b:1,3@c:1", recorded: grown},
+
+		"must name the running controllers": {bootstrap: "127.0.0.1:9001", noInitial: true, isNew: true},
+		"does not name the initial voters":  {bootstrap: others, noInitial: true}, // a static quorum's directory
+		"is joining a dynamic one":          {voters: "1@a:1", stored: joinsLater},
+		"give one":                          {noInitial: true, standalone: true},
+		"would found a second cluster":      {standalone: true, recorded: grown},
+		"list every controller":             {bootstrap: "127.0.0.1:9001", recorded: grown},
+		"set directory.id=AgAAAAAAAAAAAAAA": {recorded: ofAnotherDisk},
+	} {
+		in.isController, in.self, in.bindHost, in.bindPort = true, self, self.Host, self.Port
+		q, err := in.resolve()
+		got := fmt.Sprintf("voters %v bootstrap %d", idsOf(q.voters), len(q.bootstrap))
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("got %s\nwant %s", got, want)
 		}
 	}
 }

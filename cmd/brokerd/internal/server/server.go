@@ -45,7 +45,9 @@ type Options struct {
 	// tool do. The data directory remembers them.
 	Standalone         bool
 	InitialControllers string
-	Logger             *slog.Logger
+	// NoInitialControllers lets a new controller join a running quorum.
+	NoInitialControllers bool
+	Logger               *slog.Logger
 	// Dev keeps the object store in the data directory, unless a property names a store.
 	Dev    bool
 	OpenS3 S3Opener // nil in a program without the S3 client
@@ -139,7 +141,11 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	if err != nil {
 		return nil, err
 	}
-	q, err := s.quorumInput(binds, isController, stored).resolve()
+	in := s.quorumInput(binds, isController, stored)
+	if in.recorded, err = readRecordedQuorum(dir); err != nil {
+		return nil, err
+	}
+	q, err := in.resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +178,9 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	}
 	// Last, since a new directory is claimed with it: a start that fails for its
 	// settings must leave none taken.
-	cfg.ClusterID, err = s.claim(stored, &q)
+	identity, err := s.claim(stored, &q)
+	cfg.ClusterID, cfg.Quorum = identity.ClusterID, in.dynamic()
+	cfg.Quorum.Directory, cfg.Quorum.StartsDynamic = identity.DirectoryID, identity.StartsDynamic
 	return cfg, err
 }
 
@@ -193,8 +201,10 @@ func (s *Server) quorumInput(binds []listener.Bind, isController bool, stored *m
 		isController: isController, self: controller.Voter{ID: int32(n.NodeID), Host: own.Host, Port: own.Port},
 		voters: n.QuorumVoters, bootstrap: n.QuorumBootstrapServers, standalone: s.options.Standalone, initial: s.options.InitialControllers,
 	}
+	in.noInitial, in.isNew = s.options.NoInitialControllers, stored == nil
+	in.isAdvertised = strings.Contains(strings.ToUpper(n.AdvertisedListeners), strings.ToUpper(own.Name)+"://")
 	if stored != nil {
-		in.stored = stored.Voters
+		in.stored, in.self.Directory = stored.Voters, stored.DirectoryID
 	}
 	for _, b := range binds {
 		if b.Number != s.listeners.Controllers {
