@@ -41,6 +41,7 @@ const (
 	TruncateToLeaderEnd
 	UploadedPastEpochEnd
 	StaleTieredStart
+	RecreateOfflineReplica
 
 	count
 )
@@ -141,6 +142,9 @@ var exhibits = [count]Exhibit{
 	StaleTieredStart: {"tier-stale-log-start",
 		"A new leader moves its log start to the first remote segment, because the previous leader may have deleted older ones.",
 		"KAFKA-15351"},
+	RecreateOfflineReplica: {"dir-recreate-offline-replica",
+		"A broker does not create a replica again in another log directory after the replica's directory has failed.",
+		"KAFKA-16234"},
 }
 
 // Exhibits lists all switches in the table's order.

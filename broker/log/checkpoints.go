@@ -142,6 +142,19 @@ func (d *Dir) checkpointWritten(c *step.Context, kind checkpointKind) {
 	d.m.commitMoves(c)
 }
 
+// probeDirs makes the next checkpoint of high watermarks a write, even if nothing has changed. Apache Kafka always writes that file, and
+// so notices the failure of a disk whose replicas are idle.
+func (m *Manager) probeDirs() {
+	if len(m.dirs) == 1 || !m.cfg.Behavior.IsKafka() {
+		return
+	}
+	for _, d := range m.online {
+		if k := &d.checkpoints[checkpointHighWatermark]; len(d.logs) > 0 {
+			k.written = k.written[:0]
+		}
+	}
+}
+
 // checkpointing says that a checkpoint is on its way to a disk.
 func (m *Manager) checkpointing() bool {
 	return slices.ContainsFunc(m.online, func(d *Dir) bool {

@@ -355,7 +355,7 @@ func (m *Manager) changed(l *Log, kind ChangeKind) {
 func (m *Manager) Disk(c *step.Context, r *edge.DiskResult) (hasFailed bool) {
 	l := m.all[r.Token.A]
 	switch {
-	case r.Err != edge.DiskOK && !m.isHarmless(r):
+	case r.Err != edge.DiskOK && !m.isHarmless(r) && !l.repeatSync(c, r):
 		discard(r)
 		hasFailed = m.fail(c, r)
 	case r.Token.A == 0:

@@ -55,7 +55,9 @@ func (x *simRig) moveTo(volume int) {
 	x.submit()
 }
 
-func (x *simRig) breakDisk(volume int) { x.sim.Drive(volume).SetError(disk.AllKinds, edge.ErrIO, 1_000_000) }
+func (x *simRig) breakDisk(volume int) {
+	x.sim.Drive(volume).SetError(disk.AllKinds, edge.ErrIO, 1_000_000)
+}
 
 // logDirs lets deleted logs go, and returns the directories of the files that are left.
 func (x *simRig) logDirs() (dirs []string) {

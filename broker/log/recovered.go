@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 )
 
 // scanRecovered ends the scan of a recovery: what follows the last good batch
@@ -139,6 +140,27 @@ func (l *Log) recoverStartOver(c *step.Context) {
 	l.producers.reset()
 	l.dropSnapshots(c, -1, 1<<63-1)
 	l.end = l.start
+}
+
+// repeatSync gives the sync of a recovery a second attempt, and reports whether it has. The log may be nil.
+//
+// Linux reports a failed write-back at the file's next sync, even to a new process and after the disk has healed. A broker that halted for
+// that would find the same bytes at its next start, without the error, and would halt at the next file.
+// A disk that is still bad fails again.
+func (l *Log) repeatSync(c *step.Context, r *edge.DiskResult) bool {
+	if l == nil || l.state != recovering || r.Op != edge.OpSync || r.Err != edge.ErrIO {
+		return false
+	}
+	s := l.segmentOf(edge.FileID(r.Token.B))
+	if slices.Contains(l.recovery.failedSyncs, s) {
+		return false
+	}
+	mark.Hit("one-restart-for-each-failed-file")
+	c.Logf(edge.Warn, "log %s: the first sync of segment %d has failed, perhaps for a write of an earlier process: syncing again",
+		l.partition, s.base)
+	l.recovery.failedSyncs = append(l.recovery.failedSyncs, s)
+	l.issueSync(c, s, false)
+	return true
 }
 
 // recoverStep opens the log when all is stable.

@@ -42,6 +42,7 @@ type recovery struct {
 	tail          bool // only behind the last index entry
 	whole         int  // the first segment that is scanned as a whole
 	replayFrom    int64
+	failedSyncs   []*segment // see repeatSync
 }
 
 // What is read, in the upper half of a token's B; the lower is a segment's index.

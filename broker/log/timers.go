@@ -82,6 +82,7 @@ func (m *Manager) Timer(c *step.Context, id timer.ID) {
 		m.writeCheckpoint(c, checkpointRecovery)
 		m.again(c, id.Kind, m.cfg.LogFlushOffsetCheckpointIntervalMillis)
 	case timerHighWatermarks:
+		m.probeDirs()
 		m.writeCheckpoint(c, checkpointHighWatermark)
 		m.closeOldRemote()
 		m.hasRoom(c, remotePool)

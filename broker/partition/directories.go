@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/broker/bugs"
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
@@ -77,6 +78,8 @@ func (m *Manager) staysOffline(key log.Partition, id meta.TopicID, reg *meta.Par
 	switch {
 	case !m.logs.HasOfflineDir() || m.Get(key) != nil:
 		return false
+	case m.cfg.Bugs.Has(bugs.RecreateOfflineReplica):
+		m.forgetOffline(key)
 	case m.IsOffline(key):
 		return true
 	case m.logs.IsOffline(key, id, reg.Directory(m.brokerID)):

@@ -199,7 +199,8 @@ func TestEveryVerbIsCarriedOut(t *testing.T) {
 		}, up("broker-1", "controller-1")},
 	}
 	for _, v := range spec.VerbTable() { // one without a case must at least have an effect, and leave a calm cluster
-		if v.Traits().Has(spec.MovesClients|spec.NeedsOwnProgram|spec.NeedsTiering|spec.ElectsLeaders) || v.Name == "delete_topic" {
+		const special = spec.MovesClients | spec.NeedsOwnProgram | spec.NeedsTiering | spec.NeedsDisks | spec.ElectsLeaders
+		if v.Traits().Has(special) || v.Name == "delete_topic" {
 			// These need another scenario, and have their own tests.
 			continue
 		}

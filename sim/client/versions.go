@@ -35,6 +35,8 @@ var spoken = []struct{ key, min, max, waits int16 }{
 	{int16(kmsg.AddOffsetsToTxn), 0, 4, 1},
 	{int16(kmsg.EndTxn), 0, 5, 1},
 	{int16(kmsg.TxnOffsetCommit), 0, 5, 1},
+	{int16(kmsg.AlterReplicaLogDirs), 1, 2, 1},
+	{int16(kmsg.DescribeLogDirs), 1, 3, 1},
 	{int16(kmsg.CreatePartitions), 0, 3, 1},
 	{int16(kmsg.IncrementalAlterConfigs), 0, 1, 0},
 	{int16(kmsg.AlterPartitionAssignments), 0, 1, 0},

@@ -15,8 +15,12 @@ type offlineSince struct {
 
 func (r *replica) isOffline() bool { return r.offline.life != 0 && r.offline.life == r.node.life }
 
-// goOffline keeps all that is remembered: the next life of the broker must find the log as it was.
-func (r *replica) goOffline() { r.offline = offlineSince{r.node.life, r.view.partitionEpoch} }
+// goOffline keeps the last view: the next life of the broker must find the log as after a kill.
+// Nobody has noted its producers.
+func (r *replica) goOffline() {
+	r.offline = offlineSince{r.node.life, r.view.partitionEpoch}
+	r.left = remembrance{}
+}
 
 // staysOffline: a broker does not begin another log for a replica whose directory has failed, because the controller and the leader
 // still take it for the first one (KAFKA-16234). It is asked about a replica that the broker has now. A reassignment may have taken the

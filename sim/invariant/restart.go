@@ -63,6 +63,8 @@ func (c *Checker) comesBack(n *nodeState, process *broker.Node) {
 		if g := logs.Furthest(l.key, l.id); g != nil {
 			v = restored{start: g.StartOffset(), end: g.EndOffset(), hw: g.HighWatermark(), producers: producersOf(g.Producers())}
 		}
+		how := how
+		how.clean = how.clean && r.offline.life != n.opened // a shutdown does not close the logs of a failed directory
 		c.survives(r, how, v)
 	}
 }

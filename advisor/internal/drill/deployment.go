@@ -18,6 +18,15 @@ func ephemeralNodes(c *spec.Cluster) []string {
 	})
 }
 
+// brokerWithDisks returns at most one broker that has several disks, and prefers the victim of the other drills.
+func brokerWithDisks(c *spec.Cluster, victim spec.Node) []string {
+	all := c.NodeNames(func(n spec.Node) bool { return !n.Controller && c.Machine(n).Disks.Count > 1 })
+	if slices.Contains(all, victim.Name) {
+		return []string{victim.Name}
+	}
+	return all[:min(1, len(all))]
+}
+
 func oneBootstrapClients(s *spec.Scenario) (names []string) {
 	for _, p := range s.Workload.Producers {
 		if p.OneBootstrap {

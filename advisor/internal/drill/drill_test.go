@@ -35,7 +35,7 @@ func named(name string) *Drill {
 
 // Every drill fits a cluster that has what it needs. On a single node it fits, or says why not.
 func TestEveryDrillApplies(t *testing.T) {
-	usual := load(t, "zones: 3, controllers: 3, brokers: 6", "replication.factor: 3, config: { retention.ms: 1m }")
+	usual := load(t, "zones: 3, controllers: 3, brokers: 6, disks: { count: 2 }", "replication.factor: 3, config: { retention.ms: 1m }")
 	usual.Cluster.Brokers.Ephemeral = true
 	usual.Workload.Producers[0].OneBootstrap = true
 	usual.Workload.Consumers[0].Config = []spec.KV{{Name: "auto.offset.reset", Value: "earliest"}}

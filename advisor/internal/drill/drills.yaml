@@ -4,6 +4,7 @@
 #
 # - `$broker`: the broker that the drills target.
 # - `$machine`: that broker, and its controller if the node has both roles.
+# - `$broker_with_disks`: that broker if it has several disks, or else the first broker that has.
 # - `$first_machine`: broker-1, and its controller if the node has both roles.
 # - `$other_brokers`, `$three_brokers`, `$nine_machines`, `$all_brokers`, `$all_machines`, `$all_nodes`: lists of nodes.
 # - `$zone_nodes`, `$outside_zone`: the nodes of the targeted zone; all other nodes and all clients.
@@ -55,6 +56,15 @@ drills:
     duration: 27s
     timeline:
       - { at: 8s, for: 15s, fault: disk, target: { nodes: $machine }, latency: 200ms }
+
+  # The drill runs only if a broker has several disks. The broker goes on with its other disks, and restarts when the disk is repaired.
+  - name: disk-fails
+    title: one of a broker's disks fails for 30 s
+    kind: outage
+    duration: 55s
+    needs: $broker_with_disks
+    timeline:
+      - { at: 8s, for: 30s, fault: disk, target: { nodes: $broker_with_disks, disk: 1 }, error: 100%, restart: true }
 
   # The broker is cut off from the other brokers for 3 s, and then loses its disk. Records that it accepts with acks=1 in those 3 s are on
   # no other broker. Without the cut, such a loss would depend on the exact millisecond of the crash.

@@ -91,6 +91,7 @@ func placeholdersOf(s *spec.Scenario, victim spec.Node) placeholders {
 		"$first_machine":   {words: c.WithPartners(brokers[0])},
 		"$all_nodes":       {words: c.NodeNames(func(spec.Node) bool { return true })},
 
+		"$broker_with_disks":     {words: brokerWithDisks(c, victim), lacking: "no broker is known to have several disks"},
 		"$ephemeral_nodes":       {words: ephemeralNodes(c), lacking: "no storage is known to be ephemeral"},
 		"$one_bootstrap_clients": {words: oneBootstrapClients(s), lacking: "no client is known to list only one broker"},
 		"$short_lived_topics":    {words: ShortLivedTopics(s), lacking: "no group needs a topic with so short a retention"},

@@ -87,7 +87,7 @@ func Describe(_ *testing.T, d *inventory.Description) string {
 			"zones", strings.Join(n.Zones, ",")+p.origin(n.ZonesAt), "spread", n.Spread, "ephemeral", factText(p, n.Ephemeral),
 			"type", factText(p, m.Type), "millicores", factText(p, m.MilliCores),
 			"memoryMiB", p.mebibytes(m.MemoryBytes), "heapMiB", p.mebibytes(m.HeapBytes), "diskMiB", p.mebibytes(m.DiskBytes),
-			"diskMiB/s", p.mebibytes(m.DiskBytesPerSecond), "grace", factText(p, n.GraceSeconds),
+			"disks", factText(p, m.Disks), "diskMiB/s", p.mebibytes(m.DiskBytesPerSecond), "grace", factText(p, n.GraceSeconds),
 			"probe", factText(p, n.ProbeSeconds))+p.config(n.Config))
 	}
 	for _, t := range d.Topics {

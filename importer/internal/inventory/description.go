@@ -120,6 +120,8 @@ type Machine struct {
 	DiskBytes, DiskBytesPerSecond      fact.Fact[int64]
 	// HasSeveralVolumes is set if the node has several log directories.
 	HasSeveralVolumes bool
+	// Disks is how many disks of DiskBytes the node has, if that is known to be more than one.
+	Disks fact.Fact[int64]
 }
 
 // Topic is a topic, as declared or as a tool has described it.

@@ -38,7 +38,7 @@ func fromFiles(t *testing.T, options userfile.Options, names ...string) *Cluster
 func TestFiles(t *testing.T) {
 	for names, want := range map[string][]string{
 		"strimzi.yaml": {"release: 4.0", "No file names a zone", "log.retention.ms: 604800000", "min.insync.replicas: 2",
-			"replication.factor: 3 }", "capacity: 200GiB", "cores: 2", "tls: true", "Orders_v1: { partitions: 6"},
+			"replication.factor: 3 }", "count: 2, capacity: 100GiB", "cores: 2", "tls: true", "Orders_v1: { partitions: 6"},
 		"topics.txt groups.txt producer.properties": {"replicas: [[2, 3], [3, 1]]", `"compact,delete", min.insync.replicas: 2`,
 			"acks: 1, linger.ms: 20", "producer.properties:3: enable.idempotence is left out", "group: billing, count: 2"},
 		"msk": {"zones: [eu-west-1a, eu-west-1b]", "main.tf:22: log.retention.hours depends on", "main.tf:28: Kafka 3.5 is older",

@@ -16,7 +16,8 @@ import (
 type machine struct {
 	size                          string
 	milliCores, memory, pageCache int64
-	diskBytes, diskBytesPerSecond int64
+	diskBytes, diskBytesPerSecond int64 // of each disk
+	diskCount                     int64
 	// speed is the factor of a fit.
 	speed float64
 }
@@ -24,7 +25,7 @@ type machine struct {
 // The loader's ranges.
 const (
 	pageCacheMin                   = 16_000_000
-	coresMax                       = 1024
+	coresMax, disksMax             = 1024, 64
 	heapMin, openFilesMin          = 128_000_000, 256
 	memoryMin, memoryMax           = 256_000_000, 1 << 40
 	diskBytesMax, diskBandwidthMax = 1 << 50, 1 << 40
@@ -41,6 +42,7 @@ func (m *model) addMachines() {
 		own := machine{
 			milliCores: min(d.MilliCores.Value, 1000*coresMax), diskBytes: min(d.DiskBytes.Value, diskBytesMax),
 			diskBytesPerSecond: min(d.DiskBytesPerSecond.Value, diskBandwidthMax), speed: m.fit.Speed,
+			diskCount: min(d.Disks.Value, disksMax),
 		}
 		if d.MemoryBytes.Value > 0 {
 			own.memory = min(max(d.MemoryBytes.Value, memoryMin), memoryMax)
@@ -72,6 +74,9 @@ func (m *model) machineFrom(d inventory.Machine) {
 	from("brokers.memory", cmp.Or(d.MemoryBytes.At, d.Type.At))
 	from("disks.page_cache", d.HeapBytes.At)
 	from("disks.page_cache", d.MemoryBytes.At)
+	if d.Disks.Known() {
+		from("disks.count", d.Disks.At)
+	}
 	from("disks.capacity", d.DiskBytes.At)
 	from("disks.bandwidth", d.DiskBytesPerSecond.At)
 }
@@ -150,6 +155,9 @@ func (m *model) addLimits() {
 
 func (c machine) disks() *yamltree.Node {
 	disks := flow()
+	if c.diskCount > 1 {
+		disks.Add("count", whole(c.diskCount))
+	}
 	addSize(disks, "capacity", c.diskBytes)
 	addSize(disks, "bandwidth", c.diskBytesPerSecond)
 	addSize(disks, "page_cache", c.pageCache)
@@ -164,16 +172,22 @@ func (m *model) fitDisks() {
 		layout.Brokers.Nodes = append(layout.Brokers.Nodes, n.zone)
 	}
 	for _, t := range m.topicList {
+		replicas := make([]int64, len(m.nodes))
 		if t.replicas == nil && t.history > 0 { // the controller gives a broker in a small zone more replicas, and any broker one more
 			const rounding = 1e-9
 			partitions := int64(t.partitions)
 			for i, share := range layout.ReplicaShares(&spec.Topic{Partitions: partitions, ReplicationFactor: int64(t.factor)}) {
-				held[i] += (t.history/partitions + 1) * int64(math.Ceil(share*float64(partitions)-rounding))
+				replicas[i] = int64(math.Ceil(share*float64(partitions) - rounding))
 			}
 		}
 		for _, brokers := range t.replicas {
 			for _, broker := range brokers {
-				held[broker-1] += t.history/int64(t.partitions) + 1
+				replicas[broker-1]++
+			}
+		}
+		for i, count := range replicas { // of the broker's fullest disk
+			if disks := max(m.nodes[i].machine.diskCount, 1); count > 0 {
+				held[i] += (t.history/int64(t.partitions) + 1) * ((count + disks - 1) / disks)
 			}
 		}
 	}

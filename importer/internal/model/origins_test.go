@@ -124,7 +124,7 @@ func unexplained(before, after *imported) (paths []string) {
 }
 
 // isOfNodes matches what follows from the number of nodes and their zones: their lists, and which machine they all share.
-var isOfNodes = regexp.MustCompile(`^cluster\.(zones|brokers\.(nodes|overrides|cores|memory)|controllers)`)
+var isOfNodes = regexp.MustCompile(`^cluster\.(zones|brokers\.(nodes|overrides|cores|memory)|disks\.count|controllers)`)
 
 var formula = regexp.MustCompile(`\w\(.*\b(var|local)\.`)
 

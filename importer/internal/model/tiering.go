@@ -57,6 +57,10 @@ func (m *model) checkLogDirectories(at origin) {
 	hasSeveral := func(n inventory.Node) bool { return n.Broker && n.Machine.HasSeveralVolumes }
 	if m.release != "" && m.release < "3.8" && slices.ContainsFunc(m.files.Cluster.Nodes, hasSeveral) {
 		m.Gap(at, 0, "Kafka %s would refuse to start with tiered storage and several log directories. Use Kafka 3.8, or one volume.", m.release)
+		for i := range m.nodes { // as after the second cure
+			own := &m.nodes[i].machine
+			own.diskBytes, own.diskCount = min(own.diskBytes*max(own.diskCount, 1), diskBytesMax), 0
+		}
 	}
 }
 

@@ -101,7 +101,8 @@ func TestEverySurroundingIsNamed(t *testing.T) {
 				t.Fatal(err)
 			}
 		}},
-		"proxies": {change: func(s *scenario) { s.Network.IdleTimeout = time.Second }},
+		"failed-write-backs": {rest: "timeline: [{ at: 1s, for: 1s, fault: disk, target: one, error: 1% }]"},
+		"proxies":            {change: func(s *scenario) { s.Network.IdleTimeout = time.Second }},
 	}
 	for _, d := range ofSurroundings {
 		if d.Scope == &noScenario || d.subjects != nil { // see TestLibrariesWithoutAModelAreNamed

@@ -54,6 +54,11 @@ var ofSurroundings = []Difference{
 		Ours: "Every release handles a failed directory as 3.7 does.",
 	},
 	{
+		ID: "failed-write-backs", Title: "disk errors that outlast their fault", Evidence: Read, Scope: &failingSyncs,
+		Kafka: "A broker syncs no segment when it starts. So it meets the error of a failed write-back when that segment rolls, and halts again.",
+		Ours:  "A broker meets all such errors when it recovers its logs, and goes on.",
+	},
+	{
 		ID: "proxies", Title: "proxies and load balancers", Evidence: Read,
 		Scope: &droppedIdleConnections,
 		Kafka: "A proxy accepts connections to a dead broker, and may drop an idle connection without a reset.",
@@ -95,6 +100,9 @@ var (
 		return isEarlyKRaft && s.Layout.Disks.Count > 1 && anyEvent(s, func(e *event) bool {
 			return plan.Is[*spec.DiskFault](e) || e.Has(spec.ReplacesDisk|spec.DamagesData|spec.FailsSyncs)
 		})
+	}}
+	failingSyncs = Scope{"a `disk` fault with `error`", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return e.Has(spec.FailsSyncs) })
 	}}
 	droppedIdleConnections = Scope{"`network.idle_timeout`", func(s *scenario) bool { return s.Network.IdleTimeout > 0 }}
 	// A longer limit is about timeouts.

@@ -162,7 +162,13 @@ func faultTraits(s *Scenario, replicationFactor int) (f guarantee.FaultTraits) {
 			if o.At < e.At || o.At > e.End()+rejoinTime {
 				continue
 			}
-			switch n, t := hit[j], traits[j]; {
+			n, t := hit[j], traits[j]
+			if t.Has(ReplacesDisk | DamagesData) {
+				losing.add(n)
+				wiped.add(n)
+				unclean.add(n)
+			}
+			switch {
 			case t.Has(LosesPower):
 				losing.add(n)
 				unclean.add(n)
@@ -175,10 +181,6 @@ func faultTraits(s *Scenario, replicationFactor int) (f guarantee.FaultTraits) {
 				if t.Has(FailsSyncs) {
 					losing.add(n)
 				}
-			case t.Has(ReplacesDisk | DamagesData):
-				losing.add(n)
-				wiped.add(n)
-				unclean.add(n)
 			}
 		}
 		f.DiskLosingReplicas = max(f.DiskLosingReplicas, losing.replicas(s, replicationFactor))

@@ -30,14 +30,15 @@ func (e *Event) Upgrade() Upgrade {
 // DownFor is how long an operator keeps each process down.
 func (e *Event) DownFor() time.Duration {
 	a := e.Action
-	return cmp.Or(As[Restart](a).DownFor, As[RollingRestart](a).DownFor, As[FailOver](a).DownFor, e.Upgrade().DownFor)
+	return cmp.Or(As[Restart](a).DownFor, As[RollingRestart](a).DownFor, As[FailOver](a).DownFor, e.Upgrade().DownFor,
+		As[ReplaceDisk](a).DownFor)
 }
 
 // SetDownFor changes DownFor, if the verb has that key.
 func (e *Event) SetDownFor(d time.Duration) {
 	a := &e.Action
 	Edit[Restart](a).DownFor, Edit[RollingRestart](a).DownFor, Edit[FailOver](a).DownFor = d, d, d
-	Edit[Upgrade](a).DownFor, Edit[Downgrade](a).DownFor = d, d
+	Edit[Upgrade](a).DownFor, Edit[Downgrade](a).DownFor, Edit[ReplaceDisk](a).DownFor = d, d, d
 }
 
 // Gap is the wait between two steps of an operator.

@@ -67,6 +67,8 @@ func (l *loader) checkDisk(s *Scenario, e *Event, v *Verb, path string) *yamltre
 	switch {
 	case e.From().HasDisk || e.To().HasDisk, t.HasDisk && v.targets&AtDisks == 0:
 		return l.Refuse(path, v.Name+" affects whole nodes: remove the key disk")
+	case !t.HasDisk && e.has(NeedsDisks):
+		return l.Refuse(path+"/target", v.Name+" needs one disk as its target, such as { node: broker-1, disk: 1 }")
 	case !t.HasDisk:
 		return nil
 	case slices.Contains([]TargetKind{TargetActiveController, TargetControllers, TargetAll, TargetZone}, t.Kind):

@@ -58,6 +58,7 @@ const (
 
 	NeedsOwnProgram // it acts on the user's own program, so the simulator has no such event
 	NeedsTiering    // it acts on the object store
+	NeedsDisks      // it acts on one disk of a broker with several
 )
 
 // Has reports whether the set has any of some traits.

@@ -23,6 +23,7 @@ var eventLimits = []eventLimit{
 	{"stop_cleaner", "", Real, "simrun cannot stop one thread of a broker; simulate the fault", nil},
 	{"poison_pill", "", Kafka, "the driver of a real library deserializes nothing; simulate the bad record", nil},
 
+	{"drain_disk replace_disk", "", Real | VirtualKafka, "these nodes have one log directory; simulate the action", nil},
 	{"disk", "on one disk of several", Real | VirtualKafka, "these nodes have one log directory; simulate the fault",
 		func(_ *plan.Cluster, e *plan.Event) bool { return e.Target.HasDisk }},
 	{"disk", "other than full or lose", Real, "the nodes write to this machine's file system; use pause for a stalled broker",
@@ -89,6 +90,8 @@ var eventLimits = []eventLimit{
 	{"add_brokers", "", Kafkatest, "start with all brokers, and move replicas with reassign", nil},
 	{"delete_topic", "", Kafkatest, "delete the topic with an admin client", nil},
 	{"unclean_election", "", Kafkatest, "give the topic unclean.leader.election.enable=true", nil},
+	{"drain_disk", "", Kafkatest, "send AlterReplicaLogDirs with an admin client", nil},
+	{"replace_disk", "", Kafkatest, "LoseDisk gives a node an empty disk", nil},
 	{"expel", "", Kafkatest, "set a short max.poll.interval.ms, and let your handler outlast it", nil},
 	{"fail_over", "", Kafkatest, "give your own clients the other cluster's address", nil},
 	{"poison_pill", "", Kafkatest, "produce the bad record with a client", nil},

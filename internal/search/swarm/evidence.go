@@ -113,19 +113,6 @@ func isStrandedRestore(_ *trial, r *reports.Reason) bool {
 	return r.Kind == reports.NoProgress && r.Subject == remotelog.Topic
 }
 
-// isLateByFailedSyncs reports whether repeated exits explain a late recovery. Linux reports a failed write-back at the file's next
-// sync, even to a new process and after the disk has healed. Each such file can therefore cost a restart.
-func (t *trial) isLateByFailedSyncs(c complaint) bool {
-	const restartSeconds = 15
-	x := c.threshold
-	if x == nil || x.Compare != reports.Within || x.Value == nil || *x.Value == reports.Never {
-		return false
-	}
-	return mark.If(slices.ContainsFunc(t.res.Halts, func(h reports.Halt) bool {
-		return h.Cause == reports.HaltSyncFailed && *x.Value <= x.Limit+float64(restartSeconds*(h.Count-1))
-	}), "one-restart-for-each-failed-file")
-}
-
 func (t *trial) isLeakToTheLimit(r *reports.Reason) bool {
 	short := t.res.Shortage
 	return r.Kind == reports.ResourceExhausted && short != nil && (short.Projected || leaksToTheLimit(t.s))

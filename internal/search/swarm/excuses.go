@@ -47,7 +47,6 @@ var excuses = []excuse{
 	// Recovery:
 	{"a stopped group is never stable", nothing, ofRecovery("stable_groups", (*trial).hasStoppedGroup)},
 	{"a move waits for a retired broker", nothing, (*trial).isStrandedMove},
-	{"each failed sync costs a restart", nothing, (*trial).isLateByFailedSyncs},
 	{"a follower's remote metadata stays offline", nothing, ofReason(isStrandedRestore)},
 	{"the leak runs to the limit", nothing, ofReason((*trial).isLeakToTheLimit)},
 

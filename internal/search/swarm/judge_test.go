@@ -122,8 +122,7 @@ workload:
 		"batches of a rejected producer":    {days, undecided, false},
 		"rejected by two clocks 40m off":    {"timeline: [{ at: 1s, fault: clock, target: one, bump: 40m }]", producer, false},
 
-		"late by a failed sync":     {online, restarted(2, failedSync, 75), false},
-		"later than that":           {online, restarted(2, failedSync, 76), true},
+		"late by a failed sync":     {online, restarted(2, failedSync, 75), true},
 		"never after a failed sync": {online, restarted(2, failedSync, reports.Never), true},
 		"late by other exits":       {online, restarted(2, reports.HaltDiskFull, 75), true},
 

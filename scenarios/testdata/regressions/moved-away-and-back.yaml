@@ -1,6 +1,6 @@
 name: moved-away-and-back
 description: "A replica is moved away and back, while a slow link keeps both moves from its old leader."
-seed: 3288
+seed: 3292
 duration: 15s
 settle: 75s
 

@@ -1,5 +1,5 @@
 name: one-restart-for-each-failed-file
-description: "Failed write-backs surface one by one in recovery, after the disk has healed."
+description: "Failed write-backs surface in recovery, after the disk has healed, and must not cost a restart each."
 seed: 30832178
 duration: 23s
 settle: 75s

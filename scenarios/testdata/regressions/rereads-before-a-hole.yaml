@@ -1,6 +1,6 @@
 name: rereads-before-a-hole
 description: "A power loss destroys the metadata of a remote segment, and a consumer rereads the log up to the hole for ever."
-seed: 660
+seed: 665
 duration: 90s
 settle: 75s
 

@@ -1,6 +1,6 @@
 name: restores-from-nobody
 description: "The consumer that restores a member's state knows only a broker that has been decommissioned."
-seed: 14735
+seed: 14737
 duration: 17s
 settle: 75s
 

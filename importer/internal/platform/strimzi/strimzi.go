@@ -233,17 +233,29 @@ func (r reader) addStrimziNodes(c *inventory.Cluster, like inventory.Node, spec,
 	if like.Broker {
 		like.Machine = r.MachineOf(get("resources"), sizeOfVolume(storage))
 		like.Machine.HeapBytes = kube.BytesOf(r.Word(get("jvmOptions").Get("-Xmx"), "-Xmx"))
-		disk := &like.Machine.DiskBytes
-		for _, volume := range volumes {
-			size := r.Quantity(sizeOfVolume(volume), "size", 1)
-			*disk = fact.Of(disk.Value+size.Value, size.At)
-		}
-		if len(volumes) > 1 {
-			like.Machine.HasSeveralVolumes = true
-			disk.At = storage.At.Assuming("these %d volumes are simulated as one disk, with their capacities added up.", len(volumes))
-		}
+		r.addVolumes(&like.Machine, storage)
 	}
 	return c.AddNodes(like, r.Number(spec.Get("replicas"), "replicas", 0))
+}
+
+// addVolumes gives a broker a disk for each volume of a JBOD. All disks of a simulated broker have one size. Kafka gives each volume
+// as many replicas, so the smallest volume is full first.
+func (r reader) addVolumes(m *inventory.Machine, storage *tree.Node) {
+	volumes := storage.Get("volumes").Items()
+	differ := false
+	for i, volume := range volumes {
+		size := r.Quantity(sizeOfVolume(volume), "size", 1)
+		differ = differ || i > 0 && size.Value != m.DiskBytes.Value
+		if m.DiskBytes.Value == 0 || size.Value > 0 && size.Value < m.DiskBytes.Value {
+			m.DiskBytes = size
+		}
+	}
+	if len(volumes) > 1 {
+		m.HasSeveralVolumes, m.Disks = true, fact.Of(int64(len(volumes)), storage.At)
+	}
+	if differ {
+		m.DiskBytes.At = storage.At.Assuming("these %d volumes are all simulated with the size of the smallest.", len(volumes))
+	}
 }
 
 func sizeOfVolume(volume *tree.Node) *tree.Node {

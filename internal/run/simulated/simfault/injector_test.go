@@ -54,7 +54,7 @@ func runTo(in *simfault.Injector, at time.Duration) { in.World.Run(history.Origi
 func TestEveryVerbHasAnEffect(t *testing.T) {
 	testtier.Long(t)
 	for _, v := range spec.VerbTable() {
-		if v.Traits().Has(spec.MovesClients | spec.NeedsOwnProgram | spec.NeedsTiering | spec.ElectsLeaders) {
+		if v.Traits().Has(spec.MovesClients | spec.NeedsOwnProgram | spec.NeedsTiering | spec.NeedsDisks | spec.ElectsLeaders) {
 			// These need another scenario, and have their own tests.
 			continue
 		}

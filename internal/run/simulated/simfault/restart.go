@@ -58,8 +58,8 @@ func (in *Injector) beginRestart(h netsim.HostID, f *Fault, usual time.Duration)
 	if grace := in.PodOf(&in.Hosts[h]).GracePeriod; grace > 0 {
 		r.killAt = in.now().Add(grace)
 	}
-	if f.Event.ChangeIP() {
-		r.down = max(r.down, 2*pollEvery) // so that a poll finds it down, and changes its address
+	if f.Event.ChangeIP() || f.Event.Has(spec.ReplacesDisk) {
+		r.down = max(r.down, 2*pollEvery) // so that a poll finds it down, and changes its address or its disk
 	}
 	if active, found := in.ActiveController(); found {
 		r.applied = in.Applied(active)
@@ -74,12 +74,19 @@ func (in *Injector) pollExit(r *restart) {
 		in.killOverdue(r.fault, r.host)
 		in.World.Start(r.host, r.down)
 	}
+	if r.exited == 0 && in.World.Boots(r.host) != r.boots && r.fault.Event.Has(spec.ReplacesDisk) {
+		r.boots = in.World.Boots(r.host)
+		in.World.Shutdown(r.host, r.down) // another event has started the broker before a poll saw its exit
+	}
 	if r.exited != 0 || in.Alive(r.host) {
 		return
 	}
 	if r.exited = in.now(); r.fault.Event.ChangeIP() {
 		in.World.Note("new address of " + in.World.Name(r.host))
 		in.World.Network().ChangeAddress(in.now(), r.host)
+	}
+	if r.fault.Event.Has(spec.ReplacesDisk) {
+		in.replaceDisk(r)
 	}
 }
 
