@@ -51,6 +51,10 @@ func TestStoreFaultsNeedATieredTopic(t *testing.T) {
 		if slices.Contains(usual, spec.FindVerb("object_store")) != isTiered || (err == nil) != isTiered {
 			t.Errorf("tiered: %v; %d usual verbs; on request: %v", isTiered, len(usual), err)
 		}
+		all, err := selectVerbs(scenariotest.Parse(t, text), []string{"all"})
+		if slices.Contains(all, spec.FindVerb("object_store")) != isTiered || err != nil {
+			t.Errorf("tiered: %v; all selects %d verbs: %v", isTiered, len(all), err)
+		}
 	}
 }
 

@@ -29,7 +29,7 @@ func selectVerbs(s *spec.Scenario, selected []string) ([]*spec.Verb, error) {
 		if name != "all" && !slices.Contains(known, name) {
 			return nil, fmt.Errorf("a hunt cannot inject %q; choose from %s, or all", name, strings.Join(known, ", "))
 		}
-		if !spec.FindVerb(name).Suits(s) {
+		if name != "all" && !spec.FindVerb(name).Suits(s) {
 			return nil, fmt.Errorf("%s needs a topic with remote.storage.enable: true", name)
 		}
 	}
