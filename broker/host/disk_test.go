@@ -19,7 +19,7 @@ import (
 // is always in use.
 func TestQueuesOfDeletedLogsAreForgotten(t *testing.T) {
 	results := make(chan int, 1)
-	f := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.DiscardHandler))
+	f := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.DiscardHandler))
 	d := newDisk(f, func(r []arrival, _ []edge.Slice) { results <- len(r) })
 	defer d.close()
 	const always = edge.QueueID(0)
@@ -50,7 +50,7 @@ func TestWritersDoNotWaitForSyncs(t *testing.T) {
 		t.Fatal(err)
 	}
 	results := make(chan edge.DiskOpKind, 100)
-	d := newDisk(newFiles(dir, new(edge.Pool), slog.New(slog.DiscardHandler)), func(r []arrival, _ []edge.Slice) {
+	d := newDisk(newFiles(newVolumes([]string{dir}), new(edge.Pool), slog.New(slog.DiscardHandler)), func(r []arrival, _ []edge.Slice) {
 		for i := range r {
 			results <- r[i].event.Disk.Op
 		}

@@ -20,22 +20,21 @@ const largeWriteBytes = 64 << 10
 // descriptorRetriesMax bounds how often an operation is repeated for want of a descriptor.
 const descriptorRetriesMax = 16
 
-// files is the data directory and what is open of it.
+// files is the data directories and what is open of them.
 type files struct {
 	handles
 	buffers *edge.Pool // of reads
 	log     *slog.Logger
-	quota   quota
 	// copying holds a token for each large write under way. To copy into the page
 	// cache is work for a processor, and with a write for each of them nobody would
 	// be left to answer those who read: consumers would fall behind producers.
 	copying chan struct{}
 }
 
-func newFiles(dir string, buffers *edge.Pool, log *slog.Logger) *files {
+func newFiles(dirs volumes, buffers *edge.Pool, log *slog.Logger) *files {
 	return &files{
-		handles: handles{dir: dir, byID: make(map[edge.FileID]*handle), descriptorsMax: func() int { return math.MaxInt }},
-		buffers: buffers, log: log, quota: quota{dir: dir}, copying: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
+		handles: handles{volumes: dirs, byID: make(map[edge.FileID]*handle), descriptorsMax: func() int { return math.MaxInt }},
+		buffers: buffers, log: log, copying: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)),
 	}
 }
 
@@ -54,6 +53,9 @@ func isOutOfDescriptors(err error) bool {
 }
 
 func (f *files) attempt(op *edge.DiskOp, r *edge.DiskResult) (err error) {
+	if f.volumes.of(op.Path).failure != nil {
+		return errNotOpen
+	}
 	switch op.Kind {
 	case edge.OpMkdir:
 		if err = os.Mkdir(f.path(op.Path), DirMode); errors.Is(err, fs.ErrExist) {
@@ -78,7 +80,7 @@ func (f *files) attempt(op *edge.DiskOp, r *edge.DiskResult) (err error) {
 	case edge.OpReplaceFile:
 		err = f.replace(op)
 	case edge.OpVolume:
-		r.Length, r.Total, err = f.volume()
+		r.Length, r.Total, err = f.volumes.of(op.Path).room()
 	}
 	return err
 }
@@ -94,11 +96,11 @@ func (f *files) attemptOnFile(op *edge.DiskOp, r *edge.DiskResult) error {
 	case edge.OpRead:
 		r.Data, err = f.read(h.file, op)
 	case edge.OpWrite:
-		r.Length, err = f.write(h.file, op)
+		r.Length, err = f.write(h, op)
 	case edge.OpTruncate:
 		err = h.file.Truncate(op.Length)
 	case edge.OpAllocate:
-		err = f.allocate(h.file, op)
+		err = f.allocate(h, op)
 	default:
 		err = syncData(h.file)
 	}
@@ -184,15 +186,16 @@ func (f *files) readFile(op *edge.DiskOp) (*edge.Buffer, error) {
 }
 
 // write writes all parts behind each other; the length is what was written.
-func (f *files) write(file *os.File, op *edge.DiskOp) (int64, error) {
-	if f.quota.limited() {
+func (f *files) write(h *handle, op *edge.DiskOp) (int64, error) {
+	file := h.file
+	if h.dir.quota.limited() {
 		info, err := file.Stat()
 		if err != nil {
 			return 0, err
 		}
 		// What was allocated before counts already.
 		end := op.Offset + bytesOf(op.Data)
-		if err := f.quota.take(max(0, end-max(op.Offset, info.Size()))); err != nil {
+		if err := h.dir.quota.take(max(0, end-max(op.Offset, info.Size()))); err != nil {
 			return 0, err
 		}
 	}
@@ -205,12 +208,13 @@ func (f *files) write(file *os.File, op *edge.DiskOp) (int64, error) {
 
 // allocate makes a file longer, with blocks of its own where the file system can
 // reserve them.
-func (f *files) allocate(file *os.File, op *edge.DiskOp) error {
+func (f *files) allocate(h *handle, op *edge.DiskOp) error {
+	file := h.file
 	info, err := file.Stat()
 	if err != nil || info.Size() >= op.Length {
 		return err
 	}
-	if err := f.quota.take(op.Length - info.Size()); err != nil {
+	if err := h.dir.quota.take(op.Length - info.Size()); err != nil {
 		return err
 	}
 	if err := reserve(file, op.Length); err != nil {
@@ -219,13 +223,13 @@ func (f *files) allocate(file *os.File, op *edge.DiskOp) error {
 	return nil
 }
 
-// volume returns what can still be written and what there is altogether, on the
+// room returns what can still be written and what there is altogether, on the
 // file system and within the quota.
-func (f *files) volume() (left, total int64, err error) {
-	if left, total, err = volume(f.dir); err != nil {
+func (d *dataDir) room() (left, total int64, err error) {
+	if left, total, err = volume(d.path); err != nil {
 		return 0, 0, err
 	}
-	bytesMax, used, err := f.quota.state()
+	bytesMax, used, err := d.quota.state()
 	if err != nil || bytesMax == 0 {
 		return left, total, err
 	}
@@ -250,7 +254,7 @@ func syncPath(path string) error {
 
 // replace writes a file beside the old one and puts it in its place.
 func (f *files) replace(op *edge.DiskOp) error {
-	if err := f.quota.take(bytesOf(op.Data)); err != nil {
+	if err := f.volumes.of(op.Path).quota.take(bytesOf(op.Data)); err != nil {
 		return err
 	}
 	path := f.path(op.Path)

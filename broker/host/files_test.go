@@ -13,7 +13,7 @@ import (
 // find out which, but not be told of every file that is not there.
 func TestCauseIsLogged(t *testing.T) {
 	var log bytes.Buffer
-	f := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.NewTextHandler(&log, nil)))
+	f := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.NewTextHandler(&log, nil)))
 	perform := func(path string) edge.DiskError {
 		var r edge.DiskResult
 		f.perform(&edge.DiskOp{Kind: edge.OpReadFile, Path: path, Length: 1}, &r)

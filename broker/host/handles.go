@@ -18,7 +18,7 @@ import (
 // again by its name when an operation needs it. Closing loses nothing, because a sync covers
 // all of a file's written pages, whichever descriptor wrote them.
 type handles struct {
-	dir string
+	volumes volumes
 	// descriptorsMax returns how many descriptors the files may hold at the moment.
 	descriptorsMax func() int
 
@@ -36,6 +36,7 @@ type handles struct {
 type handle struct {
 	file  *os.File // nil while it has no descriptor
 	users int      // operations in progress
+	dir   *dataDir
 	// entry is the file's name. It is nil once the file has been removed or replaced; then the
 	// descriptor is the only way to it, and stays open.
 	entry  *entry
@@ -52,10 +53,10 @@ type entry struct {
 	handles  []*handle
 }
 
-// errNotOpen is the result of operations on a file whose open has failed.
+// errNotOpen is the result of operations on a file whose open has failed, and in a data directory that could not be opened.
 var errNotOpen = errors.New("not open")
 
-func (t *handles) path(name string) string { return filepath.Join(t.dir, filepath.FromSlash(name)) }
+func (t *handles) path(name string) string { return t.volumes.path(name) }
 
 // count returns how many descriptors the files hold.
 func (t *handles) count() int {
@@ -79,7 +80,7 @@ func (t *handles) open(id edge.FileID, name string) (int64, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	h := &handle{file: file, entry: t.root.find(name, true)}
+	h := &handle{file: file, dir: t.volumes.of(name), entry: t.root.find(name, true)}
 	h.entry.handles = append(h.entry.handles, h)
 	h.idle = t.idle.PushBack(h)
 	t.byID[id] = h

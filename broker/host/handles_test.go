@@ -23,8 +23,8 @@ func TestClosingIdleFilesChangesNothing(t *testing.T) {
 	const descriptors = 2
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		free := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.DiscardHandler))
-		tight := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.DiscardHandler))
+		free := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.DiscardHandler))
+		tight := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.DiscardHandler))
 		tight.descriptorsMax = func() int { return descriptors }
 		for step := range 200 {
 			op := drawDiskOp(random, edge.FileID(step), slices.Sorted(maps.Keys(free.byID)))
@@ -69,7 +69,7 @@ func drawDiskOp(random *rand.Rand, fresh edge.FileID, open []edge.FileID) edge.D
 // not come back as an empty file.
 func TestRemovedIdleFileIsAnError(t *testing.T) {
 	var log bytes.Buffer
-	f := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.NewTextHandler(&log, nil)))
+	f := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.NewTextHandler(&log, nil)))
 	var r edge.DiskResult
 	f.perform(&edge.DiskOp{Kind: edge.OpOpen, File: 1, Path: "segment"}, &r)
 	f.closeIdle(0)

@@ -24,7 +24,8 @@ import (
 
 // Config is what a host needs to know before it drives a machine.
 type Config struct {
-	Dir       string // data directory; it exists
+	Dir       string   // data directory; it exists
+	MoreDirs  []string // the further data directories
 	Listeners []Listener
 	// Security holds what is not sent in plain text, by the machine's number of
 	// the listener: of those above, and of other nodes' that it dials.
@@ -100,10 +101,11 @@ var ErrHalted = errors.New("halted")
 // ErrForced is the error of a shutdown that did not end by itself.
 var ErrForced = errors.New("shutdown was interrupted")
 
-// Open takes the data directory for this process. Nothing is accepted or read
+// Open takes the data directories for this process. Nothing is accepted or read
 // before Run.
 func Open(cfg Config) (*Host, error) {
-	unlock, err := LockDirectory(cfg.Dir)
+	dirs := newVolumes(append([]string{cfg.Dir}, cfg.MoreDirs...))
+	unlock, err := dirs.lock()
 	if err != nil {
 		return nil, err
 	}
@@ -120,11 +122,11 @@ func Open(cfg Config) (*Host, error) {
 	h.doors = newDoors(h.limits)
 	h.buffers = edge.NewSharedPool(new(sync.Mutex))
 	h.buffers.Keep(int(h.limits.InFlightBytes / pooledPart))
-	files := newFiles(cfg.Dir, h.buffers, h.log)
+	files := newFiles(dirs, h.buffers, h.log)
 	files.descriptorsMax = func() int { return h.limits.files(h.doors.count()) }
 	h.disk = newDisk(files, h.diskDone)
 	h.store = &store{
-		objects: cfg.Store, dir: cfg.Dir, buffers: h.buffers, stallTime: storeStallTime,
+		objects: cfg.Store, volumes: dirs, buffers: h.buffers, stallTime: storeStallTime,
 		calls: make(chan struct{}, storeCallsMax), counts: make(map[StoreOutcome]StoreCount),
 	}
 	h.dialing, h.giveUp = context.WithCancel(context.Background())
@@ -218,9 +220,13 @@ func (h *Host) View(ctx context.Context, look func()) error {
 // ErrStopped is View's error after the end of Run.
 var ErrStopped = errors.New("the node has stopped")
 
-// SetDiskBytes bounds what the data directory may hold from now on: further
+// SetDiskBytes bounds what each data directory may hold from now on: further
 // writes fail as on a full disk. 0 is no bound.
-func (h *Host) SetDiskBytes(bytesMax int64) { h.disk.files.quota.set(bytesMax) }
+func (h *Host) SetDiskBytes(bytesMax int64) {
+	for _, d := range h.disk.files.volumes {
+		d.quota.set(bytesMax)
+	}
+}
 
 func (h *Host) closeSockets() {
 	for i := range h.cfg.Listeners {

@@ -11,7 +11,7 @@ import (
 // A directory with a quota is as full as its files are long: a write that does
 // not fit leaves nothing, what is removed makes room, and so does another quota.
 func TestAQuotaIsAFullDisk(t *testing.T) {
-	f := newFiles(t.TempDir(), new(edge.Pool), slog.New(slog.DiscardHandler))
+	f := newFiles(newVolumes([]string{t.TempDir()}), new(edge.Pool), slog.New(slog.DiscardHandler))
 	defer f.closeAll()
 	do := func(want edge.DiskError, op edge.DiskOp) {
 		t.Helper()
@@ -43,7 +43,7 @@ func TestAQuotaIsAFullDisk(t *testing.T) {
 	do(edge.DiskOK, edge.DiskOp{Kind: edge.OpOpen, File: 1, Path: "d/1"})
 	do(edge.DiskOK, edge.DiskOp{Kind: edge.OpOpen, File: 2, Path: "2"})
 	write(edge.DiskOK, 1, 0, 60)
-	f.quota.set(100)
+	f.volumes[0].quota.set(100)
 	if left, total := room(); left != 40 || total != 100 {
 		t.Errorf("%d bytes are left of %d, want 40 of 100", left, total)
 	}
@@ -58,11 +58,11 @@ func TestAQuotaIsAFullDisk(t *testing.T) {
 	do(edge.DiskOK, edge.DiskOp{Kind: edge.OpRemove, Path: "d"})
 	write(edge.DiskOK, 2, 20, 80)
 	write(edge.ErrNoSpace, 2, 100, 1)
-	f.quota.set(101)
+	f.volumes[0].quota.set(101)
 	write(edge.DiskOK, 2, 100, 1)
-	f.quota.set(0)
+	f.volumes[0].quota.set(0)
 	write(edge.DiskOK, 2, 101, 1000)
-	f.quota.set(2000)
+	f.volumes[0].quota.set(2000)
 	do(edge.DiskOK, edge.DiskOp{Kind: edge.OpOpen, File: 3, Path: "3"})
 	do(edge.ErrNoSpace, edge.DiskOp{Kind: edge.OpAllocate, File: 3, Length: 900})
 	if left, _ := room(); left != 899 {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -67,7 +66,7 @@ const storeCallsMax = 1024
 // store performs the operations on the object store, each on its own goroutine.
 type store struct {
 	objects   ObjectStore // may be nil
-	dir       string
+	volumes   volumes
 	buffers   *edge.Pool
 	stallTime time.Duration
 	calls     chan struct{} // a token for each call that has not returned
@@ -151,7 +150,7 @@ func (s *store) call(ctx context.Context, op *edge.StoreOp, progress func()) (*e
 }
 
 func (s *store) put(ctx context.Context, op *edge.StoreOp, progress func()) error {
-	file, err := os.Open(filepath.Join(s.dir, filepath.FromSlash(op.Path)))
+	file, err := os.Open(s.volumes.path(op.Path))
 	if err != nil {
 		return StoreFailuref(edge.StoreSourceFailed, "%v", err)
 	}

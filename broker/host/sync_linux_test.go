@@ -21,7 +21,7 @@ func TestSyncsReachTheKernel(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f := newFiles(dir, new(edge.Pool), slog.New(slog.DiscardHandler))
+	f := newFiles(newVolumes([]string{dir}), new(edge.Pool), slog.New(slog.DiscardHandler))
 	defer f.closeAll()
 	var got []edge.DiskError
 	var w diskRound
@@ -59,7 +59,8 @@ func TestReplacedNamesAreSynced(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r edge.DiskResult
-	newFiles(dir, new(edge.Pool), slog.New(slog.DiscardHandler)).perform(&edge.DiskOp{Kind: edge.OpReplaceFile, Path: "checkpoint"}, &r)
+	f := newFiles(newVolumes([]string{dir}), new(edge.Pool), slog.New(slog.DiscardHandler))
+	f.perform(&edge.DiskOp{Kind: edge.OpReplaceFile, Path: "checkpoint"}, &r)
 	events := make([]byte, 4096)
 	n, err := unix.Read(watch, events)
 	if err != nil || r.Err != edge.DiskOK {

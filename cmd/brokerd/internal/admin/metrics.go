@@ -104,6 +104,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	e.partitions(s)
 	e.groups(s)
 	e.shareGroups(s)
+	e.logDirs(s.logDirs)
 	e.tiering(s)
 	e.objectStore(s)
 }

@@ -32,6 +32,7 @@ type snapshot struct {
 	quorum      *quorumState // nil unless the node is a controller
 	traffic     partition.Traffic
 	isrChanges  partition.ISRChanges
+	logDirs     logDirsState
 	requests    map[string]uint64
 	silenced    map[string]uint64 // ms, by request
 	connections int
@@ -126,6 +127,7 @@ func take(n *broker.Node) *snapshot {
 	if m := n.Partitions(); m != nil {
 		s.takePartitions(m, n.Image())
 		s.takeTiering(m)
+		s.logDirs = takeLogDirs(m)
 		s.takeGroups(n.Groups(), m)
 		s.shares, s.shareParts = n.Shares().Stats(), n.Shares().Partitions()
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 )
 
@@ -30,10 +31,7 @@ func (g *Guard) directoryConfirmation(image *meta.Image) string {
 
 // checkDirectory refuses a directory that is not the broker's latest, if the cluster depends on that one.
 func (g *Guard) checkDirectory(image *meta.Image) error {
-	if g.isCurrent {
-		return nil
-	}
-	partitions, hasOtherReplicas := onlyCopies(image, g.nodeID())
+	partitions, hasOtherReplicas := g.onlyCopies(image)
 	if len(partitions) == 0 {
 		return nil
 	}
@@ -42,7 +40,10 @@ func (g *Guard) checkDirectory(image *meta.Image) error {
 		return nil
 	}
 	state, wait := "has no logs", ""
-	if len(g.topics) > 0 {
+	switch {
+	case g.isCurrent:
+		state = "comes without another log directory of this broker, or that one is empty"
+	case len(g.topics) > 0:
 		state = "is not the directory on which this broker last ran, or is an older copy of it"
 	}
 	if hasOtherReplicas {
@@ -54,11 +55,18 @@ func (g *Guard) checkDirectory(image *meta.Image) error {
 		g.Dir, state, g.nodeID(), abridged(partitions), wait, g.howToConfirm(g.directoryConfirmation(image)))
 }
 
-// onlyCopies names the partitions that depend on a broker's logs, and reports whether any of them has a second replica.
-func onlyCopies(image *meta.Image, broker int32) (partitions []string, hasOtherReplicas bool) {
+// mayLack reports whether this start may not have the broker's latest log of a partition. With several log directories one disk can be
+// missing by itself. The broker keeps the replicas of a missing directory offline as long as any directory is offline.
+func (g *Guard) mayLack(key log.Partition, p *meta.Partition) bool {
+	wasCreated := p.Directory(g.nodeID()) != meta.DirectoryID{}
+	return !g.isCurrent || wasCreated && !g.logs[key] && !g.HasOfflineDir
+}
+
+// onlyCopies names the partitions that depend on logs which the broker may lack, and reports whether any of them has a second replica.
+func (g *Guard) onlyCopies(image *meta.Image) (partitions []string, hasOtherReplicas bool) {
 	for _, t := range image.Topics {
 		for i, p := range t.Partitions {
-			if dependsOn(p, broker) {
+			if dependsOn(p, g.nodeID()) && g.mayLack(log.Partition{Topic: t.Name, Index: int32(i)}, p) {
 				partitions = append(partitions, fmt.Sprintf("%s-%d", t.Name, i))
 				hasOtherReplicas = hasOtherReplicas || len(p.Replicas) > 1
 			}

@@ -12,14 +12,18 @@ import (
 	"strings"
 
 	"github.com/windtunnel/windtunnel/broker/config"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/internal/base/lists"
 )
 
 // Start describes one start of a broker.
 type Start struct {
-	Dir      string
-	Settings *config.Settings
+	Dir string
+	// MoreDirs are the further log directories that can be read. HasOfflineDir is set if there is another one.
+	MoreDirs      []string
+	HasOfflineDir bool
+	Settings      *config.Settings
 	// IsDisposable confirms every loss, for a harness that destroys disks on purpose.
 	IsDisposable bool
 	Logger       *slog.Logger
@@ -31,8 +35,9 @@ type Guard struct {
 	id        string   // of this start, in the registration and in the directory's memory
 	memory    *memory  // nil if the directory has none
 	history   history  // of the directory
-	topics    []string // that have a log in the directory
-	isCurrent bool     // the broker's latest process ran on this directory
+	topics    []string // that have a log in any directory
+	logs      map[log.Partition]bool
+	isCurrent bool // the broker's latest process ran on this directory
 	// replaced confirms the loss of the directory that was registered before this start.
 	replaced string
 	refusal  error
@@ -46,12 +51,19 @@ func Open(s Start) (*Guard, error) {
 	if g.memory, err = readMemory(s.Dir); err != nil {
 		return nil, err
 	}
-	if g.history, err = readHistory(s.Dir, g.memory); err != nil {
+	dirs := append([]string{s.Dir}, s.MoreDirs...)
+	for _, dir := range dirs { // the first disk may be a new one
+		if g.history, err = readHistory(dir, g.memory); err != nil {
+			return nil, err
+		}
+		if g.history.logID != "" {
+			break
+		}
+	}
+	if g.logs, err = logsIn(dirs); err != nil {
 		return nil, err
 	}
-	if g.topics, err = topicsIn(s.Dir); err != nil {
-		return nil, err
-	}
+	g.topics = topicsOf(g.logs)
 	if g.memory == nil || len(g.topics) == 0 {
 		return g, nil
 	}

@@ -83,17 +83,27 @@ func (g *Guard) remember(registered string) bool {
 	return err == nil
 }
 
-// topicsIn names the topics that have a log in a data directory.
-func topicsIn(dir string) (topics []string, err error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, fmt.Errorf("read the data directory: %w", err)
-	}
-	for _, e := range entries {
-		if p, ok := log.ParseDir(e.Name()); ok && e.IsDir() {
-			topics = append(topics, p.Topic)
+// logsIn returns the partitions that have a log in some log directories.
+func logsIn(dirs []string) (map[log.Partition]bool, error) {
+	logs := map[log.Partition]bool{}
+	for _, dir := range dirs {
+		entries, err := os.ReadDir(dir)
+		if err != nil {
+			return nil, fmt.Errorf("read the data directory: %w", err)
+		}
+		for _, e := range entries {
+			if p, ok := log.ParseDir(e.Name()); ok && e.IsDir() {
+				logs[p] = true
+			}
 		}
 	}
+	return logs, nil
+}
+
+func topicsOf(logs map[log.Partition]bool) (topics []string) {
+	for p := range logs {
+		topics = append(topics, p.Topic)
+	}
 	slices.Sort(topics)
-	return usersFirst(slices.Compact(topics)), nil
+	return usersFirst(slices.Compact(topics))
 }

@@ -70,6 +70,7 @@ type Server struct {
 	guard     *lossguard.Guard   // nil on a controller, and with Kafka's behavior
 	clusterID string
 	dataDir   string
+	moreDirs  []logDir
 }
 
 // Open binds the node's sockets, takes its data directory and reads its
@@ -96,6 +97,10 @@ func Open(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	s.dataDir = dir
+	moreDirs, err := furtherDirectories(n, dir, isBroker)
+	if err != nil {
+		return nil, err
+	}
 	if err := s.openStore(dir, isBroker); err != nil {
 		return nil, err
 	}
@@ -114,7 +119,9 @@ func Open(o Options) (s *Server, err error) {
 	if err != nil {
 		return nil, err
 	}
-	hostConfig := host.Config{Dir: dir, Logger: o.Logger, Limits: limits(o.Settings), Listeners: sockets, Security: security}
+	hostConfig := host.Config{
+		Dir: dir, MoreDirs: moreDirs, Logger: o.Logger, Limits: limits(o.Settings), Listeners: sockets, Security: security,
+	}
 	if s.store != nil {
 		hostConfig.Store = s.store
 	}
@@ -123,7 +130,7 @@ func Open(o Options) (s *Server, err error) {
 		return nil, errors.Join(err, closeAll(sockets))
 	}
 	s.host.SetDiskBytes(n.LogDirsBytesMax)
-	cfg, err := s.core(dir, binds, isBroker, isController)
+	cfg, err := s.core(moreDirs, binds, isBroker, isController)
 	if err != nil {
 		return nil, errors.Join(err, s.host.Close())
 	}
@@ -135,10 +142,13 @@ func Open(o Options) (s *Server, err error) {
 }
 
 // core is the configuration of the core.
-func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController bool) (*broker.Config, error) {
-	n := &s.options.Settings.Node
+func (s *Server) core(moreDirs []string, binds []listener.Bind, isBroker, isController bool) (*broker.Config, error) {
+	n, dir := &s.options.Settings.Node, s.dataDir
 	stored, err := readIdentity(dir, int32(n.NodeID), s.options.ClusterID)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.readFurtherDirs(moreDirs, stored); err != nil {
 		return nil, err
 	}
 	in := s.quorumInput(binds, isController, stored)
@@ -159,7 +169,7 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	}
 	cfg := &broker.Config{
 		NodeID: int32(n.NodeID), IsBroker: isBroker, IsController: isController,
-		Listeners: *s.listeners, LogDirs: []string{dir}, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
+		Listeners: *s.listeners, Voters: q.voters, BootstrapControllers: q.bootstrap, Broker: s.options.Settings.Broker,
 		Overrides: described(s.options.Settings), Seed: seed, InFlightBytes: n.QueuedMaxRequestBytes, RenewsStoreMarker: s.store != nil,
 	}
 	if cfg.Security, err = s.sasl(); err != nil {
@@ -169,8 +179,11 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 		return nil, err
 	}
 	if isBroker && !cfg.Broker.Behavior.IsKafka() {
-		o := &s.options
-		s.guard, err = lossguard.Open(lossguard.Start{Dir: dir, Settings: o.Settings, IsDisposable: o.HasDisposableData, Logger: o.Logger})
+		o, readable := &s.options, s.readableDirs()
+		s.guard, err = lossguard.Open(lossguard.Start{
+			Dir: dir, MoreDirs: readable, HasOfflineDir: len(readable) < len(moreDirs),
+			Settings: o.Settings, IsDisposable: o.HasDisposableData, Logger: o.Logger,
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -179,6 +192,10 @@ func (s *Server) core(dir string, binds []listener.Bind, isBroker, isController 
 	// Last, since a new directory is claimed with it: a start that fails for its
 	// settings must leave none taken.
 	identity, err := s.claim(stored, &q)
+	if err != nil {
+		return nil, err
+	}
+	cfg.LogDirs, err = s.claimFurtherDirs(identity)
 	cfg.ClusterID, cfg.Quorum = identity.ClusterID, in.dynamic()
 	cfg.Quorum.Directory, cfg.Quorum.StartsDynamic = identity.DirectoryID, identity.StartsDynamic
 	return cfg, err
@@ -366,7 +383,7 @@ func roles(n *config.Node) (isBroker, isController bool, err error) {
 	return isBroker, isController, nil
 }
 
-// dataDirectory creates the node's directory if there is none.
+// dataDirectory returns the node's first directory, which holds its metadata, and creates it if there is none.
 func dataDirectory(n *config.Node, isBroker, isController bool) (string, error) {
 	dirs := lists.Split(n.LogDirs)
 	switch {
@@ -374,12 +391,10 @@ func dataDirectory(n *config.Node, isBroker, isController bool) (string, error) 
 		dirs = []string{n.MetadataLogDir}
 	case len(dirs) == 0:
 		dirs = []string{"."}
-	case len(dirs) > 1:
-		return "", wrong("log.dirs", n.LogDirs, "must be one directory: join several disks into one volume (LVM, RAID), or run a broker for each")
 	case isController && n.MetadataLogDir != "":
 		if inside, err := filepath.Rel(dirs[0], n.MetadataLogDir); err != nil || !filepath.IsLocal(inside) {
 			return "", wrong("metadata.log.dir", n.MetadataLogDir, "is not supported on a node that is both broker and controller: "+
-				"remove it to keep the metadata log in log.dirs, or run the controller as a node of its own")
+				"remove it to keep the metadata log in the first of log.dirs, or run the controller as a node of its own")
 		}
 	}
 	dir, err := filepath.Abs(dirs[0])
