@@ -14,6 +14,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simfault"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -152,7 +153,7 @@ func (r *run) candidatesGone(p *meta.Partition) bool {
 
 // permanentlyHurt reports whether a node stays down, or a disk holds other bytes than were written.
 func (r *run) permanentlyHurt() bool {
-	return r.damaged() || slices.ContainsFunc(r.Controllers, r.StaysDown) || slices.ContainsFunc(r.Brokers, r.StaysDown)
+	return r.damaged() || slices.ContainsFunc(r.Voters(), r.isLostVoter) || slices.ContainsFunc(r.Brokers, r.StaysDown)
 }
 
 // permanentlyUnavailable reports whether that leaves partitions without a leader, or below min.insync.replicas.
@@ -166,7 +167,13 @@ func (r *run) takesWrites() bool {
 	return !r.quorumLost() && h.UnderMinISR == 0 && r.Online() >= h.Partitions
 }
 
-func (r *run) quorumLost() bool { return 2*count(r.Controllers, r.StaysDown) >= len(r.Controllers) }
+func (r *run) quorumLost() bool {
+	voters := r.Voters()
+	return 2*count(voters, r.isLostVoter) >= len(voters)
+}
+
+// isLostVoter reports whether a controller will not vote again by itself.
+func (r *run) isLostVoter(h netsim.HostID) bool { return r.StaysDown(h) || r.HasLostVote(h) }
 
 func (r *run) damaged() bool { return r.History.Faults.Any(plan.With(spec.DamagesData)) }
 

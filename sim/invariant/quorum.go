@@ -129,6 +129,7 @@ func (c *Checker) metadataMoved(image *meta.Image) {
 	old := c.newest
 	c.newest = image
 	c.brokerEpochsRise(old, image)
+	c.oneVoterAtATime(old, image)
 	c.leadersOnline(old, image)
 	i, j := 0, 0
 	for i < len(old.Topics) || j < len(image.Topics) {
@@ -150,6 +151,26 @@ func (c *Checker) metadataMoved(image *meta.Image) {
 			}
 			i, j = i+1, j+1
 		}
+	}
+}
+
+// oneVoterAtATime: an offset adds or removes at most one voter, so that the majorities before and after it overlap (KIP-853). A voter
+// with another directory is another voter.
+func (c *Checker) oneVoterAtATime(old, image *meta.Image) {
+	if c.quorumVoid || !old.Quorum.IsDynamic() {
+		return
+	}
+	missing := func(from, in []meta.Controller) (n int64) {
+		for _, v := range from {
+			if !slices.ContainsFunc(in, func(w meta.Controller) bool { return w.ID == v.ID && w.Directory == v.Directory }) {
+				n++
+			}
+		}
+		return n
+	}
+	before, after := old.Quorum.Voters, image.Quorum.Voters
+	if missing(before, after)+missing(after, before) > image.Offset-old.Offset {
+		c.violated(ruleOneVoterAtATime, nil, "the voters go from %v at offset %d to %v at offset %d", before, old.Offset, after, image.Offset)
 	}
 }
 

@@ -37,6 +37,7 @@ const (
 	ruleAckDue
 	ruleGroupOffset
 	ruleOneController
+	ruleOneVoterAtATime
 	ruleTermRises
 	ruleSameImage
 	ruleCommittedMetadata
@@ -80,6 +81,7 @@ var ruleNames = [ruleCount]string{
 	ruleAckDue:             "a produce request gets its response as soon as it has succeeded or failed",
 	ruleGroupOffset:        "a committed group offset is below the committed end",
 	ruleOneController:      "one controller leader per term",
+	ruleOneVoterAtATime:    "the voters change one at a time",
 	ruleTermRises:          "a controller's term and log never go back",
 	ruleSameImage:          "equal metadata offset, equal image",
 	ruleCommittedMetadata:  "brokers apply only committed metadata",

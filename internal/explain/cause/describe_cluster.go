@@ -176,6 +176,11 @@ func (x *explainer) describeFollower(p *recorder.Part) description {
 }
 
 func (x *explainer) describeNoQuorum(p *recorder.Part) description {
+	if p.Node != recorder.NoHost && x.HasLostVote(p.Node) {
+		return say(reports.CauseQuorum, "no controller quorum", nil,
+			"The controller quorum had no majority. One of the missing voters, %s, had lost its disk, and no operator had replaced that voter",
+			x.name(p.Node))
+	}
 	return say(reports.CauseQuorum, "no controller quorum", nil,
 		"The controller quorum had no majority. One of the missing voters, %s, %s", x.name(p.Node), x.failureText(p, x.name(p.Peer)))
 }

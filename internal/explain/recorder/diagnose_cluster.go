@@ -74,15 +74,16 @@ func (d *diagnosis) unsent(from, to netsim.HostID, api kmsg.Key) Wait {
 }
 
 func (d *diagnosis) ofQuorum() Wait {
-	voters := d.cluster.Controllers
+	voters := d.cluster.Voters()
+	votes := func(id netsim.HostID) bool { return d.runs(id) && !d.cluster.HasLostVote(id) }
 	hasMajority := func(id netsim.HostID) bool {
 		reached := 0
 		for _, other := range voters {
-			if d.runs(other) && !d.cut(id, other).found() {
+			if votes(other) && !d.cut(id, other).found() {
 				reached++
 			}
 		}
-		return d.runs(id) && 2*reached > len(voters)
+		return votes(id) && 2*reached > len(voters)
 	}
 	switch {
 	case d.active != NoHost && d.Hosts[d.active].ready && hasMajority(d.active):
@@ -95,7 +96,7 @@ func (d *diagnosis) ofQuorum() Wait {
 		}
 		return waitOn(ControllerElection, d.active)
 	}
-	if i := slices.IndexFunc(voters, func(id netsim.HostID) bool { return !d.runs(id) }); i >= 0 {
+	if i := slices.IndexFunc(voters, func(id netsim.HostID) bool { return !votes(id) }); i >= 0 {
 		return waitOn(NoQuorum, voters[i])
 	}
 	for _, other := range voters {

@@ -28,6 +28,7 @@ type Rules interface {
 	FromTheStart(c *spec.Consumer) bool
 	Grows() bool
 	RemoteMetadataMinISR() int
+	HasDynamicQuorum() bool
 	HasHistory() bool
 	HasTieredTopic() bool
 	HoldsLetters(topic string) bool

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -14,7 +15,7 @@ func (l *loader) checkTimeline(s *Scenario) *yamltree.Error {
 	if len(s.Timeline) > eventsMax {
 		return l.Refuse("timeline", fmt.Sprintf("more than %d events in the timeline", eventsMax))
 	}
-	l.Step("timeline", func() *yamltree.Error { return l.addBrokers(s) }, nodePaths...)
+	l.Step("timeline", func() *yamltree.Error { return cmp.Or(l.addBrokers(s), l.addControllers(s)) }, nodePaths...)
 	for i := range s.Timeline {
 		path := fmt.Sprintf("timeline[%d]", i)
 		l.Step(path, func() *yamltree.Error { return l.checkEvent(s, &s.Timeline[i], path) })
@@ -47,7 +48,7 @@ func (l *loader) checkEvent(s *Scenario, e *Event, path string) *yamltree.Error 
 	}
 	v := FindVerb(e.Verb())
 	parts := []func(*Scenario, *Event, *Verb, string) *yamltree.Error{l.checkKeys, l.checkWords, l.checkSpan, l.checkProgramEvent}
-	if !l.Failed(nodePaths...) && !(l.Failed("timeline") && s.anyEvent(AddsBrokers)) {
+	if !l.Failed(nodePaths...) && !(l.Failed("timeline") && s.anyEvent(AddsBrokers|AddsControllers)) {
 		parts = append(parts, l.checkTargets)
 		if !l.Failed("cluster", "topics", "workload") {
 			parts = append(parts, l.checkVerb)

@@ -35,6 +35,7 @@ func (s *Scenario) EventNow(text []byte) (*Event, error) {
 	}
 	now := *s
 	now.Duration, now.Timeline, now.Cluster.Brokers.Added = forEver, make([]Event, 1), nil
+	now.Cluster.Controllers.Added = nil
 	if n.Kind == yamltree.Mapping {
 		n.Add("at", yamltree.Text("0s"))
 		lasts := given("for") < 0 && given("restart_after") < 0

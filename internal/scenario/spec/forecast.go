@@ -85,7 +85,7 @@ func (s *Scenario) outageOf(e *Event) (stopped selection, back time.Duration) {
 		return selection{s.firstNodes(brokers), 1}, s.Duration
 	case e.has(ChangesSoftware):
 		return selection{s.firstNodes(nodes), 1}, s.Duration
-	case e.has(RetiresBroker):
+	case e.has(RetiresBroker | RetiresController):
 		return stopped, s.Duration
 	case e.has(TakesDown):
 		return stopped, until(s, e) + s.launchTime()

@@ -14,8 +14,8 @@ type Node struct {
 // controllerIDBase keeps the ids of controllers apart from those of brokers.
 const controllerIDBase = 1000
 
-// Nodes lists the machines: brokers by id, those that are added at the end, then
-// controllers by id.
+// Nodes lists the machines: brokers by id, and then controllers by id. Of each,
+// those that the timeline adds come last.
 func (c *Cluster) Nodes() []Node {
 	var out []Node
 	broker := func(zone string, addedBy int) {
@@ -28,8 +28,17 @@ func (c *Cluster) Nodes() []Node {
 	for _, added := range c.Brokers.Added {
 		broker(added.Zone, added.Event+1)
 	}
-	for i, zone := range placement(c.Zones, c.Controllers.PerZone, c.Controllers.Count, c.Controllers.Nodes) {
-		out = append(out, Node{Name: fmt.Sprintf("controller-%d", i+1), ID: int32(controllerIDBase + i + 1), Zone: zone, Controller: true})
+	brokerCount := len(out)
+	controller := func(zone string, addedBy int) {
+		n := len(out) - brokerCount + 1
+		name := fmt.Sprintf("controller-%d", n)
+		out = append(out, Node{Name: name, ID: int32(controllerIDBase + n), Zone: zone, Controller: true, AddedBy: addedBy})
+	}
+	for _, zone := range placement(c.Zones, c.Controllers.PerZone, c.Controllers.Count, c.Controllers.Nodes) {
+		controller(zone, 0)
+	}
+	for _, added := range c.Controllers.Added {
+		controller(added.Zone, added.Event+1)
 	}
 	return out
 }

@@ -222,7 +222,7 @@ func writeVerbs(b *bytes.Buffer) {
 		}
 		b.WriteString("\n```text\n")
 		for _, v := range verbsOf(operator) {
-			b.WriteString("- " + v.Example + "\n")
+			b.WriteString("- " + strings.ReplaceAll(v.Example, "}, { at:", "}\n- { at:") + "\n")
 		}
 		b.WriteString("```\n")
 	}

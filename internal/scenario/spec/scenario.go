@@ -88,6 +88,9 @@ type Controllers struct {
 	StartTime    *Range   `key:"start_time" doc:"As brokers.start_time."`
 	CombinedWith []string `key:"combined_with" doc:"The brokers that share a process with controller-1, controller-2 and so on, such as [broker-1, broker-2, broker-3]. An event that kills, pauses, restarts or isolates one node of a pair hits both."`
 	Ephemeral    bool     `key:"ephemeral" default:"false" doc:"As brokers.ephemeral."`
+
+	Quorum string        `key:"quorum" enum:"static|dynamic" doc:"dynamic (KIP-853) is the default if events change the voters."`
+	Added  []AddedBroker // by the timeline's add_controllers, in the order of the file
 }
 
 // Brokers says how many brokers there are. Exactly one of PerZone, Count and Nodes

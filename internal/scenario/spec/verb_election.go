@@ -2,6 +2,7 @@ package spec
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/text/yamltree"
@@ -80,8 +81,9 @@ func (s *Scenario) InternalUncleanElection() bool {
 
 // follow gives a leader its partitions back, soon after the leader has returned from a crash.
 func (*PreferredElection) follow(g *Generator, e, earlier *Event) bool {
-	isLeaderCrash := earlier.TakesDown() && earlier.For > 0 && earlier.Target.Kind == TargetLeaderOf
-	if !isLeaderCrash || g.Scenario.Topic(earlier.Target.Topic).ReplicationFactor < 2 || !g.chance("preferred election", 50) {
+	hitsLeader := slices.Contains([]TargetKind{TargetLeaderOf, TargetOne, TargetMinority, TargetZone}, earlier.Target.Kind)
+	isReplicated := slices.ContainsFunc(g.Scenario.Topics, func(t Topic) bool { return t.ReplicationFactor > 1 })
+	if !earlier.TakesDown() || earlier.For == 0 || !hitsLeader || !isReplicated || !g.chance("preferred election", 50) {
 		return false
 	}
 	rejoined := max(earlier.End(), earlier.At+g.Scenario.brokerSession()) + g.Scenario.launchTime() + 2*trafficGap

@@ -28,6 +28,8 @@ var keyLimits = []keyLimit{
 		inCluster(func(s *plan.Cluster) bool { return len(s.Nodes) > 20 })},
 	{"metadata: zookeeper", Kafka | VirtualKafka, "simrun starts Kafka only in KRaft mode; remove the key",
 		inCluster(func(s *plan.Cluster) bool { return s.UsesZooKeeper() })},
+	{"a dynamic quorum", Kafkatest | Virtual | VirtualKafka | Kafka, "the voters are static there; use the simulator, or brokerd",
+		inCluster(func(s *plan.Cluster) bool { return s.HasDynamicQuorum() })},
 	{"network.idle_timeout", Real, "the proxies keep idle connections; remove the key",
 		inCluster(func(s *plan.Cluster) bool { return s.Network.IdleTimeout > 0 })},
 	{"offsets_history or transactions_history", Real | Virtual | VirtualKafka, "the internal topics begin empty; remove the key",

@@ -54,19 +54,13 @@ func NewCluster(s *plan.Cluster, program Server, dir string, n *proxy.Network) (
 
 // setProperties gives a node its properties: those of the scenario, and where it is.
 func (c *Cluster) setProperties(s *plan.Cluster, one *Node) {
-	var voters []string
-	for _, n := range c.Nodes {
-		if n.Controller {
-			voters = append(voters, fmt.Sprintf("%d@%s", n.ID, n.Address))
-		}
-	}
 	role, name := "broker", "PLAINTEXT"
 	if one.Controller {
 		role, name = "controller", "CONTROLLER"
 	}
 	one.lines = []string{
 		fmt.Sprintf("node.id=%d", one.ID), "process.roles=" + role,
-		"controller.quorum.voters=" + strings.Join(voters, ","), "controller.listener.names=CONTROLLER",
+		c.quorumProperty(s, one), "controller.listener.names=CONTROLLER",
 		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"listeners=" + name + "://" + one.Backend,
 		"log.dirs=" + one.Disk,

@@ -23,8 +23,12 @@ type Node struct {
 	Backend string // its own
 	Disk    string // the directory that it writes to
 
-	config  string   // its configuration file
-	lines   []string // what that says
+	config string   // its configuration file
+	lines  []string // what that says
+	// formatFlags are nil in a static quorum. firstBootstrap has the addresses of the initial voters, if the node is one.
+	formatFlags    []string
+	firstBootstrap string
+
 	log     *os.File
 	server  Server
 	proxies *proxy.Network
@@ -200,7 +204,10 @@ func (one *Node) Running() bool {
 
 // LoseDisk replaces the disk of a node that is down by an empty one.
 func (one *Node) LoseDisk(ctx context.Context) error {
-	return one.replaceDisk(func() error { return one.server.format(ctx, []*Node{one}) })
+	return one.replaceDisk(func() error {
+		one.forgetInitialVoters()
+		return one.server.format(ctx, []*Node{one})
+	})
 }
 
 // RestoreDisk moves a directory into the place of the disk of a node that is down.

@@ -45,6 +45,9 @@ func (b Brokerd) properties(s *plan.Cluster, one *Node) (lines []string) {
 	if s.BehavesAsKafka() {
 		lines = append(lines, "windtunnel.behavior=apache-kafka")
 	}
+	if one.Controller && s.HasDynamicQuorum() { // the other controllers must reach it through its proxy
+		lines = append(lines, "advertised.listeners=CONTROLLER://"+one.Address)
+	}
 	if b.PlacementSeed != 0 {
 		lines = append(lines, fmt.Sprint("windtunnel.placement.seed=", b.PlacementSeed))
 	}
@@ -68,7 +71,7 @@ func (Brokerd) readyTime(int) time.Duration           { return readyTime }
 func (b Brokerd) command(one *Node) *exec.Cmd {
 	id := []byte(ClusterID)
 	id[0] += byte(b.Cluster)
-	cmd := exec.Command(b.Path, append(slices.Clip(b.Args), "--config", one.config, "--cluster-id", string(id))...)
+	cmd := exec.Command(b.Path, slices.Concat(b.Args, []string{"--config", one.config, "--cluster-id", string(id)}, one.quorumFlags())...)
 	cmd.Env = append(cmd.Environ(), "BROKERD_DISPOSABLE_DATA=true") // faults replace disks and restore backups on purpose
 	return cmd
 }

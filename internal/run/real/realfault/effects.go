@@ -96,6 +96,9 @@ func init() {
 		return f.addBrokers(index), nil
 	})
 	effects.Define(&spec.Decommission{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
+		if e.Has(spec.RetiresController) {
+			return f.onNodes(e, f.decommissionController), nil
+		}
 		return f.onNodes(e, f.decommission), nil
 	})
 	effects.Define(&spec.Reassign{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {

@@ -19,15 +19,9 @@ import (
 // port and an empty directory, and waits until the cluster names them.
 func (f *Injector) addBrokers(index int) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
-		var added []*process.Node
-		for _, n := range f.Cluster.Nodes {
-			if n.AddedBy != index+1 {
-				continue
-			}
-			if err := n.Start(); err != nil {
-				return "", nil, err
-			}
-			added = append(added, n)
+		added, err := f.startAddedNodes(index)
+		if err != nil {
+			return "", nil, err
 		}
 		return names(added), nil, f.Admin.Until(ctx, "add_brokers "+names(added), func(_ context.Context, m *kadm.Metadata) (bool, error) {
 			missing := slices.ContainsFunc(added, func(n *process.Node) bool {
@@ -36,6 +30,20 @@ func (f *Injector) addBrokers(index int) timeline.Action {
 			return !missing, nil
 		})
 	}
+}
+
+// startAddedNodes starts the nodes that the event at an index adds.
+func (f *Injector) startAddedNodes(index int) (added []*process.Node, err error) {
+	for _, n := range f.Cluster.Nodes {
+		if n.AddedBy != index+1 {
+			continue
+		}
+		if err := n.Start(); err != nil {
+			return nil, err
+		}
+		added = append(added, n)
+	}
+	return added, nil
 }
 
 // decommission takes a broker out of the cluster as an operator's script does:

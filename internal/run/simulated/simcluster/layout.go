@@ -71,8 +71,9 @@ type Host struct {
 	Group string
 	// Software is the release of Kafka that a controller or broker behaves as from its next boot on.
 	Software config.Release
-	// AddedBy is 1 + the index of the event that adds a broker to the running cluster; 0 is none.
+	// AddedBy is 1 + the index of the event that adds a node to the running cluster; 0 is none.
 	AddedBy    int
+	DisksLost  int   // by a controller
 	ProbeKills int64 // by its liveness probe
 	// CleanerFaults counts the active faults that stop a broker's log cleaner. CleanerDiedIn is the boot that has lost it for good.
 	CleanerFaults, CleanerDiedIn int
@@ -263,6 +264,7 @@ func (c *Cluster) nodeHost(h *Host, booted func(*Host, *broker.Node)) sim.HostCo
 			}
 			cfg.Conditions = conditions{cluster: c, host: h, boot: info.Number}
 			c.secure(&cfg)
+			c.configureQuorum(h, &cfg)
 			n := broker.New(cfg)
 			if scale := int64(c.Plan.Modelled.Scale); scale > 1 && n.Logs() != nil {
 				n.Logs().DivideCaches(scale)

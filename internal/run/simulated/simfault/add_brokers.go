@@ -12,6 +12,13 @@ func init() { verbs.Define(&spec.AddBrokers{}, verb{operate: addBrokers}) }
 
 // addBrokers starts brokers for the first time. It lasts until all of them serve.
 func addBrokers(in *Injector, f *Fault) {
+	in.startAddedNodes(f)
+	in.operations.arrivals = append(in.operations.arrivals, f)
+	in.track(f)
+}
+
+// startAddedNodes starts the nodes that an event adds, and makes them the event's hosts.
+func (in *Injector) startAddedNodes(f *Fault) {
 	for i := range in.Hosts {
 		if in.Hosts[i].AddedBy == f.index+1 {
 			f.Hosts = append(f.Hosts, netsim.HostID(i))
@@ -26,8 +33,6 @@ func addBrokers(in *Injector, f *Fault) {
 		}
 		in.World.Start(h, 0)
 	}
-	in.operations.arrivals = append(in.operations.arrivals, f)
-	in.track(f)
 }
 
 // outageOf is the active fault that has taken a whole zone down; nil if there is none.
@@ -40,15 +45,18 @@ func (in *Injector) outageOf(zone string) *Fault {
 	return nil
 }
 
-// arriving reports whether a broker has been added, and has not run yet.
+// arriving reports whether a node has been added, and has not run yet.
 func (in *Injector) arriving(h netsim.HostID) bool {
-	return in.World.Boots(h) == 0 && slices.ContainsFunc(in.operations.arrivals, func(f *Fault) bool { return slices.Contains(f.Hosts, h) })
+	adds := func(f *Fault) bool {
+		return f.Event.Has(spec.AddsBrokers|spec.AddsControllers) && slices.Contains(f.Hosts, h)
+	}
+	return in.World.Boots(h) == 0 && slices.ContainsFunc(in.Begun, adds)
 }
 
-// arrivingIn returns the brokers of a target whose first process is still starting. They are no members yet, but fail with their machines.
+// arrivingIn returns the nodes of a target whose first process is still starting. They are no members yet, but fail with their machines.
 func (in *Injector) arrivingIn(t *spec.Target) []netsim.HostID {
 	switch t.Kind {
-	case spec.TargetZone, spec.TargetNodes, spec.TargetBrokers, spec.TargetAll:
+	case spec.TargetZone, spec.TargetNodes, spec.TargetBrokers, spec.TargetControllers, spec.TargetAll:
 		return slices.DeleteFunc(in.find(t, false), func(h netsim.HostID) bool { return !mark.If(in.arriving(h), "added-before-a-zone-outage") })
 	}
 	return nil // the other targets choose among the members

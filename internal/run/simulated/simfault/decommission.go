@@ -22,6 +22,10 @@ const moveAgainAfter = time.Minute
 func init() { verbs.Define(&spec.Decommission{}, verb{operate: decommission}) }
 
 func decommission(in *Injector, f *Fault) {
+	if f.Event.Has(spec.RetiresController) {
+		decommissionController(in, f)
+		return
+	}
 	in.World.Note(f.Event.Verb() + " " + in.names(f.Hosts))
 	h := &in.Hosts[f.Hosts[0]]
 	d := &departure{fault: f, host: f.Hosts[0], id: h.NodeID, zone: h.Zone, moved: map[replicaOf]clock.Instant{}}

@@ -82,6 +82,10 @@ func (in *Injector) emptyDisk(h netsim.HostID, t *spec.Target) {
 	} else {
 		in.World.LoseDisk(h)
 	}
+	if in.Hosts[h].Role == simcluster.RoleController && in.Plan.HasDynamicQuorum() {
+		in.Hosts[h].DisksLost++ // the new disk is another replica, so the quorum's rules still hold
+		return
+	}
 	in.Invariants.LostTail(h)
 }
 

@@ -29,15 +29,18 @@ type scriptRun struct {
 	script   operator.Script
 	inFlight kmsg.Request // nil between two requests
 	isOver   bool
+	// afterwards runs once the script is complete, unless it is nil.
+	afterwards func()
 }
 
 // runScript opens an event, which lasts until its script ends.
-func (in *Injector) runScript(f *Fault, script operator.Script) {
+func (in *Injector) runScript(f *Fault, script operator.Script) *scriptRun {
 	in.noteChange(f)
 	run := &scriptRun{fault: f, script: script}
 	in.operations.scripts = append(in.operations.scripts, run)
 	in.track(f)
 	run.advance(in)
+	return run
 }
 
 // advance sends the next request unless one is in flight, and reports whether the script has ended.
@@ -46,6 +49,9 @@ func (r *scriptRun) advance(in *Injector) bool {
 		next := r.script.Next()
 		r.inFlight = next.Request
 		in.Operate(client.Operation{Kind: client.Send, Request: next.Request, Broker: next.Broker})
+	}
+	if r.isOver && r.afterwards != nil && !r.fault.noEffect {
+		r.afterwards()
 	}
 	return r.isOver
 }
