@@ -60,6 +60,15 @@ var legacyCalls = []call{
 	{unix.SYS_LSTAT, "lstat", statInto(1), nil},
 }
 
+// legacyDiskCalls are the same for diskCalls.
+var legacyDiskCalls = []call{
+	{unix.SYS_OPEN, "open", func(m *Machine, t *thread) bool { return m.openFile(t, t.pathIn(0), t.intArg(1)) }, nil},
+	{unix.SYS_MKDIR, "mkdir", func(m *Machine, t *thread) bool { return m.makeDirectory(t, t.pathIn(0)) }, nil},
+	{unix.SYS_UNLINK, "unlink", func(m *Machine, t *thread) bool { return m.remove(t, t.pathIn(0), false) }, nil},
+	{unix.SYS_RMDIR, "rmdir", func(m *Machine, t *thread) bool { return m.remove(t, t.pathIn(0), true) }, nil},
+	{unix.SYS_RENAME, "rename", func(m *Machine, t *thread) bool { return m.rename(t, t.pathIn(0), t.pathIn(1)) }, nil},
+}
+
 // trapTimestampCounter makes the instructions that read the processor's clock raise SIGSEGV.
 func trapTimestampCounter(in *injector) {
 	in.call("trap rdtsc", unix.SYS_PRCTL, unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV, 0, 0, 0)

@@ -30,7 +30,7 @@ var calls [lastKnownCall + 1]*call
 
 func init() {
 	families := slices.Concat(timeCalls, timerCalls, futexCalls, pollCalls, readCalls, signalCalls, processCalls, hostCalls, statCalls,
-		socketCalls, stabilizingCalls, refusedCalls, legacyCalls)
+		socketCalls, diskCalls, refusedCalls, legacyCalls)
 	for i := range families {
 		calls[families[i].number] = &families[i]
 	}
@@ -96,7 +96,7 @@ func (m *Machine) serve(t *thread) bool {
 }
 
 // filter places the seccomp program that traps the calls, and returns its address.
-func (in *injector) filter(trapsSyncs bool) uint64 {
+func (in *injector) filter(hasDisk bool) uint64 {
 	const numberField, archField, argumentsField = 0, 4, 16
 	loadField := func(offset int) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: uint32(offset)}
@@ -112,8 +112,8 @@ func (in *injector) filter(trapsSyncs bool) uint64 {
 		loadField(numberField), jump(unix.BPF_JGT, lastKnownCall, 0, 1), refuse,
 	}
 	succeed := unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO}
-	for _, c := range stabilizingCalls {
-		if trapsSyncs {
+	for _, c := range diskCalls {
+		if hasDisk {
 			program = append(program, jump(unix.BPF_JEQ, uint32(c.number), 0, 1), trap)
 		}
 	}
@@ -122,7 +122,7 @@ func (in *injector) filter(trapsSyncs bool) uint64 {
 	}
 	for _, c := range calls {
 		switch {
-		case c == nil, slices.ContainsFunc(stabilizingCalls, func(other call) bool { return other.number == c.number }):
+		case c == nil, slices.ContainsFunc(diskCalls, func(other call) bool { return other.number == c.number }):
 		case c.unless == nil:
 			program = append(program, jump(unix.BPF_JEQ, uint32(c.number), 0, 1), trap)
 		default:

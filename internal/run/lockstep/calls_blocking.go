@@ -49,7 +49,7 @@ func (t *thread) retryPause() time.Duration {
 func writtenData(t *thread) (data []byte, isWrite bool) {
 	var vectors []ioVector
 	switch t.regs.call() {
-	case unix.SYS_WRITE, unix.SYS_SENDTO:
+	case unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_SENDTO:
 		vectors = []ioVector{{t.arg(1), t.arg(2)}}
 	case unix.SYS_WRITEV:
 		vectors = loadVectors(t, t.arg(1), t.arg(2))

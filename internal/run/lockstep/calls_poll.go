@@ -43,7 +43,7 @@ func (m *Machine) epollWait(t *thread, mask *signalSet) bool {
 	if isShort && t.idleWakes >= idleWakesMin {
 		millis = idleWaitMillis
 	}
-	w := m.waitForFiles(t, m.afterMillis(millis), mask, change{3, noTimeout})
+	w := m.waitForFiles(t, m.afterMillis(t, millis), mask, change{3, noTimeout})
 	w.timedOut = func() bool {
 		if isShort {
 			t.idleWakes = min(t.idleWakes+1, 2*idleWakesMin)
@@ -60,7 +60,7 @@ func (m *Machine) epollWait(t *thread, mask *signalSet) bool {
 }
 
 func (m *Machine) pollMillis(t *thread) bool {
-	return m.pollFiles(t, m.waitForFiles(t, m.afterMillis(t.intArg(2)), nil, change{2, noTimeout}))
+	return m.pollFiles(t, m.waitForFiles(t, m.afterMillis(t, t.intArg(2)), nil, change{2, noTimeout}))
 }
 
 func (m *Machine) pollTimed(t *thread) bool {

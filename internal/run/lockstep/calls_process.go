@@ -10,8 +10,15 @@ import (
 var processCalls = []call{
 	{unix.SYS_EXIT, "exit", (*Machine).exitThread, nil},
 	{unix.SYS_EXIT_GROUP, "exit_group", (*Machine).exitProcess, nil},
+	{unix.SYS_EXECVE, "execve", (*Machine).expectProgram, nil},
+	{unix.SYS_EXECVEAT, "execveat", (*Machine).expectProgram, nil},
 	{unix.SYS_WAIT4, "wait4", func(m *Machine, t *thread) bool { return m.waitForChild(t, 2, 3, hasReapedChild) }, nil},
 	{unix.SYS_WAITID, "waitid", func(m *Machine, t *thread) bool { return m.waitForChild(t, 3, 4, hasFilledInfo) }, nil},
+}
+
+func (*Machine) expectProgram(t *thread) bool {
+	t.hasTriedExec = true
+	return true
 }
 
 func (m *Machine) exitThread(t *thread) bool {

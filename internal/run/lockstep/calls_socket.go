@@ -330,7 +330,7 @@ func (f *virtualFile) limitWait(t *thread, w *wait) {
 	var timeout timeValue
 	_, err := binary.Decode(f.options[socketOption{unix.SOL_SOCKET, unix.SO_RCVTIMEO}], littleEndian, &timeout)
 	if err == nil && timeout != (timeValue{}) {
-		w.deadline = f.guest.m.now + timeout.duration(time.Microsecond)
+		w.deadline = f.guest.m.deadlineIn(t, timeout.duration(time.Microsecond))
 		w.timedOut = func() bool { return t.refuse(unix.EAGAIN) }
 	}
 }

@@ -38,12 +38,17 @@ func (m *Machine) read(t *thread, clockID int) time.Duration {
 	return m.now + t.guest.clock.offset(clockID)
 }
 
+// deadlineIn returns when a span will have passed on the clocks of a thread's host.
+func (m *Machine) deadlineIn(t *thread, span time.Duration) time.Duration {
+	return m.now + t.guest.clock.trueLength(span)
+}
+
 // after returns the deadline of a timeout in a thread's memory. A null pointer means no timeout.
 func (m *Machine) after(t *thread, at uint64, unit time.Duration) time.Duration {
 	if at == 0 {
 		return Never
 	}
-	return m.now + load[timeValue](t, at).duration(unit)
+	return m.deadlineIn(t, load[timeValue](t, at).duration(unit))
 }
 
 // when is after for a time on a clock.
@@ -51,15 +56,15 @@ func (m *Machine) when(t *thread, at uint64, clockID int) time.Duration {
 	if at == 0 {
 		return Never
 	}
-	return load[timeValue](t, at).duration(time.Nanosecond) - t.guest.clock.offset(clockID)
+	return m.deadlineIn(t, load[timeValue](t, at).duration(time.Nanosecond)-m.read(t, clockID))
 }
 
 // afterMillis is after for an argument in milliseconds, of which a negative one means no timeout.
-func (m *Machine) afterMillis(millis int) time.Duration {
+func (m *Machine) afterMillis(t *thread, millis int) time.Duration {
 	if millis < 0 {
 		return Never
 	}
-	return m.now + time.Duration(millis)*time.Millisecond
+	return m.deadlineIn(t, time.Duration(millis)*time.Millisecond)
 }
 
 // writeRemaining tells a thread how much of its timeout is left.

@@ -84,7 +84,8 @@ func (m *Machine) setAlarm(p *process, value timerValue) (former timerValue) {
 	}
 	m.disarm(p.alarm)
 	if left := value.Left.duration(time.Microsecond); left > 0 {
-		m.arm(p.alarm, m.now+left, value.Interval.duration(time.Microsecond))
+		c := p.guest.clock
+		m.arm(p.alarm, m.now+c.trueLength(left), c.trueLength(value.Interval.duration(time.Microsecond)))
 	}
 	return former
 }
@@ -186,13 +187,13 @@ func (m *Machine) setTimer(t *thread, x *timer) bool {
 	if !value.Left.isValid(time.Nanosecond) || !value.Interval.isValid(time.Nanosecond) {
 		return t.refuse(unix.EINVAL)
 	}
-	due := m.now + value.Left.duration(time.Nanosecond)
+	left := value.Left.duration(time.Nanosecond)
 	if t.arg(1)&unix.TIMER_ABSTIME != 0 {
-		due -= m.read(t, x.clockID)
+		left -= m.read(t, x.clockID)
 	}
 	m.disarm(x)
 	if value.Left != (timeValue{}) {
-		m.arm(x, due, value.Interval.duration(time.Nanosecond))
+		m.arm(x, m.deadlineIn(t, left), t.guest.clock.trueLength(value.Interval.duration(time.Nanosecond)))
 	}
 	if t.arg(3) == 0 {
 		return t.answer(0)

@@ -18,6 +18,10 @@ import (
 type clockPage struct {
 	file   int
 	memory []byte
+
+	driftPPM int64
+	// driftRest is the drift that is less than a nanosecond so far, in millionths of one.
+	driftRest int64
 }
 
 // The words of the first page.
@@ -36,6 +40,8 @@ const (
 	uptimeAtStart = 1000 * time.Second
 	functionSize  = 128
 )
+
+var monotonicClocks = []int{unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_BOOTTIME}
 
 // clockFunction is the code that replaces a function of the vDSO.
 type clockFunction struct {
@@ -57,8 +63,8 @@ func newClockPage(epoch time.Time) (*clockPage, error) {
 		closeFile(file)
 		return nil, err
 	}
-	c := &clockPage{file, memory}
-	for _, id := range []int{unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_BOOTTIME} {
+	c := &clockPage{file: file, memory: memory}
+	for _, id := range monotonicClocks {
 		c.set(offsetWords+id, uptimeAtStart)
 	}
 	if !epoch.IsZero() {
@@ -84,8 +90,37 @@ func (c *clockPage) set(word int, value time.Duration) {
 
 // lend gives the time to the thread that is about to run. Each of its reads moves the time on.
 func (c *clockPage) lend(now time.Duration) {
-	c.set(nowWord, now)
+	c.catchUp(now)
 	c.set(readsWord, readsInAStep)
+}
+
+const million = 1_000_000
+
+// catchUp moves the page to the machine's time. The clocks drift only over that span, and never during the reads of one step, so
+// that no monotonic clock goes back.
+func (c *clockPage) catchUp(now time.Duration) {
+	elapsed := int64(now - c.time())
+	c.set(nowWord, now)
+	if c.driftPPM == 0 {
+		return
+	}
+	rest := elapsed%million*c.driftPPM + c.driftRest
+	gain := time.Duration(elapsed/million*c.driftPPM + rest/million)
+	c.driftRest = rest % million
+	c.shift(gain)
+	for _, id := range monotonicClocks {
+		c.set(offsetWords+id, c.offset(id)+gain)
+	}
+}
+
+// trueLength is how long the machine takes for a span on the guest's clocks.
+func (c *clockPage) trueLength(span time.Duration) time.Duration {
+	if c.driftPPM == 0 {
+		return span
+	}
+	const longest = 100 * 365 * 24 * time.Hour // so that nothing overflows at half the speed
+	span, rate := min(span, longest), time.Duration(million+c.driftPPM)
+	return span/rate*million + (span%rate*million+rate-1)/rate
 }
 
 func (c *clockPage) time() time.Duration { return c.get(nowWord) }

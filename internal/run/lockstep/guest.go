@@ -38,9 +38,8 @@ type Command struct {
 	// Address is the host's IPv4 address. Network carries its connections to other hosts; without one they are refused.
 	Address netip.Addr
 	Network Network
-	// Stabilized, unless it is nil, is told the path and the size of a file after each sync and each truncation. With that, its owner
-	// can take from the files what a power loss would.
-	Stabilized func(path string, size int64, isSynced bool)
+	// Disk, unless it is nil, gives the guest the directory DiskDir, and decides about each change of its files.
+	Disk Disk
 }
 
 // Mount shows the file or directory Source at Target.
@@ -56,7 +55,9 @@ type Guest struct {
 	address netip.Addr
 	network Network
 
-	stabilized func(path string, size int64, isSynced bool) // may be nil
+	disk       Disk // may be nil
+	diskRoot   *os.Root
+	diskDevice uint64
 
 	init      *thread  // the first process of the namespace, which only keeps the namespace alive
 	root      *process // the command
@@ -85,7 +86,7 @@ type output struct {
 // Start starts a command. Its first instruction runs when the seed gives it a turn.
 func (m *Machine) Start(c Command) (*Guest, error) {
 	g := &Guest{
-		m: m, name: c.Name, address: c.Address, network: c.Network, nextPort: firstEphemeralPort, resolver: -1, stabilized: c.Stabilized,
+		m: m, name: c.Name, address: c.Address, network: c.Network, nextPort: firstEphemeralPort, resolver: -1, disk: c.Disk,
 		outputs: [...]output{{c.Output, -1}, {c.Errors, -1}},
 		files:   map[uint64]*virtualFile{}, inodes: map[fileID]*seenFile{},
 	}
@@ -120,6 +121,11 @@ func (g *Guest) start(c Command) (err error) {
 	}
 	if err := g.prepareHost(c); err != nil {
 		return err
+	}
+	if g.disk != nil {
+		if err := g.prepareDisk(); err != nil {
+			return err
+		}
 	}
 	return g.forkCommand()
 }
@@ -289,7 +295,7 @@ func (g *Guest) forkCommand() error {
 		return err
 	}
 	in = t.injector()
-	in.call("install a seccomp filter", unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, in.filter(g.stabilized != nil))
+	in.call("install a seccomp filter", unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, in.filter(g.disk != nil))
 	if in.err != nil {
 		return &Forbidden{What: in.failed, Err: in.err}
 	}
@@ -328,6 +334,14 @@ func (g *Guest) Resume() {
 // ShiftClock moves the guest's time of day. Its monotonic clock and the waits that have begun stay as they are.
 func (g *Guest) ShiftClock(by time.Duration) { g.clock.shift(by) }
 
+// SetDrift lets the guest's clocks gain so many parts per million from now on, or lose them. The waits that have begun keep their ends.
+func (g *Guest) SetDrift(ppm int64) {
+	if ppm != g.clock.driftPPM {
+		g.clock.catchUp(g.m.now)
+		g.clock.driftPPM = ppm
+	}
+}
+
 // Kill ends all processes of the guest at once. Their connections end as those of killed processes do.
 func (g *Guest) Kill() {
 	m := g.m
@@ -346,6 +360,9 @@ func (g *Guest) Kill() {
 	}
 	closeFile(g.resolver)
 	g.clock.close()
+	if g.diskRoot != nil {
+		_ = g.diskRoot.Close() // a directory has nothing to write
+	}
 	m.hasNews = true
 }
 

@@ -46,28 +46,6 @@ func TestIdleEventLoopWakesLess(t *testing.T) {
 	}
 }
 
-var syncingProgram = program("syncing", func() {
-	file := must(os.Create("/dev/shm/file"))
-	must(file.WriteString("12345"))
-	fmt.Println(file.Sync(), file.Truncate(2), must(file.Stat()).Size(), unix.Fsync(99))
-})
-
-// Goal: the owner of a guest learns of syncs and truncations, which have the kernel's results.
-func TestStabilized(t *testing.T) {
-	var told []string
-	c := self(syncingProgram)
-	c.Stabilized = func(path string, size int64, isSynced bool) {
-		told = append(told, fmt.Sprint(path, " ", size, " ", isSynced))
-	}
-	got, err := runInMachine(Config{}, c)
-	if err != nil || got.Output != "<nil> <nil> 2 bad file descriptor\n" {
-		t.Errorf("%v: %+v", err, got)
-	}
-	if want := "/dev/shm/file 5 true, /dev/shm/file 2 false"; strings.Join(told, ", ") != want {
-		t.Errorf("got %q, want %q", told, want)
-	}
-}
-
 // Goal: the seed decides a race between processes.
 func TestSeedChoosesTheOrder(t *testing.T) {
 	racing := Command{Name: "guest", Args: []string{"sh", "-c", "for i in 1 2 3 4 5 6; do echo $i & done; wait"}}

@@ -24,9 +24,9 @@ func (t *thread) loadRegisters()  { t.moveRegisters(unix.PTRACE_GETREGS) }
 func (t *thread) storeRegisters() { t.moveRegisters(unix.PTRACE_SETREGS) }
 
 // pollStatus returns 0 unless a thread has changed already. It usually has, because it shares the machine's processor.
-func pollStatus(status *unix.WaitStatus) (tid int) {
+func pollStatus(awaited int, status *unix.WaitStatus) (tid int) {
 	const flags = unix.WALL | unix.WNOTHREAD | unix.WNOHANG
-	pid, _, errno := unix.RawSyscall6(unix.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(status)), flags, 0, 0, 0)
+	pid, _, errno := unix.RawSyscall6(unix.SYS_WAIT4, uintptr(awaited), uintptr(unsafe.Pointer(status)), flags, 0, 0, 0)
 	if errno != 0 {
 		return 0
 	}

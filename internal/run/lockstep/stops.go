@@ -121,7 +121,7 @@ func (m *Machine) adoptChild(creator *thread) *thread {
 	}
 	tid := int(message)
 	for !m.unborn[tid] && m.err == nil {
-		m.nextStatus()
+		m.nextStatus(anyThread)
 	}
 	delete(m.unborn, tid)
 	status, g := statusOf(tid), creator.guest
@@ -143,8 +143,12 @@ func (m *Machine) nextStop(t *thread) unix.WaitStatus {
 	m.stops++
 	m.watcher.watch(t)
 	defer m.watcher.watch(nil)
+	awaited := t.tid
+	if t.tid == t.process.pid || t.hasTriedExec { // the end of a process, and execve, wait until the other threads are buried
+		awaited = anyThread
+	}
 	for m.err == nil {
-		tid, status := m.nextStatus()
+		tid, status := m.nextStatus(awaited)
 		if tid == t.process.pid && tid != t.tid && status.TrapCause() == unix.PTRACE_EVENT_EXEC {
 			m.takeOverLeader(t)
 		}
@@ -164,11 +168,14 @@ func (m *Machine) takeOverLeader(t *thread) {
 	m.threads[t.tid] = t
 }
 
-// nextStatus waits for the next change of any thread. It leaves alone the children that the rest of this process has started.
-func (m *Machine) nextStatus() (tid int, status unix.WaitStatus) {
+// anyThread makes the kernel look at every thread of the machine, of which a few JVMs have hundreds.
+const anyThread = -1
+
+// nextStatus waits for the next change of a thread. It leaves alone the children that the rest of this process has started.
+func (m *Machine) nextStatus(awaited int) (tid int, status unix.WaitStatus) {
 	var err error
-	for tid = pollStatus(&status); tid <= 0 && (err == nil || err == unix.EINTR); {
-		tid, err = unix.Wait4(-1, &status, unix.WALL|unix.WNOTHREAD, nil)
+	for tid = pollStatus(awaited, &status); tid <= 0 && (err == nil || err == unix.EINTR); {
+		tid, err = unix.Wait4(awaited, &status, unix.WALL|unix.WNOTHREAD, nil)
 	}
 	if !m.check("wait for a program", err) {
 		return 0, 0
@@ -230,7 +237,7 @@ func (m *Machine) releaseVforkParent(p *process) {
 // awaitEnd waits until the kernel has removed a process that is ending. Until then its files may still be open.
 func (m *Machine) awaitEnd(p *process) {
 	for m.threads[p.pid] != nil {
-		if tid, _ := m.nextStatus(); tid == 0 {
+		if tid, _ := m.nextStatus(anyThread); tid == 0 {
 			return
 		}
 	}

@@ -52,7 +52,9 @@ type thread struct {
 	blockedFor time.Duration
 	// childEventsSeen is set while the thread repeats a wait for a child that has just found none.
 	childEventsSeen *int
-	isGone          bool
+	// hasTriedExec is set once the thread has called execve, in which it can lose its id.
+	hasTriedExec bool
+	isGone       bool
 }
 
 func (p *process) name() string {
