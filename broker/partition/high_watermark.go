@@ -58,9 +58,9 @@ func (m *Manager) highWatermarkTarget(c *step.Context, p *Partition) int64 {
 
 // awaitsISR says that a replica outside the ISR is so close to joining that the
 // high watermark waits for it. Otherwise a leader alone in its ISR would run
-// ahead of every follower for ever.
+// ahead of every follower for ever. Kafka also waits for a follower whose log directory has failed.
 func (m *Manager) awaitsISR(now clock.Instant, p *Partition, f *follower) bool {
-	return m.isCaughtUp(now, p, f) && m.eligible(p, f)
+	return m.isCaughtUp(now, p, f) && m.eligible(f) && (m.cfg.Behavior.IsKafka() || !m.isOffline(p, f))
 }
 
 // isCaughtUp says that a follower has everything, or had it less than

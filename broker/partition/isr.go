@@ -69,7 +69,7 @@ type sentAlter struct {
 
 // maybeExpand proposes a follower that has caught up for the ISR.
 func (m *Manager) maybeExpand(c *step.Context, p *Partition, f *follower) {
-	if p.pending.kind != unchanged || slices.Contains(p.isr, f.id) || !m.holdsAll(p, f) || !m.eligible(p, f) {
+	if p.pending.kind != unchanged || slices.Contains(p.isr, f.id) || !m.holdsAll(p, f) || !m.eligible(f) || m.isOffline(p, f) {
 		return
 	}
 	p.pending.isr = append(append(p.pending.isr[:0], p.isr...), f.id)
@@ -102,13 +102,16 @@ func (m *Manager) holdsAll(p *Partition, f *follower) bool {
 // eligible says that the controller would accept a follower: neither fenced nor
 // shutting down (KIP-841), and in the incarnation that fetched (KIP-903), so
 // that a broker that lost its tail in a crash cannot return on the strength of
-// a fetch from before. For the same reason its log directory must be online.
-func (m *Manager) eligible(p *Partition, f *follower) bool {
+// a fetch from before.
+func (m *Manager) eligible(f *follower) bool {
 	b := m.image.Broker(f.id)
-	if b != nil && b.Directories != nil && m.inOfflineDirectory(p, f.id) {
-		return false
-	}
 	return b != nil && !b.Fenced && !b.InControlledShutdown && (b.Epoch == f.brokerEpoch || m.cfg.Bugs.Has(bugs.IgnoreBrokerEpoch))
+}
+
+// isOffline says that a follower's log directory has failed, so that its last fetch proves nothing.
+func (m *Manager) isOffline(p *Partition, f *follower) bool {
+	b := m.image.Broker(f.id)
+	return b != nil && b.Directories != nil && m.inOfflineDirectory(p, f.id)
 }
 
 // maybeShrink proposes an ISR without those that have not been caught up for

@@ -36,6 +36,7 @@ func TestKafkaFailsWhereOurBrokerPasses(t *testing.T) {
 	for name, asOnKafka := range map[string]func(*reports.Result) bool{
 		"flush-ms":      func(r *reports.Result) bool { return r.Records.Lost > 500 }, // of 2,000 that were never flushed
 		"restart-one":   func(r *reports.Result) bool { return measuredDuration(t, r) >= 11*time.Second },
+		"follower-disk": func(r *reports.Result) bool { return measuredDuration(t, r).Round(2*time.Second) == 30*time.Second },
 		"kill-recovery": func(r *reports.Result) bool { return !r.Thresholds[0].Held },
 	} {
 		path := "../testdata/kafka/" + name + ".yaml"

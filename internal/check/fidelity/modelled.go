@@ -27,6 +27,11 @@ var brokerRules = []Difference{
 		Ours:  "A snapshot keeps five batches.",
 	},
 	{
+		ID: "offline-follower", Evidence: Measured,
+		Kafka: "When a follower's log directory fails, the high watermark still waits for it, for `replica.lag.time.max.ms`.",
+		Ours:  "The high watermark goes on once the follower has left the ISR.",
+	},
+	{
 		ID: "late-remote-read", Evidence: Read,
 		Kafka: "A read from the object store that outlasts `remote.fetch.max.wait.ms` is discarded, so a slow store serves nothing.",
 		Ours:  "The next fetch gets the result.",
