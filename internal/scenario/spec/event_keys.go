@@ -92,9 +92,9 @@ func (e *Event) Bandwidth() Bandwidth {
 	return cmp.Or(As[DiskFault](e.Action).Bandwidth, As[LinkFault](e.Action).Bandwidth, As[StoreFault](e.Action).Bandwidth)
 }
 
-// Zones are the two ends of a link, or the zones of new brokers.
+// Zones are the two ends of a link, or the zones of new nodes.
 func (e *Event) Zones() []string {
-	return slices.Concat(As[LinkFault](e.Action).Zones, As[AddBrokers](e.Action).Zones)
+	return slices.Concat(As[LinkFault](e.Action).Zones, As[AddBrokers](e.Action).Zones, As[AddControllers](e.Action).Zones)
 }
 
 // Between has the two sides of a partition or a link.

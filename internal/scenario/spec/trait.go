@@ -35,6 +35,9 @@ const (
 	MovesReplicas     // to other brokers
 	AddsBrokers       // that the cluster does not have at the start
 	RetiresBroker     // its target leaves the cluster for good
+	ChangesVoters     // which needs a dynamic quorum
+	AddsControllers   // that the cluster does not have at the start
+	RetiresController // its target leaves the quorum and the cluster for good
 	ChangesPartitions // a topic gets other partitions, which groups must assign
 	DeletesRecords    // whether or not they have been read
 	DeletesTopic      // and may create another of its name

@@ -16,19 +16,12 @@ const (
 	DynamicQuorum = "dynamic"
 )
 
-// The traits of events that change the quorum. They take the highest bits of a Trait.
-const (
-	ChangesVoters     Trait = 1 << (63 - iota) // which needs a dynamic quorum
-	AddsControllers                            // that the cluster does not have at the start
-	RetiresController                          // its target leaves the cluster for good
-)
-
 // controllersMax bounds the controllers of a run, with those that the timeline adds.
 const controllersMax = 16
 
 // AddControllers is the operator action add_controllers.
 type AddControllers struct {
-	NewZones []string `key:"zones" need:"yes" repeats:"yes" doc:"the zone of each new controller."`
+	Zones []string `key:"zones" need:"yes" repeats:"yes" doc:"the zone of each new controller."`
 }
 
 // ReplaceController is the operator action replace_controller.
@@ -72,10 +65,10 @@ func (l *loader) addControllers(s *Scenario) *yamltree.Error {
 		if s.Cluster.Name != "" {
 			return l.Refuse(s.pathOf(e)+"/operator", "add_controllers is not simulated with several clusters")
 		}
-		if l.Has(path) && len(a.NewZones) == 0 {
+		if l.Has(path) && len(a.Zones) == 0 {
 			return l.Refuse(path, "zones must list the zone of each new controller")
 		}
-		for j, zone := range a.NewZones {
+		for j, zone := range a.Zones {
 			if err := l.knownZone(s, zone, fmt.Sprintf("%s[%d]", path, j)); err != nil {
 				return err
 			}
@@ -135,7 +128,7 @@ func (l *loader) checkControllerRemoval(s *Scenario, e *Event, place string) *ya
 		switch o := &s.Timeline[i]; {
 		case o.At > e.At:
 		case o.has(AddsControllers):
-			remaining += len(As[AddControllers](o.Action).NewZones)
+			remaining += len(As[AddControllers](o.Action).Zones)
 		case o.has(RetiresController):
 			remaining--
 		}
@@ -153,7 +146,7 @@ func (a *AddControllers) arrange(g *Generator, e *Event) bool {
 	}
 	e.At = g.millis("controllers added at", g.From, g.Until)
 	for range g.number("new controllers", 1, 2) {
-		a.NewZones = append(a.NewZones, pick(g, "zone", g.zones()...))
+		a.Zones = append(a.Zones, pick(g, "zone", g.zones()...))
 	}
 	return true
 }
