@@ -82,7 +82,7 @@ func TestVirtualTimeRefuses(t *testing.T) {
 	simrun := buildSimrun(t)
 	for flags, says := range map[string]string{
 		"--dependency db=localhost:1":        "let simrun start that server",
-		"--against kafka":                    "leave out --time virtual",
+		"--brokerd brokerd":                  "leave out --time virtual",
 		"--set program.tls=true --time real": "work only in virtual time",
 		"--with db=true":                     "the server db exited by itself",
 		"--cases 5 --time real":              "work only in virtual time",

@@ -32,7 +32,7 @@ type Result struct {
 	Verdict        Verdict  `json:"verdict"`
 	Reasons        []Reason `json:"typed_reasons,omitempty"` // why the verdict is not pass; With sets both
 	Real           bool     `json:"real,omitempty"`          // on processes: unless InLockstep, times are real and nothing repeats it
-	Against        string   `json:"against,omitempty"`       // what a real run ran on, if not brokerd: "Apache Kafka 4.4.0"
+	Against        string   `json:"against,omitempty"`       // what the nodes ran, if not our broker: "Apache Kafka 4.4.0"
 	Partial        bool     `json:"partial,omitempty"`       // interrupted: figures cover the time up to then
 	TraceHash      string   `json:"trace_hash"`
 	Events         uint64   `json:"events"`

@@ -43,7 +43,13 @@ func (world) Shorten(s *spec.Scenario) (*spec.Scenario, string) {
 
 func (world) CheckJava() error { return real.CheckJava() }
 
-func (world) CheckVirtualTime(s *spec.Scenario) error { return real.CheckVirtualTime(s) }
+func (world) CheckVirtualTime(s *spec.Scenario, onKafka bool) error {
+	return real.CheckVirtualTime(s, onKafka)
+}
+
+func (world) CheckForKafka(s *spec.Scenario) (inVirtualTime, inRealTime error) {
+	return runner.CheckForKafka(s), real.CheckForKafka(s)
+}
 
 func (world) Check(ctx context.Context, s *spec.Scenario, o cli.WorldOptions) error {
 	if !o.Kafka {

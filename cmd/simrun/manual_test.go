@@ -100,6 +100,8 @@ var manualPages = []manualPage{
 
 // pagesOfOtherTests are the remaining pages in the folders of the tasks, and what runs their examples.
 var pagesOfOtherTests = map[string]string{
+	"docs/brokerd/controllers.md":     "TestVotersChange of cmd/brokerd",
+	"docs/cluster/on-kafka.md":        "make against-kafka",
 	"docs/start/gallery.md":           "make site",
 	"docs/start/questions.md":         "it has no example",
 	"docs/start/trust.md":             "it has no example",

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
-	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
 )
@@ -28,15 +27,14 @@ workload: { producers: [{ name: shop, topic: orders, rate: 50/s }] }
 func TestSeveralClustersAreRefused(t *testing.T) {
 	s := scenariotest.Parse(t, twoClusters)
 	_, run := Run(t.Context(), s, Options{})
-	_, sideBySide := RunSideBySide(t.Context(), []*spec.Scenario{s}, Options{})
 	_, find := FindKafka(t.Context(), s, t.TempDir(), nil)
-	for i, err := range []error{run, sideBySide, find, CheckForKafka(s), InstallClients(t.Context(), s, nil, nil)} {
+	for i, err := range []error{run, find, CheckForKafka(s), InstallClients(t.Context(), s, nil, nil)} {
 		if !errors.Is(err, errSeveralClusters) {
 			t.Errorf("call %d: %v", i, err)
 		}
 	}
-	if short, _ := Shorten(s, DefaultLimits()); short != s || SideBySide(s, s) {
-		t.Error("the scenario was shortened, or may share a cluster")
+	if short, _ := Shorten(s, DefaultLimits()); short != s {
+		t.Error("the scenario was shortened")
 	}
 }
 

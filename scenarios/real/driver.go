@@ -41,7 +41,7 @@ type run struct {
 	options  Options
 	dir      string
 	drivers  *driverload.Drivers
-	shared   *sharedTimeline // nil unless another run injects the faults too
+
 	// several has the runs of several clusters, in the order of the file. Only the run with the workload has the list.
 	several []*run
 
@@ -367,7 +367,7 @@ func (r *run) stopMeter() *starvation.Report {
 func (r *run) runTimeline(endLoad func()) {
 	var timelines []*wait.Group
 	for _, c := range r.clusters() {
-		timelines = append(timelines, c.startTimeline())
+		timelines = append(timelines, c.faults.Start(c.ctx))
 	}
 	if r.program != nil {
 		r.workload.AwaitFirstRecords()

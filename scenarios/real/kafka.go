@@ -13,7 +13,10 @@ import (
 
 // Kafka is an installation of Apache Kafka. With it in Options, a run starts Kafka's brokers and controllers instead of
 // brokerd, and entries that name no client run on its Java clients instead of franz-go.
-type Kafka struct{ jvm *kafkajvm.Installation }
+type Kafka struct {
+	jvm  *kafkajvm.Installation
+	home string
+}
 
 // FindKafka returns the Apache Kafka of a scenario's cluster.release. home is an unpacked release, and must be that release.
 // With an empty home, Maven fetches the release. Either way it needs a JDK 17 or later.
@@ -25,7 +28,7 @@ func FindKafka(ctx context.Context, s *spec.Scenario, home string, progress func
 	if err != nil {
 		return nil, err
 	}
-	return &Kafka{jvm}, nil
+	return &Kafka{jvm, home}, nil
 }
 
 // String names the release, for example "Apache Kafka 4.4.0".

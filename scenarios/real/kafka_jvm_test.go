@@ -78,7 +78,7 @@ timeline:
 
 // The cut loses records only if the proxies know every connection between Kafka's nodes.
 func TestLossOnKafkaIsFound(t *testing.T) {
-	text, err := os.ReadFile("../../internal/dev/calibration/acks-1-loss.yaml")
+	text, err := os.ReadFile("../../internal/dev/calibration/brokers/acks-1-loss.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

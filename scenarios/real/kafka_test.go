@@ -51,7 +51,7 @@ duration: 1s
 cluster: { `+c.keys+`, controllers: 1, brokers: 3 }
 topics: { orders: { partitions: 1, replication.factor: 3 } }
 workload: { producers: [{ name: shop, topic: orders, rate: 1/s }] }`)).Only()
-		k := &Kafka{&kafkajvm.Installation{Release: c.home}}
+		k := &Kafka{jvm: &kafkajvm.Installation{Release: c.home}}
 		err := errors.Join(checkFor(support.Kafka, s), process.CheckRelease(k.jvm, s))
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v", c, err)

@@ -25,9 +25,6 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 		res.Nodes = r.nodes()
 	}
 	notes = append(notes, r.reportOthers(&run, res, checked)...)
-	if s := run.Starvation; r.options.Delayed != nil {
-		r.options.Delayed(Delays{Measured: s.Measured, Waited: s.Lost(0, s.Measured), Standstill: s.Longest().Standstill})
-	}
 	for _, text := range unsettled {
 		run.Doubts = append(run.Doubts, reports.Reason{Kind: reports.NotSettled, Text: text})
 	}

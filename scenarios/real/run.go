@@ -35,19 +35,10 @@ type Options struct {
 	SeedsPlacement bool
 	// BeforeLoad is called when the cluster is ready; the clients start when it returns. It may be nil.
 	BeforeLoad func()
-	// Delayed receives, at the end, how long the run's processes waited for a processor. It may be nil.
-	Delayed func(Delays)
 	// Requests receives each request from the start of the clients on, in many goroutines. It may be nil.
 	Requests func(reports.Request)
 	// Restarted receives the time from a broker's later launch to its first registration: its start_time. It may be nil.
 	Restarted func(time.Duration)
-}
-
-// Delays is how long the processes of a run waited for a processor.
-type Delays struct {
-	Measured   time.Duration // the length of the run
-	Waited     time.Duration // the time in which any of them waited
-	Standstill time.Duration // the longest wait in one piece
 }
 
 // Run carries the scenario out, as it is: see Shorten. An error means that the

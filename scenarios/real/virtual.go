@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/windtunnel/windtunnel/internal/check/verdict"
+	"github.com/windtunnel/windtunnel/internal/run/kafkanodes"
 	"github.com/windtunnel/windtunnel/internal/run/program/virtual"
 	"github.com/windtunnel/windtunnel/internal/run/real/franzload"
 	"github.com/windtunnel/windtunnel/internal/run/real/journal"
@@ -22,16 +23,19 @@ import (
 )
 
 // CheckVirtualTime returns why a scenario cannot run in virtual time on this system, or nil if it can.
-func CheckVirtualTime(s *spec.Scenario) error {
-	if len(s.Clusters) > 0 {
+func CheckVirtualTime(s *spec.Scenario, onKafka bool) error {
+	switch {
+	case len(s.Clusters) > 0:
 		return &virtual.Obstacle{Why: "the scenario has several clusters."}
+	case onKafka:
+		return virtual.CheckOnKafka(plan.Compile(s).Only().FullSize)
 	}
 	return virtual.Check(plan.Compile(s).Only().FullSize)
 }
 
 // runInVirtualTime is runPlan with the cluster, the clock and the network of package virtual.
 func runInVirtualTime(ctx context.Context, s *spec.Scenario, o Options) (res *reports.Result, err error) {
-	if err := CheckVirtualTime(s); err != nil {
+	if err := CheckVirtualTime(s, o.Kafka != nil); err != nil {
 		return nil, err
 	}
 	r, err := newRun(ctx, plan.Compile(s).Only().FullSize, o)
@@ -39,6 +43,11 @@ func runInVirtualTime(ctx context.Context, s *spec.Scenario, o Options) (res *re
 		return nil, err
 	}
 	place := virtual.Options{Seed: o.Seed, Zone: o.Guest.Zone, Dir: r.dir}
+	if o.Kafka != nil {
+		if place.Kafka, err = kafkanodes.FindReleases(ctx, r.scenario, o.Kafka.home, r.options.Progress); err != nil {
+			return r.finish(nil, err)
+		}
+	}
 	err = virtual.Run(ctx, r.scenario, place, func(inside context.Context, c virtual.Cluster) (err error) {
 		defer r.close()
 		r.ctx, r.tasks, r.virtual = inside, wait.SchedulerOf(inside), c

@@ -4,6 +4,8 @@ package runner_test
 
 import (
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,8 +49,8 @@ func TestSeedRepeatsOnKafka(t *testing.T) {
 	if again.Result.TraceHash != r.TraceHash {
 		t.Errorf("one seed gave the traces %s and %s", r.TraceHash, again.Result.TraceHash)
 	}
-	if own.Result.Verdict != reports.Pass || !again.Result.HasReason(reports.ThresholdUnchecked) ||
-		!again.Result.HasReason(reports.GuaranteeUnavailable) {
+	if own.Result.Verdict != reports.Pass || !again.Result.HasReason(reports.GuaranteeUnavailable) ||
+		again.Result.Thresholds[0].Measured != own.Result.Thresholds[0].Measured+" on Windtunnel's broker" {
 		t.Errorf("the expectations gave %v, and %v on Kafka", own.Result.ReasonTexts(), again.Result.ReasonTexts())
 	}
 }
@@ -66,5 +68,76 @@ func TestOperationsOnKafka(t *testing.T) {
 	kafka, own := onBoth(t, "operations", "")
 	if r := kafka.Result; r.Verdict != reports.Pass || r.FaultsInjected != own.Result.FaultsInjected || r.ControllerElections == 0 {
 		t.Errorf("%s with %d faults and %d new controllers: %v", r.Verdict, r.FaultsInjected, r.ControllerElections, r.ReasonTexts())
+	}
+}
+
+// Goal: each fault of a disk reaches Kafka, which halts where our broker does, and no record is lost.
+func TestDisksOnKafka(t *testing.T) {
+	kafka, own := onBoth(t, "disks", "")
+	r := kafka.Result
+	haltsAsOurs := len(r.Halts) == 2 && r.Halts[0].Cause == reports.HaltDiskFull
+	if r.Verdict != reports.Pass || r.FaultsInjected != own.Result.FaultsInjected || !haltsAsOurs {
+		t.Errorf("%s with %d faults and the halts %+v: %v", r.Verdict, r.FaultsInjected, r.Halts, r.ReasonTexts())
+	}
+}
+
+// Goal: a broker restarts with other jars, and deletes old records as the scenario permits.
+func TestUpgradeOnKafka(t *testing.T) {
+	kafka, _ := onBoth(t, "upgrade", "")
+	if r := kafka.Result; r.Verdict != reports.Pass {
+		t.Error(r.ReasonTexts())
+	}
+	for _, want := range []string{"Kafka version: 3.9", "Kafka version: 4.0", "retention time 20000ms breach"} {
+		if !strings.Contains(string(kafka.Files["broker-1.log"]), want) {
+			t.Errorf("the broker's log lacks %q", want)
+		}
+	}
+}
+
+// Goal: a group reads from the object store, so it waits for the end of the store's outage.
+func TestTieredStorageOnKafka(t *testing.T) {
+	kafka, _ := onBoth(t, "tiered", "expect: { during_fault: { fetch_unavailability: max>2s } }\n")
+	if r := kafka.Result; r.Verdict != reports.Pass || r.FaultsInjected != 2 || r.Records.Delivered != 600 {
+		t.Errorf("%s with %d faults and %+v: %v", r.Verdict, r.FaultsInjected, r.Records, r.ReasonTexts())
+	}
+}
+
+// Goal: each published bug fails on the release that has it, and passes on the release with the fix.
+func TestPublishedBugsOnKafka(t *testing.T) {
+	paths, _ := filepath.Glob("../kafka-bugs/*.yaml")
+	if len(paths) < 3 {
+		t.Fatal(paths)
+	}
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		fixedIn := regexp.MustCompile(`# fixed in: (.*)`).FindSubmatch(text)[1]
+		fixed := regexp.MustCompile(`release: ".*"`).ReplaceAll(text, []byte(`release: "`+string(fixedIn)+`"`))
+		for want, version := range map[reports.Verdict][]byte{reports.Fail: text, reports.Pass: fixed} {
+			s, err := spec.Load(version, path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			out, err := runner.Run(s, runner.Options{Seed: uint64(s.Seed), Kafka: &runner.Kafka{}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r := out.Result; r.Verdict != want {
+				t.Errorf("%s on %s: %s, want %s: %v", s.Name, r.Against, r.Verdict, want, r.ReasonTexts())
+			}
+		}
+	}
+}
+
+// Goal: the failure of one disk takes only that log directory offline, and stalls the writes as long as in our broker.
+func TestOneDiskOfSeveralOnKafka(t *testing.T) {
+	kafka, own := onBoth(t, "../../../testdata/kafka/follower-disk", "")
+	for _, r := range []*reports.Result{kafka.Result, own.Result} {
+		stall := r.Unavailability[0].LongestSeconds
+		if stall < 29 || stall > 31 || r.Records.Lost > 0 || len(r.Halts) > 0 || len(r.FailedDisks) != 1 {
+			t.Errorf("a stall of %v s, with the halts %+v and the disks %+v: %v", stall, r.Halts, r.FailedDisks, r.ReasonTexts())
+		}
 	}
 }

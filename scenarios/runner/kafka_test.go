@@ -18,11 +18,9 @@ workload: { producers: [{ name: p, topic: t, rate: 1/s }] }
 `
 	const topic = "topics: { t: { partitions: 1, replication.factor: 3 } }\n"
 	for text, want := range map[string]string{
-		topic + "timeline: [{ at: 1s, for: 1s, fault: disk, target: one, latency: 1s }]": "line 7, disk",
-		topic + "timeline: [{ at: 1s, for: 1s, fault: clock, target: one, drift: 1ms }]": "clock with drift",
-		topic + "timeline: [{ at: 1s, fault: clock, target: one, bump: 200h }]":          "retention that deletes",
-		strings.Replace(topic, "3 }", "3, config: { retention.bytes: 1000000 } }", 1):    "retention that deletes",
-		strings.Replace(topic, "3 }", "3, config: { retention.ms: 60000 } }", 1):         "retention that deletes",
+		topic + "timeline: [{ at: 1s, for: 1s, fault: stress, target: one, cpu: 50% }]": "line 7, stress",
+		topic + "timeline: [{ at: 1s, operator: recreate_topic, topic: t }]":            "line 7, recreate_topic",
+		strings.Replace(topic, "3 }", "3, history: 1MB }", 1):                           "topics, history",
 	} {
 		s, err := spec.Load([]byte(start+text), "refused.yaml")
 		if err != nil {

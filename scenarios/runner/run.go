@@ -122,17 +122,18 @@ func RefusedAcknowledgement(code int16) bool { return history.RefusedAcknowledge
 type run struct {
 	all []*run
 	*simcluster.Cluster
-	options    Options
-	resources  resources
-	faults     *simfault.Injector
-	sampler    *metric.Sampler
-	recorder   *recorder.Recorder
-	liveness   liveness.Checker
-	kafka      kafkanodes.Nodes // nil without Options.Kafka
-	pacer      *fast.Pacer      // nil in an exact run
-	watcher    *watcher         // nil without Options.Watch
-	nextSample clock.Instant
-	evidence   verdict.Run // what the driver has noticed so far
+	options      Options
+	resources    resources
+	faults       *simfault.Injector
+	sampler      *metric.Sampler
+	recorder     *recorder.Recorder
+	liveness     liveness.Checker
+	kafka        kafkanodes.Nodes // nil without Options.Kafka
+	kafkaVersion string
+	pacer        *fast.Pacer // nil in an exact run
+	watcher      *watcher    // nil without Options.Watch
+	nextSample   clock.Instant
+	evidence     verdict.Run // what the driver has noticed so far
 }
 
 func newRun(s *spec.Scenario, o Options) (*run, error) {

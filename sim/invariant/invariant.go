@@ -271,6 +271,9 @@ func (c *Checker) born(n *nodeState, process *broker.Node) {
 // after a failed sync, say. Kafka handles it on brokers (KIP-966). A
 // controller's log is always synced: one that loses it voids the quorum's rules.
 func (c *Checker) LostTail(h netsim.HostID) {
+	if int(h) >= len(c.hosts) { // a node of Apache Kafka
+		return
+	}
 	n := c.hosts[h]
 	n.tailLost, n.unsound = true, true
 	c.quorumVoid = c.quorumVoid || n.Controller
@@ -280,6 +283,9 @@ func (c *Checker) LostTail(h netsim.HostID) {
 // a sync. Kafka finds it only when it reads, so nothing is asserted about this
 // host's logs any more; a corrupted controller voids the quorum's rules.
 func (c *Checker) Corrupted(h netsim.HostID) {
+	if int(h) >= len(c.hosts) { // a node of Apache Kafka
+		return
+	}
 	n := c.hosts[h]
 	n.tailLost, n.unsound, n.corrupted = true, true, true
 	c.quorumVoid = c.quorumVoid || n.Controller

@@ -67,7 +67,8 @@ type Run struct {
 	Scenario  string   `json:"scenario"`
 
 	// doubt says why the absence of a symptom proves nothing.
-	doubt string
+	doubt            string
+	simulatesClients bool
 }
 
 // Figures are those of a run. A run without a consumer cannot see whether reads stop, so ReadsStop is nil there.
@@ -116,6 +117,9 @@ func (c *Confirmer) Confirm(r Risk) *Confirmation {
 	}
 	if result.Status == Confirmed && x.cured != nil {
 		c.confirmCure(x, r.Symptom.Kind, result)
+	}
+	if r.IsOfClient && before.simulatesClients {
+		result.Text += " The clients were simulated; --time real runs the real library."
 	}
 	return result
 }
@@ -201,7 +205,7 @@ func (c *Confirmer) run(v *lab.Variant, in probe.Case, title string) (*Run, erro
 	}
 	c.runs[text] = &Run{
 		Against: result.Against, Symptoms: symptomsOf(o), Scenario: text, doubt: cmp.Or(o.Doubt, o.Skipped),
-		Figures: figuresOf(s, o.Figures), Simulated: figuresOf(s, c.simulate(v, in).Figures),
+		Figures: figuresOf(s, o.Figures), Simulated: figuresOf(s, c.simulate(v, in).Figures), simulatesClients: result.RanKafka(),
 	}
 	return c.runs[text], nil
 }

@@ -7,11 +7,14 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor/internal/drill"
 	"github.com/windtunnel/windtunnel/importer"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/scenarios/real"
 )
 
-// Goal: of the drills of the sample repository, Apache Kafka refuses only those that need a simulated disk or new addresses.
+// Goal: Apache Kafka runs every drill of the sample repository in virtual time. In real time it refuses only those that need a
+// simulated disk or new addresses.
 func TestDrillsOfTheShop(t *testing.T) {
 	cluster, err := importer.Read([]string{"../../../examples/shop"}, importer.Options{})
 	if err != nil {
@@ -24,9 +27,16 @@ func TestDrillsOfTheShop(t *testing.T) {
 	}
 	var runnable, refused []string
 	for _, d := range drill.Standard() {
-		if s, err := d.Apply(shop); err == nil && real.CheckForKafka(s) == nil {
+		s, err := d.Apply(shop)
+		if err != nil {
+			continue
+		}
+		if reasons := support.Refusals(plan.Compile(s).Only(), support.VirtualKafka); len(reasons) > 0 {
+			t.Errorf("%s: %q", d.Name, reasons)
+		}
+		if real.CheckForKafka(s) == nil {
 			runnable = append(runnable, d.Name)
-		} else if err == nil {
+		} else {
 			refused = append(refused, d.Name)
 		}
 	}

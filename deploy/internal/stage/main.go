@@ -20,6 +20,7 @@ const repository = "https://github.com/windtunnel/windtunnel"
 // shipped are the files and directories that are of use without the source.
 var shipped = []string{
 	"LICENSE", "README.md", "docs", "bench/workloads/*.yaml", "cmd/brokerd/monitoring", "scenarios/museum/*.yaml",
+	"scenarios/kafka-bugs/*.yaml",
 	"deploy/brokerd.service", "deploy/simrun.sbatch", "deploy/github-matrix.yml", "deploy/kubernetes/*.yaml",
 	"examples/shop", "scenarios/zone-failure.yaml",
 }

@@ -19,7 +19,7 @@ type MissedRow struct {
 	Misses  []reports.CalibrationMiss `json:"misses"`
 }
 
-// calibrationJSON is written by make calibrate.
+// calibrationJSON lists the known misses. Their scenarios are in internal/dev/calibration.
 //
 //go:embed calibration.json
 var calibrationJSON []byte

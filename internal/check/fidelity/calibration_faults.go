@@ -20,6 +20,7 @@ var calibratedFaults = map[string]calibratedFault{
 	"kill-coordinator":    {"the crash of a group coordinator", canCrashCoordinator},
 	"two-brokers-down":    {"the crash of two of three brokers", canCrashSeveralBrokers},
 	"pause-leader":        {"a frozen leader", hitsNodes(spec.Freezes)},
+	"pause-controller":    {"a frozen controller", freezesController},
 	"cut-off-leader":      {"a leader that is cut off", hitsNodes(spec.CutsNetwork)},
 	"restart-coordinator": {"the restart of a group coordinator", hitsNodes(spec.Restarts)},
 	"rolling-restart":     {"a rolling restart", hitsNodes(spec.OneAtATime)},
@@ -34,6 +35,12 @@ func hitsNodes(trait spec.Trait) func(*scenario) bool {
 	return func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return e.Has(trait) && e.Target.Kind != spec.TargetClients })
 	}
+}
+
+func freezesController(s *scenario) bool {
+	return anyEvent(s, func(e *event) bool {
+		return e.Has(spec.Freezes) && (e.Target.Kind == spec.TargetActiveController || e.Target.Kind == spec.TargetControllers)
+	})
 }
 
 // canCrashCoordinator needs a consumer, because the broker that crashes in that calibration leads no partition of the topic.

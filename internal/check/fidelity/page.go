@@ -25,7 +25,7 @@ against that Kafka request by request (´make conformance-jvm´). *Read* means t
 ´make docs´ generates this page from ´internal/check/fidelity´.
 `
 
-// Page returns docs/appendix/fidelity.md. calibration is the Markdown that make calibrate has written;
+// Page returns docs/appendix/fidelity.md. calibration is the Markdown of the calibration's method;
 // it ends the page.
 func Page(calibration string) string {
 	var b strings.Builder

@@ -90,9 +90,14 @@ var table = map[string]struct {
 // SourceOf is what it takes to measure a metric.
 func SourceOf(metric string) Source { return table[metric].source }
 
-// NeedsSpeed reports whether a metric depends on how fast the brokers compute and write.
-func NeedsSpeed(metric string) bool {
-	return SourceOf(metric) == Timing || metric == "produce_throughput" || metric == "fetch_throughput" || metric == "broker_start_time"
+// NeedsModel reports whether Apache Kafka's code cannot show a metric in a simulation. Such a metric depends on how fast the brokers
+// compute, or on a view into their logs.
+func NeedsModel(metric string) bool {
+	switch metric {
+	case "produce_throughput", "fetch_throughput", "broker_start_time", "upload_lag":
+		return true
+	}
+	return SourceOf(metric) == Timing
 }
 
 // SourceOfRecovery is what it takes to see a state that after_heal waits for.

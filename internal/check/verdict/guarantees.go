@@ -96,7 +96,7 @@ func (d *decision) excludeUnseen() {
 	}
 	var names []string
 	for i := range d.result.Claims {
-		if c := &d.result.Claims[i]; c.Held && (c.Made || c.Observed != "") && slices.Contains(needInside, c.Name) {
+		if c := &d.result.Claims[i]; c.Held && (c.Made || c.Observed != "") && d.needsInside(c.Name) {
 			c.Made, c.Held, c.Observed, c.Unchecked = false, false, "", true
 			c.Why = "Not checked: " + why
 			names = append(names, c.Name)
@@ -108,6 +108,12 @@ func (d *decision) excludeUnseen() {
 	if len(names) > 0 {
 		d.notChecked(strings.Join(names, ", ") + ": " + why)
 	}
+}
+
+// needsInside reports whether a guarantee is out of sight without a view into the cluster. Apache Kafka in virtual time shows each
+// delivery, and where each new leader's log ends, which is all that no_phantom_reads needs.
+func (d *decision) needsInside(name string) bool {
+	return slices.Contains(needInside, name) && (!d.OnKafka || name != guarantee.ClaimNoPhantomReads)
 }
 
 func (d *decision) contradicted(guarantee string) bool {

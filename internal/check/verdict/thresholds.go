@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,15 +19,15 @@ import (
 func (d *decision) checkThresholds() {
 	expect := &d.History.Plan.Expect
 	skipped := map[metric.Source][]string{}
-	var ofSpeed []string
+	var modelled []reports.Threshold // only their names and phases
 	check := func(list []spec.Assertion, period history.Period) {
 		for i := range list {
 			if source := metric.SourceOf(list[i].Metric); source > d.Measures && !d.isOfProgram(&list[i]) {
 				skipped[source] = append(skipped[source], list[i].String())
 				continue
 			}
-			if d.OnKafka && metric.NeedsSpeed(list[i].Metric) {
-				ofSpeed = append(ofSpeed, list[i].String())
+			if d.OnKafka && metric.NeedsModel(list[i].Metric) {
+				modelled = append(modelled, reports.Threshold{Name: list[i].String(), Phase: string(periodOf(&list[i], period))})
 				continue
 			}
 			d.addThreshold(d.threshold(&list[i], period))
@@ -39,7 +40,7 @@ func (d *decision) checkThresholds() {
 		if source := metric.SourceOfRecovery(r.Want.Name); source > d.Measures {
 			skipped[source] = append(skipped[source], recoveryName(r))
 		} else if d.OnKafka && source == metric.Timing {
-			ofSpeed = append(ofSpeed, recoveryName(r))
+			modelled = append(modelled, d.recovery(r))
 		} else {
 			d.addThreshold(d.recovery(r), true)
 		}
@@ -48,9 +49,39 @@ func (d *decision) checkThresholds() {
 	if d.MeasureProgram != nil {
 		cure = "remove the threshold, or check it in a simulation without your program"
 	}
-	d.dropThresholds(ofSpeed, "Apache Kafka in virtual time", "its computing and its disks take no time", cure)
+	d.addModelled(modelled)
 	d.dropThresholds(skipped[metric.Timing], "a real run", "all its processes share one machine", cure)
 	d.dropThresholds(skipped[metric.Inside], "a real run", "it cannot look into the brokers and the clients", cure)
+}
+
+// addModelled takes the outcome of some thresholds from the run on Windtunnel's broker, and says so.
+func (d *decision) addModelled(wanted []reports.Threshold) {
+	var taken, missing []string
+	for _, want := range wanted {
+		i := slices.IndexFunc(d.Modelled, func(t reports.Threshold) bool { return t.Name == want.Name && t.Phase == want.Phase })
+		if i < 0 || d.Modelled[i].Undecided {
+			missing = append(missing, want.Name)
+			continue
+		}
+		t := d.Modelled[i]
+		isMeasured := t.Measured != nothingMeasured
+		t.Measured += " on Windtunnel's broker"
+		d.addThreshold(t, isMeasured)
+		taken = lists.AppendNew(taken, t.Name)
+	}
+	const why = "Kafka's computing takes no virtual time, and simrun cannot see its uploads"
+	if len(taken) > 0 {
+		d.notChecked(strings.Join(taken, ", ") + " on Apache Kafka, but only on Windtunnel's broker: " + why + ".")
+	}
+	d.dropThresholds(missing, "Apache Kafka in virtual time", why, "simulate the scenario without --against")
+}
+
+// periodOf returns the period that a threshold is about, if it stands in the list of another.
+func periodOf(a *spec.Assertion, listed history.Period) history.Period {
+	if a.Whole() {
+		return history.Whole
+	}
+	return listed
 }
 
 // dropThresholds makes a run inconclusive that cannot check some of the scenario's thresholds.
@@ -99,9 +130,7 @@ func (d *decision) addThreshold(t reports.Threshold, measured bool) {
 }
 
 func (d *decision) threshold(a *spec.Assertion, period history.Period) (t reports.Threshold, measured bool) {
-	if a.Whole() {
-		period = history.Whole
-	}
+	period = periodOf(a, period)
 	t = reports.Threshold{Name: a.String(), Phase: string(period), Unit: units[a.Unit], Limit: number(a.Unit, a.Limit),
 		Metric: a.Metric, Series: a.Series, Stat: a.Stat, Compare: reports.Relation(a.Compare.String())}
 	v := d.measure(a, period)

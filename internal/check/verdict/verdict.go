@@ -30,6 +30,8 @@ type Run struct {
 	Inside Inside
 	// OnKafka is set if Apache Kafka's code ran in the simulation. Its computing takes no time, and Inside does not see its replicas.
 	OnKafka bool
+	// Modelled has the thresholds of the same scenario on Windtunnel's broker. They stand in for those that Kafka cannot decide.
+	Modelled []reports.Threshold
 	// Measures says which thresholds the run can measure. Any other threshold makes the run inconclusive.
 	Measures metric.Source
 	Partial  bool // it was interrupted

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/dev/harness"
@@ -12,23 +12,27 @@ import (
 
 // figures are what the calibration compares of one run, simulated or on Kafka.
 type figures struct {
-	Verdict       reports.Verdict `json:"verdict"`
-	ProduceGap    float64         `json:"produce_gap_seconds"`
-	DeliveryDelay float64         `json:"delivery_delay_seconds"`
-	WholeISR      float64         `json:"whole_isr_seconds"`
-	Errors        float64         `json:"errors"`
-	Redelivered   float64         `json:"redelivered"`
-	Lost          float64         `json:"lost"`
-	// These two are nil in a run that was stored without them.
-	Duplicated *float64 `json:"duplicated,omitempty"`
-	Reordered  *float64 `json:"reordered,omitempty"`
+	Verdict reports.Verdict
+	// These are in seconds.
+	ProduceGap, DeliveryDelay, WholeISR float64
+	// These are counts.
+	Errors, Redelivered, Lost, Duplicated, Reordered float64
+}
+
+func countVerdict(runs []figures, verdict reports.Verdict) (count int) {
+	for i := range runs {
+		if runs[i].Verdict == verdict {
+			count++
+		}
+	}
+	return count
 }
 
 func figuresOf(s *spec.Scenario, res *reports.Result) figures {
 	f := figures{Verdict: res.Without(reports.ThresholdUnchecked).Verdict, DeliveryDelay: res.Latency.E2E.Whole.Max / 1000,
 		WholeISR:    max(0, underReplicatedUntil(res)-lastHeal(s).Seconds()),
 		Redelivered: float64(res.Records.Redelivered), Lost: float64(res.Records.Lost),
-		Duplicated: new(float64(res.Records.Duplicated)), Reordered: new(float64(res.Records.Reordered))}
+		Duplicated: float64(res.Records.Duplicated), Reordered: float64(res.Records.Reordered)}
 	for _, u := range res.Unavailability {
 		f.ProduceGap = max(f.ProduceGap, u.LongestSeconds)
 	}
@@ -71,21 +75,21 @@ func underReplicatedUntil(res *reports.Result) (until float64) {
 type metric struct {
 	title   string
 	seconds bool
-	of      func(*figures) *float64 // nil if the run was stored without it
+	of      func(*figures) float64
 }
 
 var metrics = []metric{
-	{"produce gap", true, func(f *figures) *float64 { return &f.ProduceGap }},
-	{"delivery delay", true, func(f *figures) *float64 { return &f.DeliveryDelay }},
-	{"whole ISR", true, func(f *figures) *float64 { return &f.WholeISR }},
-	{"errors", false, func(f *figures) *float64 { return &f.Errors }},
-	{"redelivered", false, func(f *figures) *float64 { return &f.Redelivered }},
-	{"lost", false, func(f *figures) *float64 { return &f.Lost }},
-	{"duplicated", false, func(f *figures) *float64 { return f.Duplicated }},
-	{"reordered", false, func(f *figures) *float64 { return f.Reordered }},
+	{"produce gap", true, func(f *figures) float64 { return f.ProduceGap }},
+	{"delivery delay", true, func(f *figures) float64 { return f.DeliveryDelay }},
+	{"whole ISR", true, func(f *figures) float64 { return f.WholeISR }},
+	{"errors", false, func(f *figures) float64 { return f.Errors }},
+	{"redelivered", false, func(f *figures) float64 { return f.Redelivered }},
+	{"lost", false, func(f *figures) float64 { return f.Lost }},
+	{"duplicated", false, func(f *figures) float64 { return f.Duplicated }},
+	{"reordered", false, func(f *figures) float64 { return f.Reordered }},
 }
 
-// toleranceSeconds is how far Kafka's median of a time may lie outside the simulator's range, however short the time is.
+// toleranceSeconds is how far Kafka's figure for a time may lie outside the simulator's range, however short the time is.
 const toleranceSeconds = 1.0
 
 // comparison is that of one metric.
@@ -94,24 +98,18 @@ type comparison struct {
 	harness.Comparison
 }
 
-// values lists the figure of the runs that have it, the least first.
-func (m metric) values(runs []figures) (list []float64) {
-	for i := range runs {
-		if value := m.of(&runs[i]); value != nil {
-			list = append(list, *value)
-		}
+func (m metric) compare(measured figures, simulated []figures) comparison {
+	var values []float64
+	for i := range simulated {
+		values = append(values, m.of(&simulated[i]))
 	}
-	slices.Sort(list)
-	return list
+	return comparison{m, harness.Compare([]float64{m.of(&measured)}, values)}
 }
 
-// compare returns false if none of the measured runs has the figure.
-func (m metric) compare(measured, simulated []figures) (comparison, bool) {
-	have, spread := m.values(measured), m.values(simulated)
-	if len(have) == 0 {
-		return comparison{}, false
-	}
-	return comparison{m, harness.Compare(have, spread)}, true
+// occurs reports whether either side has more than nothing. Two zeros prove nothing.
+func (c comparison) occurs() bool {
+	largest := max(c.Median, c.Most)
+	return largest > 0 && (!c.seconds || largest > toleranceSeconds)
 }
 
 func (c comparison) agrees() bool {
@@ -122,9 +120,30 @@ func (c comparison) agrees() bool {
 func (f *figures) String() string {
 	text := string(f.Verdict)
 	for _, m := range metrics {
-		if value := m.of(f); value != nil {
-			text += ", " + m.title + " " + m.text(*value)
+		if value := m.of(f); value != 0 {
+			text += ", " + m.title + " " + m.text(value)
 		}
 	}
 	return text
+}
+
+func (m metric) heading() string {
+	if m.seconds {
+		return m.title + " (s)"
+	}
+	return m.title
+}
+
+func (m metric) text(value float64) string {
+	if m.seconds {
+		return fmt.Sprintf("%.1f", value)
+	}
+	return fmt.Sprint(value)
+}
+
+func (c comparison) rangeText() string {
+	if least, most := c.text(c.Least), c.text(c.Most); least != most {
+		return least + "–" + most
+	}
+	return c.text(c.Least)
 }

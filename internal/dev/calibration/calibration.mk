@@ -1,18 +1,22 @@
-# The comparisons with Apache Kafka and with the real client libraries. They need a quiet machine. The Makefile includes this file.
+# The comparisons with Apache Kafka and with the real client libraries. Those in real time need a quiet machine.
+# The Makefile includes this file.
 
 CALIBRATE := $(GO) run ./internal/dev/calibrate
 DIFF_SEED := $(shell date +%s)
 
 ##@ Calibration
 
-calibrate: RUNS ?= 3
-calibrate: ## RUNS more runs of each calibration scenario on Apache Kafka (0: none), then the table of docs/appendix/fidelity.md
-	$(CALIBRATE) -runs $(RUNS) $(CALIBRATE_FLAGS); status=$$?; \
-	  $(GO) test ./internal/check/fidelity -run Page -update && exit $$status
+COMPARE := $(CALIBRATE) brokers -jobs $(shell getconf _NPROCESSORS_ONLN)
 
-calibrate-anomalies: RUNS ?= 1
-calibrate-anomalies: ## RUNS more runs on Apache Kafka (0: none) of the random scenarios that lose, duplicate or reorder records, then their table
-	$(CALIBRATE) -anomalies -dir internal/dev/calibration/anomalies -runs $(RUNS) $(CALIBRATE_FLAGS)
+calibrate: ## the scenarios of internal/dev/calibration/brokers on both brokers in virtual time, and their table; needs a JDK and Maven
+	$(COMPARE) -shrink 0 -table internal/dev/calibration/brokers.md $(CALIBRATE_FLAGS) internal/dev/calibration/brokers/*.yaml
+
+compare-kafka: N = 40
+compare-kafka: ## N small random scenarios from DIFF_SEED on, on both brokers; shrinks each difference into results/compare-kafka; needs the same
+	$(COMPARE) -draw $(N) -seed $(DIFF_SEED) $(CALIBRATE_FLAGS)
+
+hunt-kafka: ## the same for HUNT, which is two hours unless you set it, to find bugs of Kafka
+	$(COMPARE) -draw 100000 -seed $(DIFF_SEED) -for $(or $(HUNT),2h) $(CALIBRATE_FLAGS)
 
 calibrate-mirror: ## RUNS more failovers of each set-up with the real MirrorMaker 2 (0: none), then the comparison
 calibrate-rebuild: build ## RUNS more rebuilds of a broker in each set-up, then the comparison with their projections
@@ -38,5 +42,5 @@ published: ## simulate the published runs of Apache Kafka, then docs/appendix/pu
 
 client-diff: N = 40
 client-diff: build ## N random scenarios, simulated and with the real client libraries; AGAINST=kafka runs Apache Kafka
-	$(CALIBRATE) -diff -draw $(N) -seed $(DIFF_SEED) -dir results/client-diff/$(DIFF_SEED)$(AGAINST) \
+	$(CALIBRATE) clients -draw $(N) -seed $(DIFF_SEED) -dir results/client-diff/$(DIFF_SEED)$(AGAINST) \
 		$(if $(filter kafka,$(AGAINST)),-jobs 2,-jobs 5 -brokerd $(CURDIR)/bin/brokerd) $(CALIBRATE_FLAGS)

@@ -3,13 +3,14 @@
 package kafkanodes
 
 import (
-	"encoding/binary"
+	"cmp"
 	"net/netip"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sys/unix"
 
+	"github.com/windtunnel/windtunnel/broker/wire"
 	"github.com/windtunnel/windtunnel/internal/kafka/frame"
 	"github.com/windtunnel/windtunnel/internal/run/lockstep"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/relay"
@@ -26,21 +27,28 @@ type conn struct {
 	asked     []request // that have no response yet, on an inbound connection
 }
 
-// request is the start of a request's header.
+// request is the header of a request, and its body if simrun reads that.
 type request struct {
-	key, version int16
-	correlation  int32
+	wire.RequestHeader
+	body []byte
 }
 
 // Dial implements lockstep.Network. The simulated network looks the name up again, so its faults of DNS apply.
 func (p *jvm) Dial(socket *lockstep.Conn) lockstep.Peer {
+	if socket.Remote == storeAddress {
+		socket.Establish()
+		return &storeConn{process: p, socket: socket}
+	}
 	c := &conn{process: p, socket: socket, link: &relay.Link{State: relay.Refused}}
-	to := slices.IndexFunc(p.all, func(n *node) bool { return addressOf(n.id) == socket.Remote.Addr() })
-	if to < 0 || p.all[to] == p.node {
+	host := socket.Remote.Addr().String() // as a broker advertises it, unless it stands for a name
+	if to := slices.IndexFunc(p.all, func(n *node) bool { return addressOf(n.id) == socket.Remote.Addr() }); to >= 0 {
+		host = p.all[to].Name
+	}
+	if host == p.Name {
 		socket.Refuse(unix.ECONNREFUSED)
 		return c
 	}
-	c.link = p.relay.DialPort(p.all[to].Name, int32(socket.Remote.Port()), c.changed)
+	c.link = p.relay.DialPort(host, int32(socket.Remote.Port()), c.changed)
 	return c
 }
 
@@ -66,8 +74,8 @@ func (c *conn) changed() {
 	frames := c.link.Frames
 	c.link.Frames = nil
 	for _, f := range frames {
-		if header := f[frame.PrefixBytes:]; c.isInbound {
-			c.asked = append(c.asked, request{frame.Key(f), int16(binary.BigEndian.Uint16(header[2:])), int32(binary.BigEndian.Uint32(header[4:]))})
+		if c.isInbound {
+			c.noteRequest(f[frame.PrefixBytes:])
 		}
 		c.socket.Deliver(f)
 	}
@@ -97,26 +105,46 @@ func (c *conn) Deliver(data []byte) {
 	}
 }
 
+func (c *conn) noteRequest(data []byte) {
+	var r request
+	body, err := r.ParseUnnamed(data)
+	if err != nil { // Kafka closes the connection
+		return
+	}
+	if kmsg.Key(r.Key) == kmsg.ListOffsets {
+		r.body = body
+	}
+	c.asked = append(c.asked, r)
+}
+
 // responds looks at a response before any other host can.
 func (c *conn) responds(response []byte) {
-	const correlationBytes = 4
-	correlation := int32(binary.BigEndian.Uint32(response))
-	i := slices.IndexFunc(c.asked, func(r request) bool { return r.correlation == correlation }) // acks=0 gets no response
+	p := c.process
+	correlation, _ := wire.ResponseCorrelationID(response)                                         // Kafka writes whole responses
+	i := slices.IndexFunc(c.asked, func(r request) bool { return r.CorrelationID == correlation }) // acks=0 gets no response
 	if i < 0 {
 		return
 	}
 	r := c.asked[i]
 	c.asked = c.asked[i+1:]
-	c.process.noteElections()
-	if kmsg.Key(r.key) != kmsg.Fetch {
-		return
+	p.noteElections()
+	decode := func(into kmsg.Response) {
+		_, body, err := wire.ParseResponseHeader(response, r.Key, r.Version)
+		into.SetVersion(r.Version)
+		p.fail(cmp.Or(err, into.ReadFrom(body)))
 	}
-	fetched, body := kmsg.FetchResponse{Version: r.version}, response[correlationBytes:]
-	if fetched.IsFlexible() {
-		body = body[1:] // Kafka gives the header no tagged field
+	switch kmsg.Key(r.Key) {
+	case kmsg.Fetch:
+		var fetched kmsg.FetchResponse
+		decode(&fetched)
+		p.noteFetched(&fetched)
+	case kmsg.ListOffsets:
+		var listed kmsg.ListOffsetsResponse
+		wanted := kmsg.ListOffsetsRequest{Version: r.Version}
+		decode(&listed)
+		p.fail(wanted.ReadFrom(r.body))
+		p.noteListed(&wanted, &listed)
 	}
-	c.process.fail(fetched.ReadFrom(body))
-	c.process.noteFetched(&fetched)
 }
 
 func (*conn) IsFull() bool { return false }

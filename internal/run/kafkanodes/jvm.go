@@ -3,8 +3,11 @@
 package kafkanodes
 
 import (
-	"bytes"
+	"errors"
+	"fmt"
 	"net/netip"
+	"os"
+	"path"
 	"syscall"
 	"time"
 
@@ -21,24 +24,37 @@ import (
 type node struct {
 	*nodes
 	*simcluster.Host
-	id       netsim.HostID
-	process  *jvm // nil while none runs
-	output   bytes.Buffer
-	segments map[uint64]*segment // by inode
+	id           netsim.HostID
+	formatted    []file // the files of a new log directory
+	process      *jvm   // nil while none runs
+	output       output
+	diskFailures []simcluster.DiskFailure
 	// elections has the leader epochs that the controller has given this broker, and that it has not yet begun.
 	elections []election
 }
 
-// jvm is one process of a node. It implements edge.Machine for the simulator, and lockstep.Network for its guest.
+// jvm is one process of a node. It implements edge.Machine for the simulator, and lockstep.Network and lockstep.Disk for its guest.
 type jvm struct {
 	*node
 	guest          *lockstep.Guest
 	relay          *relay.Relay
 	metadataAtBoot int64         // the offset that the controllers had committed
+	metadataRead   position      // behind the last committed batch that simrun has read from this controller
 	outputAtBoot   int           // how much its predecessors have printed
-	clockShift     time.Duration // of the guest's time of day
+	clockShift     time.Duration // of the guest's time of day from its monotonic clock
 	caller         netip.AddrPort
 	leads          map[partitionID]int32 // the newest leader epoch that it has begun
+
+	files       *os.Root // its copy of the disk
+	damage      uint64   // how often faults had damaged the disk when it was last copied
+	diskFailure error    // the last; may be nil
+
+	// The operations for the next step, and the calls that wait for the results, by their tokens.
+	diskOps    []edge.DiskOp
+	storeOps   []edge.StoreOp
+	diskCalls  map[uint64]*lockstep.FileOp
+	storeCalls map[uint64]*lockstep.Conn
+	lastToken  uint64
 
 	isListening bool
 	isStopping  bool // it has got SIGTERM
@@ -47,19 +63,43 @@ type jvm struct {
 
 // Boot implements simcluster.OutsideNodes.
 func (n *nodes) Boot(id netsim.HostID) edge.Machine {
-	one := n.all[id]
-	p := &jvm{node: one, relay: relay.New(id), metadataAtBoot: n.image.Offset, outputAtBoot: one.output.Len()}
-	p.relay.World, p.relay.Accept, p.leads = n.cluster.World, p.accept, map[partitionID]int32{}
-	c := n.files.command(one.Name, n.kafka.Node(configOf(one.Name), false, jvmOptions...))
-	c.Output, c.Errors, c.Address, c.Network = &one.output, &one.output, addressOf(id), p
-	c.Stabilized = one.stabilized
-	var err error
-	if p.guest, err = n.machine.Start(c); err != nil {
+	one, w := n.all[id], n.cluster.World
+	p := &jvm{
+		node: one, relay: relay.New(id), metadataAtBoot: n.image.Offset, outputAtBoot: one.output.length(),
+		leads: map[partitionID]int32{}, diskCalls: map[uint64]*lockstep.FileOp{}, storeCalls: map[uint64]*lockstep.Conn{},
+	}
+	p.relay.World, p.relay.Accept = w, p.accept
+	p.clockShift = w.Now().Sub(w.Clock(id).Now(w.Now())) // a new guest lacks what the host's clocks have drifted so far
+	if err := p.start(); err != nil {
 		n.fail(err)
 		return p.relay
 	}
 	one.process = p
 	return p
+}
+
+func (p *jvm) start() (err error) {
+	kafka := p.releases.byName[p.Software.String()]
+	c := commandOf(p.Name, kafka.Node(shared(propertiesFile), false, kafka.options...))
+	c.Output, c.Errors, c.Address, c.Network, c.Disk = &p.output, &p.output, addressOf(p.id), p, p
+	properties := propertiesOf(p.cluster, kafka.Installation, func(string) string { return lockstep.DiskDir })[p.id]
+	if host := p.cluster.AdvertisedHost(p.id); host != p.Name {
+		properties += fmt.Sprintf("advertised.listeners=PLAINTEXT://%s:%d\n", host, portOf(p.Host))
+	}
+	var dir *os.Root
+	p.guest, dir, err = start(p.machine, c, file{hostsFile, hostsText(p.cluster)}, file{propertiesFile, []byte(properties)})
+	if err != nil {
+		return err
+	}
+	p.files, err = dir.OpenRoot(path.Base(lockstep.DiskDir))
+	if err := errors.Join(err, dir.Close()); err != nil {
+		return err
+	}
+	for i := range p.diskFailures {
+		p.diskFailures[i].IsOffline = false
+	}
+	p.formatEmptyVolumes()
+	return p.copyDisk()
 }
 
 // Step implements edge.Machine.
@@ -74,16 +114,22 @@ func (p *jvm) Step(ev *edge.Event, out *edge.Effects) {
 	case edge.EventConnOpened:
 		caller, _ := w.Host(ev.Peer)
 		p.caller = netip.AddrPortFrom(addressOf(caller), uint16(ev.Conn)|1<<15)
+	case edge.EventDisk:
+		p.finishDiskCall(&ev.Disk)
+	case edge.EventStore:
+		p.finishStoreCall(ev.Store)
 	}
 	if ev.Kind == edge.EventFrame && ev.Inbound { // the JVM's socket takes all that arrives
 		out.Settle(ev.Conn, ev.Frame)
 	}
 	p.relay.Step(ev, out)
+	out.Disk, out.Store = append(out.Disk, p.diskOps...), append(out.Store, p.storeOps...)
+	p.diskOps, p.storeOps = nil, nil
 	switch {
 	case p.hasExited && p.isStopping:
 		out.Stopped = true
 	case p.hasExited:
-		out.Halt = "Kafka exited: " + kafkajvm.LastError(string(p.output.Bytes()[p.outputAtBoot:]))
+		out.Halt, out.HaltErr = "Kafka exited: "+kafkajvm.LastError(p.output.since(p.outputAtBoot)), p.diskFailure
 	}
 	w.Reschedule()
 }
@@ -91,9 +137,8 @@ func (p *jvm) Step(ev *edge.Event, out *edge.Effects) {
 // follow keeps the JVM and its simulated host alike.
 func (p *jvm) follow(now clock.Instant) {
 	w := p.cluster.World
-	shift := time.Duration(w.Clock(p.id).Wall(now)-simcluster.StartOfTime)*time.Millisecond - time.Duration(now).Truncate(time.Millisecond)
-	p.guest.ShiftClock(shift - p.clockShift)
-	p.clockShift = shift
+	p.followClock(now)
+	p.followDamage()
 	if !p.isListening && len(p.guest.Listening()) > 0 {
 		p.isListening = true
 		w.Network().SetListening(p.id, true)
@@ -104,10 +149,24 @@ func (p *jvm) follow(now clock.Instant) {
 	}
 }
 
-func (p *jvm) kill() {
+func (p *jvm) followClock(now clock.Instant) {
+	c := p.cluster.World.Clock(p.id)
+	gainInASecond := c.Now(now.Add(time.Second)).Sub(c.Now(now)) - time.Second
+	p.guest.SetDrift(gainInASecond.Microseconds())
+	shift := time.Duration(int64(c.Wall(now))-p.epoch.UnixMilli()-c.Now(now).Millis()) * time.Millisecond
+	p.guest.ShiftClock(shift - p.clockShift)
+	p.clockShift = shift
+}
+
+// kill ends the JVM. keepsPageCache is false after a power loss.
+func (p *jvm) kill(keepsPageCache bool) {
 	p.noteElections()
 	p.relay.Abandon()
 	p.guest.Kill()
+	if keepsPageCache {
+		p.saveIndexes()
+	}
+	p.fail(p.files.Close())
 	p.node.process, p.elections = nil, nil
 	if p.active == p {
 		p.active = nil

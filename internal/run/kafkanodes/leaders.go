@@ -3,15 +3,14 @@
 package kafkanodes
 
 import (
+	"cmp"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/broker/meta"
-	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/netsim"
 )
@@ -30,7 +29,7 @@ type election struct {
 // noteElections finds the leader epochs that a broker has begun. Kafka writes an epoch into the partition's checkpoint before it leads.
 func (p *jvm) noteElections() {
 	p.elections = slices.DeleteFunc(p.elections, func(e election) (isOver bool) {
-		starts := p.epochStarts(history.PartitionName(e.topic.Name, e.index))
+		starts := p.epochStarts(p.directoryOf(e.topic.Name, e.index))
 		startOf := func(epoch int32) (int64, bool) {
 			start, found := starts[epoch]
 			return start, found
@@ -48,7 +47,7 @@ func (p *jvm) noteElections() {
 
 // epochStarts reads a checkpoint: a line each for its version and its length, and then an epoch and an offset on each line.
 func (n *node) epochStarts(directory string) map[int32]int64 {
-	text, _ := os.ReadFile(n.files.path(n.Name, directory, "leader-epoch-checkpoint")) // a new replica has none
+	text, _ := n.disk().Contents(directory + "/leader-epoch-checkpoint") // a new replica has none
 	starts := map[int32]int64{}
 	for line := range strings.Lines(string(text)) {
 		var epoch int32
@@ -65,10 +64,7 @@ type offsets struct{ start, lastStable, highWatermark int64 }
 
 func (p *jvm) noteFetched(response *kmsg.FetchResponse) {
 	for _, t := range response.Topics {
-		topic := p.image.Topic(t.Topic)
-		if topic == nil {
-			topic = p.image.TopicByID(t.TopicID)
-		}
+		topic := cmp.Or(p.image.Topic(t.Topic), p.image.TopicByID(t.TopicID))
 		for _, part := range t.Partitions {
 			switch {
 			case part.ErrorCode != 0:
@@ -76,9 +72,53 @@ func (p *jvm) noteFetched(response *kmsg.FetchResponse) {
 				p.noteQuorum(part.CurrentLeader.LeaderEpoch, part.HighWatermark)
 			case topic != nil && part.HighWatermark >= 0 && p.isLeader(topic, part.Partition):
 				p.offsets[partitionID{topic.ID, part.Partition}] = &offsets{part.LogStartOffset, part.LastStableOffset, part.HighWatermark}
+				p.noteLogStart(topic, part.Partition, part.LogStartOffset)
 			}
 		}
 	}
+}
+
+// noteListed follows a response to ListOffsets. A consumer whose records were deleted learns the log start from there.
+func (p *jvm) noteListed(request *kmsg.ListOffsetsRequest, response *kmsg.ListOffsetsResponse) {
+	const earliest = -2
+	type name struct {
+		topic string
+		index int32
+	}
+	wantsStart := map[name]bool{}
+	for _, t := range request.Topics {
+		for _, part := range t.Partitions {
+			wantsStart[name{t.Topic, part.Partition}] = part.Timestamp == earliest
+		}
+	}
+	for _, t := range response.Topics {
+		topic := p.image.Topic(t.Topic)
+		for _, part := range t.Partitions {
+			if topic != nil && part.ErrorCode == 0 && wantsStart[name{t.Topic, part.Partition}] && p.isLeader(topic, part.Partition) {
+				p.noteLogStart(topic, part.Partition, part.Offset)
+			}
+		}
+	}
+}
+
+// noteLogStart lets the cluster decide whether a leader may have deleted the records before an offset.
+func (p *jvm) noteLogStart(t *meta.Topic, index int32, start int64) {
+	id := partitionID{t.ID, index}
+	if start <= p.logStarts[id] {
+		return
+	}
+	p.logStarts[id] = start
+	l := simcluster.LogStart{Epoch: t.Partitions[index].LeaderEpoch, Start: start, LocalStart: start}
+	segments := p.segments(p.directoryOf(t.Name, index))
+	for i, segment := range segments {
+		if i+1 == len(segments) || baseOffsetOf(segments[i+1]) > start { // earlier segments are about to be deleted
+			l.LocalBytes += segment.Size
+		}
+	}
+	if len(segments) > 0 {
+		l.LocalStart = max(start, baseOffsetOf(segments[0]))
+	}
+	p.cluster.LogStarts(t, index, l)
 }
 
 func (p *jvm) isLeader(t *meta.Topic, index int32) bool {
@@ -92,9 +132,12 @@ func (n *nodes) LeaderLog(broker netsim.HostID, t *meta.Topic, index int32) simc
 	if p == nil || !p.isLeader(t, index) {
 		return nil
 	}
-	l := leaderLog{node: p.node, directory: history.PartitionName(t.Name, index)}
+	l := leaderLog{node: p.node, directory: p.directoryOf(t.Name, index)}
 	if seen := n.offsets[partitionID{t.ID, index}]; seen != nil {
 		l.seen = *seen
+	}
+	if len(t.Partitions[index].Replicas) == 1 { // no follower fetches, and no record waits for one
+		l.seen.highWatermark = l.AppendEnd()
 	}
 	return l
 }

@@ -4,27 +4,44 @@ package kafkanodes
 
 import (
 	"iter"
-	"os"
-	"path/filepath"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
 
+	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/record"
 	"github.com/windtunnel/windtunnel/internal/run/kafkanodes/kraftlog"
 	"github.com/windtunnel/windtunnel/netsim"
 )
 
-// batches yields the whole batches of a log of the node.
-func (n *node) batches(directory string) iter.Seq[record.Batch] {
-	return func(yield func(record.Batch) bool) {
-		entries, _ := os.ReadDir(n.files.path(n.Name, directory)) // a log that does not exist yet is empty
-		for _, entry := range entries {
-			if filepath.Ext(entry.Name()) != ".log" {
+// position is a place in a log.
+type position struct {
+	segment string
+	bytes   int64
+}
+
+// segments lists the files with the records of a log, in order.
+func (n *node) segments(directory string) []edge.DirEntry {
+	return slices.DeleteFunc(n.list(directory), func(e edge.DirEntry) bool { return path.Ext(e.Name) != ".log" })
+}
+
+// batches yields the whole batches of a log from a position on, each with the position behind it.
+func (n *node) batches(directory string, from position) iter.Seq2[record.Batch, position] {
+	return func(yield func(record.Batch, position) bool) {
+		for _, segment := range n.segments(directory) {
+			at := position{segment: segment.Name}
+			if segment.Name < from.segment {
 				continue
+			} else if segment.Name == from.segment {
+				at = from
 			}
-			data, err := os.ReadFile(n.files.path(n.Name, directory, entry.Name()))
-			n.fail(err)
+			data := make([]byte, max(0, segment.Size-at.bytes))
+			n.disk().ContentsAt(path.Join(directory, segment.Name), at.bytes, data)
 			for batch, rest, err := record.Next(data); err == nil; batch, rest, err = record.Next(rest) {
-				if !yield(batch) {
+				at.bytes += int64(len(batch))
+				if !yield(batch, at) {
 					return
 				}
 			}
@@ -32,8 +49,20 @@ func (n *node) batches(directory string) iter.Seq[record.Batch] {
 	}
 }
 
+// baseOffsetOf reads the name of a segment.
+func baseOffsetOf(segment edge.DirEntry) int64 {
+	offset, _ := strconv.ParseInt(strings.TrimSuffix(segment.Name, ".log"), 10, 64) // Kafka has no other names
+	return offset
+}
+
 func (n *node) logEnd(directory string) (end int64) {
-	for batch := range n.batches(directory) {
+	segments := n.segments(directory)
+	if len(segments) == 0 {
+		return 0
+	}
+	last := segments[len(segments)-1]
+	end = baseOffsetOf(last)
+	for batch := range n.batches(directory, position{segment: last.Name}) {
 		end = batch.NextOffset()
 	}
 	return end
@@ -52,8 +81,12 @@ func (p *jvm) noteQuorum(term int32, highWatermark int64) {
 	if highWatermark <= p.image.Offset+1 {
 		return
 	}
-	for batch := range p.batches(kraftlog.Directory) {
-		if batch.LastOffset() <= p.image.Offset || batch.LastOffset() >= highWatermark {
+	for batch, behind := range p.batches(kraftlog.Directory, p.metadataRead) {
+		if batch.LastOffset() >= highWatermark {
+			return
+		}
+		p.metadataRead = behind
+		if batch.LastOffset() <= p.image.Offset {
 			continue
 		}
 		records, err := kraftlog.Records(batch)

@@ -6,108 +6,149 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"runtime/debug"
+	"sync"
 	"time"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/run/lockstep"
-	"github.com/windtunnel/windtunnel/internal/run/real/kafkajvm"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/sim"
 )
 
-// epoch is the time of day at instant zero.
-var epoch = time.UnixMilli(int64(simcluster.StartOfTime))
+var startOfTime = time.UnixMilli(int64(simcluster.StartOfTime))
 
 // nodes implements Nodes.
 type nodes struct {
-	cluster *simcluster.Cluster
-	kafka   *kafkajvm.Installation
-	machine *lockstep.Machine
-	files   files
-	all     []*node // by netsim.HostID
-	actedAt clock.Instant
-	flushAt clock.Instant // the next turn of the kernel's flusher
-	random  *rand.Rand    // for power losses
-	err     error         // the first
+	cluster  *simcluster.Cluster
+	releases *Releases
+	machine  *lockstep.Machine
+	epoch    time.Time // the time of day at instant zero
+	// isShared is set if the machine has other guests too, and its owner drives it.
+	isShared bool
+	all      []*node // by netsim.HostID
+	actedAt  clock.Instant
+	random   *rand.Rand // for the ids of directories
+	err      error      // the first
 
-	image   *meta.Image // as the controllers have committed it
-	term    int32
-	active  *jvm // the leader in that term; nil once it has resigned
-	offsets map[partitionID]*offsets
+	image     *meta.Image // as the controllers have committed it
+	term      int32
+	active    *jvm // the leader in that term; nil once it has resigned
+	offsets   map[partitionID]*offsets
+	logStarts map[partitionID]int64 // the highest that any leader has named
 }
 
 // Check returns why this system cannot run Kafka in virtual time, or nil if it can.
-func Check() error { return lockstep.Probe() }
+var Check = sync.OnceValue(lockstep.Probe)
 
-// Run formats the disks of a cluster, and gives drive the nodes, with which it must start that cluster. No process or file is left
-// when Run returns.
-func Run(c *simcluster.Cluster, kafka *kafkajvm.Installation, seed uint64, drive func(Nodes) error) error {
-	f, err := newFiles(c, kafka)
-	defer f.remove()
-	if err != nil {
-		return err
-	}
-	if err := f.format(c, kafka, seed); err != nil {
-		return err
-	}
-	var panicked any
-	err = lockstep.Run(lockstep.Config{Seed: seed, Epoch: epoch}, func(m *lockstep.Machine) error {
-		defer func() { panicked = recover() }()
-		n := &nodes{cluster: c, kafka: kafka, machine: m, files: f, actedAt: -1, image: meta.Empty(), offsets: map[partitionID]*offsets{}}
-		n.random = rand.New(sim.Streams(seed).New("kafka disks", 0))
-		for id := range c.Plan.Nodes {
-			n.all = append(n.all, &node{nodes: n, id: netsim.HostID(id), Host: &c.Hosts[id], segments: map[uint64]*segment{}})
+// Run gives drive the nodes of a cluster, with which it must start that cluster. No process or file is left when Run returns.
+func Run(c *simcluster.Cluster, releases *Releases, seed uint64, drive func(Nodes) error) error {
+	var panicked string
+	config := lockstep.Config{Seed: seed, Epoch: startOfTime}
+	err := lockstep.Run(config, func(m *lockstep.Machine) error {
+		defer func() {
+			if p := recover(); p != nil {
+				panicked = fmt.Sprintf("%v\n%s", p, debug.Stack())
+			}
+		}()
+		n, err := newNodes(m, config, c, releases)
+		if err != nil {
+			return err
 		}
-		defer n.closeSegments()
-		err := drive(n)
+		defer n.Close()
+		err = drive(n)
 		return cmp.Or(n.err, err)
 	})
-	if panicked != nil { // the machine has a goroutine of its own
+	if panicked != "" { // the machine has a goroutine of its own
 		panic(panicked)
 	}
 	return err
 }
 
-func (n *nodes) Version() string { return n.kafka.Version }
+// SharedNodes are nodes in a machine that their owner drives.
+type SharedNodes interface {
+	Nodes
+	// Follow must come after each event of the simulator, and after each turn of the machine.
+	Follow()
+	// Close ends the JVMs.
+	Close()
+}
+
+// Join returns nodes in a machine that has some configuration, and whose time is that of the cluster.
+func Join(m *lockstep.Machine, config lockstep.Config, c *simcluster.Cluster, releases *Releases) (SharedNodes, error) {
+	n, err := newNodes(m, config, c, releases)
+	if err != nil {
+		return nil, err
+	}
+	n.isShared = true
+	return n, nil
+}
+
+func newNodes(m *lockstep.Machine, config lockstep.Config, c *simcluster.Cluster, releases *Releases) (*nodes, error) {
+	formatted, err := format(c, releases.first, lockstep.Config{Seed: config.Seed, Epoch: config.Epoch})
+	if err != nil {
+		return nil, err
+	}
+	n := &nodes{
+		cluster: c, releases: releases, machine: m, epoch: config.Epoch, actedAt: -1, image: meta.Empty(),
+		offsets: map[partitionID]*offsets{}, logStarts: map[partitionID]int64{},
+		random: rand.New(sim.Streams(config.Seed).New("kafka disks", 0)),
+	}
+	for id := range c.Plan.Nodes {
+		n.all = append(n.all, &node{nodes: n, id: netsim.HostID(id), Host: &c.Hosts[id], formatted: formatted[id]})
+	}
+	return n, nil
+}
+
+func (n *nodes) Close() {
+	for _, one := range n.all {
+		if p := one.process; p != nil {
+			p.guest.Kill()
+			n.fail(p.files.Close())
+		}
+	}
+}
 
 func (n *nodes) Err() error { return n.err }
 
 func (n *nodes) fail(err error) {
 	if err != nil && n.err == nil {
-		n.err = fmt.Errorf("run Apache Kafka %s in the simulation: %w", n.kafka.Version, err)
+		n.err = fmt.Errorf("run Apache Kafka %s in the simulation: %w", n.releases.Version(), err)
 	}
 }
 
 func (n *nodes) Logs() map[string][]byte {
 	logs := map[string][]byte{}
 	for _, one := range n.all {
-		logs[one.Name+".log"] = one.output.Bytes()
+		logs[one.Name+".log"] = one.output.file()
 	}
 	return logs
 }
 
 // Next implements sim.Timeline.
 func (n *nodes) Next() clock.Instant {
-	if n.err != nil {
+	if n.err != nil || n.isShared {
 		return clock.Never
 	}
-	return max(min(clock.Instant(n.machine.Next()), n.flushAt), n.actedAt+1)
+	return max(clock.Instant(n.machine.Next()), n.actedAt+1)
 }
 
 // Act implements sim.Timeline.
 func (n *nodes) Act(now clock.Instant, _ *sim.World) {
-	if n.actedAt = now; now >= n.flushAt {
-		n.writeBack(now)
-	}
+	n.actedAt = now
+	n.Follow()
+	n.fail(n.machine.Step(time.Duration(now)))
+}
+
+func (n *nodes) Follow() {
 	for _, one := range n.all {
 		if one.process != nil {
-			one.process.follow(now)
+			one.process.follow(n.cluster.World.Now())
 		}
 	}
-	n.fail(n.machine.Step(time.Duration(now)))
 }
 
 // Stepped implements sim.Observer.
@@ -125,10 +166,7 @@ func (n *nodes) Changed(_ clock.Instant, id netsim.HostID, state sim.State, _ st
 	case state == sim.Paused:
 		p.guest.Pause()
 	default:
-		p.kill()
-	}
-	if state == sim.Off {
-		n.all[id].losePower()
+		p.kill(state != sim.Off)
 	}
 	n.cluster.World.Reschedule()
 }

@@ -3,6 +3,7 @@
 package kafkanodes
 
 import (
+	"context"
 	"fmt"
 	"runtime"
 
@@ -16,6 +17,10 @@ func Check() error {
 }
 
 // Run is impossible on this system.
-func Run(*simcluster.Cluster, *kafkajvm.Installation, uint64, func(Nodes) error) error {
+func Run(*simcluster.Cluster, *Releases, uint64, func(Nodes) error) error {
 	return Check()
+}
+
+func prepareRelease(context.Context, *kafkajvm.Installation, func(string)) (*release, error) {
+	return nil, Check()
 }

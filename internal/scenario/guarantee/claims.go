@@ -268,6 +268,8 @@ func committedStays(c *Configuration) (stays bool, why string) {
 		return not("Unclean leader election is enabled, so a replica that lacks acknowledged records can become leader.")
 	case losing == 0 && c.Flush == FlushBeforeAck:
 		return true, "With acks=all every record is synced before it is acknowledged, and no fault destroys a disk."
+	case c.MinInsyncReplicas < 2 && losing >= c.ReplicationFactor: // no higher min.insync.replicas would help
+		return not("The faults can destroy data on all %d replicas of one partition at once through %s.", c.ReplicationFactor, protection)
 	case c.MinInsyncReplicas < 2:
 		return not("min.insync.replicas=%d, so the leader alone can acknowledge a record and then lose it.", c.MinInsyncReplicas)
 	case losing >= c.MinInsyncReplicas:

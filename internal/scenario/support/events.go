@@ -23,8 +23,10 @@ var eventLimits = []eventLimit{
 	{"stop_cleaner", "", Real, "simrun cannot stop one thread of a broker; simulate the fault", nil},
 	{"poison_pill", "", Kafka, "the driver of a real library deserializes nothing; simulate the bad record", nil},
 
-	{"drain_disk replace_disk", "", Real | VirtualKafka, "these nodes have one log directory; simulate the action", nil},
-	{"disk", "on one disk of several", Real | VirtualKafka, "these nodes have one log directory; simulate the fault",
+	{"add_controllers replace_controller", "", Kafkatest | Virtual | VirtualKafka | Kafka,
+		"the quorum is static there; use the simulator, or brokerd", nil},
+	{"drain_disk replace_disk", "", Real, "these nodes have one log directory; simulate the action", nil},
+	{"disk", "on one disk of several", Real, "these nodes have one log directory; simulate the fault",
 		func(_ *plan.Cluster, e *plan.Event) bool { return e.Target.HasDisk }},
 	{"disk", "other than full or lose", Real, "the nodes write to this machine's file system; use pause for a stalled broker",
 		func(_ *plan.Cluster, e *plan.Event) bool {
@@ -70,8 +72,8 @@ var eventLimits = []eventLimit{
 		func(s *plan.Cluster, e *plan.Event) bool {
 			return e.Action.(*spec.RollingRestart).Surge > 0 && !s.IsProgram(&e.Target)
 		}},
-	{"upgrade downgrade", "of software", Kafka | VirtualKafka,
-		"a run has the jars of one release; use rolling_restart, or change only the features",
+	{"upgrade downgrade", "of software", Kafka,
+		"a run in real time has the jars of one release; use rolling_restart, or change only the features",
 		func(_ *plan.Cluster, e *plan.Event) bool { return e.Upgrade().Software != "" }},
 	{"expel refuse_write", "with several clusters", Real, "describe only one cluster",
 		func(s *plan.Cluster, _ *plan.Event) bool { return s.ClusterName != "" }},
@@ -82,11 +84,10 @@ var eventLimits = []eventLimit{
 			return slices.ContainsFunc(s.Producers, func(p plan.Client) bool { return p.IsIn(&e.Target) })
 		}},
 
-	{"admin_storm delete_records disk object_store recreate_topic resize_disk restore_backup stop_cleaner stress", "", VirtualKafka,
-		withoutKafka, nil},
-	{"delete_topic", "", VirtualKafka, withoutKafka, nil},
-	{"clock", "with drift", VirtualKafka, "the timers of a JVM keep their speed; use bump or strobe",
-		func(_ *plan.Cluster, e *plan.Event) bool { return spec.As[spec.ClockFault](e.Action).Drift != 0 }},
+	{"drain_disk replace_disk", "", VirtualKafka, "it needs Windtunnel's broker; use the fault disk with lose", nil},
+	{"recreate_topic", "", VirtualKafka, "simrun cannot see which of the two topics a broker of Kafka serves; use delete_records", nil},
+	{"stop_cleaner", "", VirtualKafka, "simrun cannot stop one thread of a JVM; simulate the fault without Kafka", nil},
+	{"stress", "", VirtualKafka, "Kafka's computing takes no virtual time; use pause", nil},
 	{"add_brokers", "", Kafkatest, "start with all brokers, and move replicas with reassign", nil},
 	{"delete_topic", "", Kafkatest, "delete the topic with an admin client", nil},
 	{"unclean_election", "", Kafkatest, "give the topic unclean.leader.election.enable=true", nil},

@@ -3,24 +3,23 @@ package support
 import (
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
 const (
-	remove       = "only the simulator applies it; remove the key"
-	inRealTime   = "only a run in real time has it"
-	withoutKafka = "the simulator can do that only with Windtunnel's broker"
-	ownProgram   = "run the real application with simrun exec"
+	remove     = "only the simulator applies it; remove the key"
+	inRealTime = "only a run in real time has it"
+	ownProgram = "run the real application with simrun exec"
 )
+
+const featuresProperty = "windtunnel.bootstrap.features"
 
 var keyLimits = []keyLimit{
 	{"known_bugs", Kafka | VirtualKafka, "only Windtunnel's broker can switch these bugs on; remove the key",
 		in("scenario", func(s *plan.Cluster) bool { return len(s.KnownBugs) > 0 })},
-	{"scale", Real | Virtual | VirtualKafka, "real disks and links keep their speed; lower the rates instead",
+	{"scale", Real | Virtual | VirtualKafka, "real disks, links and JVMs keep their speed; lower the rates instead",
 		in("scenario", func(s *plan.Cluster) bool { return s.Scale > 1 })},
 	{"history", Real | Virtual | VirtualKafka, "a real cluster would have to write all of those records first; let a producer write them",
 		in("topics", func(s *plan.Cluster) bool { return s.HasHistory() })},
@@ -34,26 +33,29 @@ var keyLimits = []keyLimit{
 		inCluster(func(s *plan.Cluster) bool { return s.Network.IdleTimeout > 0 })},
 	{"offsets_history or transactions_history", Real | Virtual | VirtualKafka, "the internal topics begin empty; remove the key",
 		inCluster(func(s *plan.Cluster) bool { return s.OffsetsHistory.Size+s.TransactionsHistory.Size > 0 })},
-	{"remote.log.storage.system.enable", Real | VirtualKafka, "the brokers have no object store; simulate tiered topics",
+	{"remote.log.storage.system.enable", Real, "the brokers have no object store; simulate tiered topics",
 		in("cluster.brokers", func(s *plan.Cluster) bool { return s.HasObjectStore() })},
 	{"liveness_probe", Real | Virtual, "a broker's start takes this machine's time; remove the key",
 		inBrokers(func(b *spec.Brokers) bool { return b.LivenessProbe.KillUnlessServingAfter > 0 })},
-	{"max.connections or max.connections.per.ip", Real | Kafkatest | Virtual | VirtualKafka,
+	{"max.connections or max.connections.per.ip", Real | Kafkatest | Virtual,
 		"all clients connect from one address; remove the property",
 		inBrokers(func(b *spec.Brokers) bool { return b.LimitsConnections() })},
 	{"stop_time", Real | VirtualKafka, "a broker stops as fast as it can; remove the key",
 		inBrokers(func(b *spec.Brokers) bool { return b.StopTime > 0 })},
-	{"advertised.listeners with IP addresses", Real | VirtualKafka, "every broker keeps its loopback address; remove the property",
+	{"advertised.listeners with IP addresses", Real, "every broker keeps its loopback address; remove the property",
 		inBrokers(func(b *spec.Brokers) bool { return b.AdvertiseAddresses })},
-	{"windtunnel.* properties", Kafka | VirtualKafka, "Kafka has no such property; remove it",
+	{featuresProperty, Kafka, "a run in real time starts with the newest features; remove the property",
+		inBrokers(func(b *spec.Brokers) bool { return len(b.Settings.BootstrapFeatures) > 0 })},
+	{"other windtunnel.* properties", Kafka | VirtualKafka, "Kafka has no such property; remove it",
 		inBrokers(func(b *spec.Brokers) bool {
-			return slices.ContainsFunc(b.Config, func(kv spec.KV) bool { return strings.HasPrefix(kv.Name, "windtunnel.") })
+			isOurs := func(kv spec.KV) bool { return strings.HasPrefix(kv.Name, "windtunnel.") && kv.Name != featuresProperty }
+			return slices.ContainsFunc(b.Config, isOurs)
 		})},
 	{"trace", Real | Virtual, "set a rate instead",
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return plan.Executes[*spec.Replay](p) })},
 	{"several topics", Real | Virtual, "write one entry for each topic",
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return len(p.Topics) > 1 })},
-	{"event_age", Real | Virtual | VirtualKafka, remove, inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.EventAge > 0 })},
+	{"event_age", Real | Virtual, remove, inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.EventAge > 0 })},
 	{"message_sizes", Real | Virtual, "set one message_size instead",
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.MessageSizes != nil })},
 	{"compressibility", Real | Virtual, remove,
@@ -83,7 +85,12 @@ var keyLimits = []keyLimit{
 		in("scenario", func(s *plan.Cluster) bool { return s.Program.IsSecured() })},
 	{"behavior: windtunnel", VirtualKafka, "that is the behavior of Windtunnel's broker; remove the key",
 		inCluster(func(s *plan.Cluster) bool { return !s.BehavesAsKafka() })},
-	{"retention that deletes records during the run", VirtualKafka, withoutKafka, in("topics", mayDeleteRecords)},
+	{"a dead-letter queue", VirtualKafka, "simrun checks such a queue only in the logs of Windtunnel's broker; simulate without Kafka",
+		in("groups", func(s *plan.Cluster) bool {
+			return slices.ContainsFunc(s.Topics, func(t spec.Topic) bool { return s.HoldsLetters(t.Name) })
+		})},
+	{"program.sasl", VirtualKafka, "Kafka's brokers take no login there; let the program connect without one",
+		in("scenario", func(s *plan.Cluster) bool { return s.Program != nil && s.Program.SASL.User != "" })},
 	{"any entry", Virtual, inRealTime, inConsumers(func(*spec.Consumer) bool { return true })},
 	{"client, constant-vus, or no idempotence", Virtual, inRealTime,
 		inProducers(func(_ *plan.Cluster, p *spec.Producer) bool {
@@ -105,33 +112,15 @@ var keyLimits = []keyLimit{
 		inBrokers(func(b *spec.Brokers) bool {
 			return slices.ContainsFunc(b.Overrides, func(o spec.Override) bool { return o.ChangesHardware() })
 		})},
-	{"disks.iops", Real | VirtualKafka, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.IOPS != 0 })},
+	{"disks.iops", Real, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.IOPS != 0 })},
 	{"disks.page_cache", Real | VirtualKafka, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.PageCache != 0 })},
-	{"disks.dirty_limit", Real | VirtualKafka, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.DirtyLimit != 0 })},
-	{"disks.count", Real | VirtualKafka, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.Count > 1 })},
-	{"disks.queue_depth", Real | VirtualKafka, "",
+	{"disks.dirty_limit", Real, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.DirtyLimit != 0 })},
+	{"disks.count", Real, "", inCluster(func(s *plan.Cluster) bool { return s.Disks.Count > 1 })},
+	{"disks.queue_depth", Real, "",
 		inCluster(func(s *plan.Cluster) bool {
 			return s.Disks.QueueDepth != spec.QueueDepthDefault && s.Disks.QueueDepth != 0
 		})},
 	{"network.flow", Real, "", inCluster(func(s *plan.Cluster) bool { return s.Network.Flow != 0 })},
 	{"cpu_speed", Real | Virtual, "", inProducers(func(_ *plan.Cluster, p *spec.Producer) bool { return p.CPUSpeed != 0 })},
 	{"cpu_speed", Real, "", inConsumers(func(c *spec.Consumer) bool { return c.CPUSpeed != 0 })},
-}
-
-// mayDeleteRecords counts each limit on a topic's size, each limit on its age that a run can reach, and a clock that jumps that far.
-func mayDeleteRecords(s *plan.Cluster) bool {
-	reach := s.Duration + s.Settle + time.Hour // the end of a run waits for less
-	for i := range s.Timeline {
-		keys := spec.As[spec.ClockFault](s.Timeline[i].Action)
-		reach += keys.Bump.Abs() + keys.Strobe.Abs()
-	}
-	for i := range s.Topics {
-		for _, x := range s.SettingsOf(&s.Topics[i]) {
-			isLimited := x.RetentionBytes >= 0 || x.RetentionMillis >= 0 && x.RetentionMillis < reach.Milliseconds()
-			if isLimited && x.CleanupPolicy.Has(config.CleanupDelete) {
-				return true
-			}
-		}
-	}
-	return false
 }

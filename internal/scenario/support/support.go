@@ -71,6 +71,9 @@ func InsteadOf(verb string, on Engines) string {
 // CheckEvent returns why an engine cannot run an event.
 func CheckEvent(s *plan.Cluster, e *plan.Event, on Engines) error {
 	for _, l := range eventLimits {
+		if hasProgram := on&Virtual != 0; hasProgram && l.lacking&Simulator != 0 { // the simulator lacks only the faults of a program
+			continue
+		}
 		if l.lacking&on != 0 && l.hasVerb(e.Verb()) && (l.form == "" || l.isOfForm(s, e)) {
 			return errors.New(strings.TrimSpace(e.Verb()+" "+l.form) + ": " + l.advice)
 		}

@@ -23,14 +23,14 @@ const pageStart = `# Where each event and key works
 
 A scenario runs in the simulator, or [on real processes](../real-clusters/real.md) of brokerd or Apache Kafka.
 A Go test can also inject a scenario's events into [kafkatest](../services/kafkatest.md), and your own program can run
-[in virtual time](../services/virtual-time.md). So can [Apache Kafka](../real-clusters/real.md#apache-kafka-in-virtual-time).
+[in virtual time](../services/virtual-time.md). So can [Apache Kafka](../cluster/on-kafka.md).
 If your scenario uses an event or a key that is marked "no" below, simrun refuses the scenario before it starts anything.
 The error says where the scenario uses that event or key.
 [Real client libraries](../reference/real-runs.md#client-libraries) have a few limits of their own.
 
 ## Events
 
-| event | simulator | brokerd | Apache Kafka | kafkatest | virtual time | Kafka in virtual time | why not, and what to do instead |
+| event | simulator | brokerd | Kafka in real time | kafkatest | virtual time | Kafka in virtual time | why not, and what to do instead |
 |---|---|---|---|---|---|---|---|
 `
 
@@ -41,7 +41,7 @@ Real processes use this machine's hardware, so they ignore the keys that describ
 The report names those keys as not checked. Real processes also ignore the speed of the disks and the DNS cache.
 kafkatest has no built-in clients, and takes only a scenario's cluster and topics.
 
-| section | key | simulator | brokerd | Apache Kafka | kafkatest | virtual time | Kafka in virtual time | why not, and what to do instead |
+| section | key | simulator | brokerd | Kafka in real time | kafkatest | virtual time | Kafka in virtual time | why not, and what to do |
 |---|---|---|---|---|---|---|---|---|
 `
 

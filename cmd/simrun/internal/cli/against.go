@@ -12,11 +12,11 @@ import (
 
 	"github.com/windtunnel/windtunnel/advisor"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/system/build"
 	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/reports/document"
 	"github.com/windtunnel/windtunnel/scenarios/pool"
-	"github.com/windtunnel/windtunnel/scenarios/real"
 	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
@@ -24,7 +24,7 @@ import (
 type againstFlags struct {
 	against            againstFlag
 	kafkaHome, brokerd string
-	kafkaTime          string // --time, except in simrun exec
+	time               string // empty unless the user or a fallback has chosen
 }
 
 func (f *againstFlags) addAgainst(set *pflag.FlagSet, usage string) {
@@ -65,7 +65,7 @@ func (f *againstFlags) againstText() (text string) {
 	return text
 }
 
-// checkOnKafka makes the real runs of simrun check. It keeps their reports and logs only with --out.
+// checkOnKafka makes the runs of simrun check on Apache Kafka. It keeps their reports and logs only with --out.
 type checkOnKafka struct {
 	ctx    context.Context
 	app    *App
@@ -74,7 +74,19 @@ type checkOnKafka struct {
 	runs   int // so far
 }
 
-func (*checkOnKafka) Check(s *spec.Scenario) error { return real.CheckForKafka(s) }
+func (k *checkOnKafka) Check(s *spec.Scenario) error {
+	_, err := k.runsInRealTime(s)
+	return err
+}
+
+// runsInRealTime chooses the time for a drill. why is empty if the user has asked for real time.
+func (k *checkOnKafka) runsInRealTime(s *spec.Scenario) (why *runner.KafkaObstacle, err error) {
+	if k.flags.time != timeReal {
+		return k.app.kafkaFallback(&k.flags.againstFlags, s)
+	}
+	_, err = k.app.World.CheckForKafka(s)
+	return new(runner.KafkaObstacle), err
+}
 
 func (k *checkOnKafka) Run(s *spec.Scenario, title string) (*reports.Result, error) {
 	k.status.say("")
@@ -90,18 +102,49 @@ func (k *checkOnKafka) Run(s *spec.Scenario, title string) (*reports.Result, err
 	if k.flags.out == "" {
 		defer func() { _ = os.RemoveAll(dir) }() // what is left lies in the temporary directory
 	}
-	o := k.flags.worldOptions(func(text string) { k.status.update("%s", text) })
-	o.Seed = uint64(s.Seed)
-	result, err := k.app.runInWorld(k.ctx, s, o, out)
-	if err != nil && k.ctx.Err() != nil {
+	outcome, err := k.runDrill(s, out)
+	if k.ctx.Err() != nil {
 		return nil, errors.New("interrupted")
 	}
 	if err != nil {
 		reason, _, _ := strings.Cut(err.Error(), "\n") // the other lines quote the nodes' logs
 		return nil, errors.New("the run has failed (with --out, its logs are kept): " + reason)
 	}
-	result.Seed, result.Replay = o.Seed, "simrun"+k.flags.againstText()+" "+shellQuote(filepath.Join(dir, pool.FileScenario))
-	return result, pool.WriteReport(dir, &pool.Job{Source: spec.Marshal(s)}, &runner.Outcome{Result: result})
+	result := outcome.Result
+	result.Seed, result.Replay = uint64(s.Seed), "simrun"+k.flags.againstText()+" "+shellQuote(filepath.Join(dir, pool.FileScenario))
+	if result.Real {
+		result.Replay += " --time real"
+	}
+	return result, pool.WriteReport(dir, &pool.Job{Source: spec.Marshal(s)}, outcome)
+}
+
+func (k *checkOnKafka) runDrill(s *spec.Scenario, out output.Dir) (*runner.Outcome, error) {
+	progress := func(text string) { k.status.update("%s", text) }
+	obstacle, err := k.runsInRealTime(s)
+	if err != nil {
+		return nil, err
+	}
+	if obstacle != nil {
+		if obstacle.Why != "" {
+			k.app.warn("%s%s\n", realTimeNote, obstacle.Why)
+		}
+		o := k.flags.worldOptions(progress)
+		o.Seed = uint64(s.Seed)
+		result, err := k.app.runInWorld(k.ctx, s, o, out)
+		return &runner.Outcome{Result: result}, err
+	}
+	kafka, err := k.flags.prepareKafka(k.ctx, progress, loaded{name: s.Name, scenario: s})
+	if err != nil {
+		return nil, err
+	}
+	outcome, err := k.app.Engine.Run(s, runner.Options{Seed: uint64(s.Seed), Kafka: kafka, Progress: func(p runner.Progress) bool {
+		progress(fmt.Sprintf("%.0f s of %.0f s on Apache Kafka", p.Virtual.Seconds(), p.Total.Seconds()))
+		return k.ctx.Err() == nil
+	}})
+	if err == nil {
+		outcome.Result.Build = build.ID()
+	}
+	return outcome, err
 }
 
 // newDirectory returns the directory of the next run.

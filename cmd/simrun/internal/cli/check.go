@@ -76,6 +76,7 @@ func (a *App) checkCommand() *cobra.Command {
 	set.StringSliceVar(&f.drills, "drill", nil, "run only the drill with this `name`; a file name adds that file's drills (repeatable)")
 	set.StringVar(&f.show, "show", "", "print a scenario that replays the worst run of the drill with this `name`")
 	f.addAgainst(set, "with `kafka`: run the drill behind each risk on Apache Kafka, without and with its cure")
+	f.addTime(set)
 	set.BoolVar(&f.risksOnly, "risks-only", false, "do not search for improvements")
 	set.BoolVar(&f.improve, "improve", false, "search thoroughly for improvements, and put them into the patch too")
 	set.BoolVar(&f.all, "all", false, "lift the limit of work: check and cure every cluster, however long that takes")
@@ -95,7 +96,7 @@ func (a *App) checkCommand() *cobra.Command {
 }
 
 func (a *App) runCheck(cmd *cobra.Command, f *checkFlags, paths []string) error {
-	if err := cmp.Or(f.validate(), a.checkAgainst(&f.againstFlags)); err != nil {
+	if err := cmp.Or(f.validate(), f.checkKafkaTime(), a.checkAgainst(&f.againstFlags)); err != nil {
 		return err
 	}
 	if f.baseline != "" { // a check that replaced its baseline would accept every risk the next time

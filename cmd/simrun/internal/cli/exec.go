@@ -32,7 +32,6 @@ type execFlags struct {
 	againstFlags
 	searchFlags
 	zone, out string
-	time      string // empty unless the user or a fallback has chosen
 	seed      seedFlag
 	runs      runsFlag
 	jobs      jobsFlag // 0: as the machine allows

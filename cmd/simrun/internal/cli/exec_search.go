@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/windtunnel/windtunnel/internal/run/kafkanodes"
 	"github.com/windtunnel/windtunnel/internal/run/program/command"
 	"github.com/windtunnel/windtunnel/internal/run/program/service"
 	"github.com/windtunnel/windtunnel/internal/run/program/virtual"
@@ -52,6 +53,12 @@ func (d *drilling) search(ctx context.Context) (reports.Verdict, error) {
 	}
 	s, space := one.scenario, d.drills.Cases(one.scenario)
 	inMachine := &virtual.Service{Service: space.Service, Plan: plan.Compile(s).Only().FullSize, Zone: s.Cluster.Zones[0]}
+	if d.flags.against == againstKafka {
+		say := func(text string) { d.app.warn("simrun: %s\n", text) }
+		if inMachine.Kafka, err = kafkanodes.FindReleases(ctx, inMachine.Plan, d.flags.kafkaHome, say); err != nil {
+			return "", err
+		}
+	}
 	inMachine.Program = func() *command.Program { return &command.Program{Command: d.command, Secrets: &d.app.secrets} }
 	search := &explore.Search{
 		Settings: d.flags.searchFlags.settings(d.flags.seed, d.flags.scheduleFor(s).most), Name: one.name, Page: one.name, SaveIn: d.out.Path,

@@ -10,19 +10,13 @@ import (
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
-// The values of --time.
-const (
-	timeVirtual = "virtual"
-	timeReal    = "real"
-)
-
 // isVirtual reports whether the runs take place in virtual time, which is tried first.
 func (f *execFlags) isVirtual() bool { return f.time != timeReal }
 
 // inBestTime runs the whole command in virtual time. If that is impossible and the flags allow it, the command runs in real time.
 func (a *App) inBestTime(f *execFlags, run func() error) error {
-	if f.time != "" && f.time != timeVirtual && f.time != timeReal {
-		return fmt.Errorf("--time takes virtual or real; got %q", f.time)
+	if err := f.checkTimeValue(); err != nil {
+		return err
 	}
 	err := run()
 	obstacle, isObstacle := errors.AsType[*virtual.Obstacle](err)
@@ -34,7 +28,7 @@ func (a *App) inBestTime(f *execFlags, run func() error) error {
 	case f.time == timeVirtual:
 		return fmt.Errorf("%w\nTo run in real time, leave out --time virtual.", obstacle) //nolint:staticcheck // likewise
 	}
-	a.warn("simrun: running in real time, where no seed repeats a run, because %s\n", a.secrets.Hide(obstacle.Why))
+	a.warn("%s%s\n", realTimeNote, a.secrets.Hide(obstacle.Why))
 	f.time = timeReal
 	return run()
 }
@@ -54,15 +48,13 @@ func (a *App) checkTime(s *spec.Scenario, f *execFlags) error {
 		return fmt.Errorf("%s only in virtual time; leave out --time real", f.needsVirtualTime)
 	case !f.isVirtual():
 		return nil
-	case f.against == againstKafka:
-		return &virtual.Obstacle{Why: "--against kafka starts real brokers."}
 	case f.brokerd != "":
 		return &virtual.Obstacle{Why: "--brokerd starts real brokers."}
 	case f.time == "" && !supervises(s) && isPipe(a.Stdin):
 		// What writes to the pipe may also use the program's addresses, before the program's first read shows that.
 		return &virtual.Obstacle{Why: "the program's standard input is a pipe. If it needs no input, add < /dev/null."}
 	}
-	return a.World.CheckVirtualTime(s)
+	return a.World.CheckVirtualTime(s, f.against == againstKafka)
 }
 
 func isPipe(input io.Reader) bool {
@@ -76,7 +68,7 @@ func isPipe(input io.Reader) bool {
 
 // timeText is for the command that repeats a run, with a leading space.
 func (f *execFlags) timeText() string {
-	if f.time == "" || f.against == againstKafka {
+	if f.time == "" {
 		return ""
 	}
 	return " --time " + f.time

@@ -20,7 +20,7 @@ func jobsOf(all []loaded, f *runFlags) ([]pool.Job, error) {
 			return nil, fmt.Errorf("too many runs for one command; the limit is %d", runsMax)
 		}
 		text := spec.WithoutSecrets(one.text, nil)
-		args := one.args() + f.virtualKafkaText()
+		args := one.args() + f.againstText()
 		for i := range count {
 			jobs = append(jobs, pool.Job{
 				File: one.name, Source: text, Seed: first + i, Name: one.scenario.Name, Scenario: index, Kafka: f.kafka,

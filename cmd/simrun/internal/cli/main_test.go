@@ -51,8 +51,12 @@ func TestMain(m *testing.M) {
 // toyWorld is a real world in which all goes well, in half of the time.
 type toyWorld struct{}
 
-func (toyWorld) CheckVirtualTime(*spec.Scenario) error {
+func (toyWorld) CheckVirtualTime(*spec.Scenario, bool) error {
 	return &virtual.Obstacle{Why: "a toy has no other."}
+}
+
+func (toyWorld) CheckForKafka(*spec.Scenario) (inVirtualTime, inRealTime error) {
+	return &runner.KafkaObstacle{Why: "a toy has no other."}, nil
 }
 
 func (toyWorld) CheckJava() error { return nil }

@@ -66,7 +66,7 @@ func (a *App) replay(dir string, f *runFlags) error {
 	}
 	j := pool.Job{Name: s.Name, File: path, Source: text, Seed: want.Seed, Replay: "simrun replay " + shellQuote(dir), Out: f.out}
 	if want.RanKafka() {
-		f.against, f.kafkaTime = againstKafka, timeVirtual
+		f.against, f.time = againstKafka, timeVirtual
 	}
 	if j.Kafka, err = a.virtualKafka(&f.againstFlags, f.quiet, loaded{name: path, scenario: s}); err != nil {
 		return err

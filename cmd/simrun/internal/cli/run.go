@@ -18,8 +18,11 @@ func (a *App) run(files []string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	if f.real && f.kafkaTime == timeVirtual {
+	switch {
+	case f.real && f.time == timeVirtual:
 		return errors.New("--real cannot be used with --time virtual; leave out one of the two flags")
+	case f.real && f.against == againstKafka:
+		f.time = timeReal
 	}
 	if f.kafka, err = a.virtualKafka(&f.againstFlags, f.quiet, all...); err != nil {
 		return err

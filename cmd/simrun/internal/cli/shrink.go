@@ -51,7 +51,7 @@ func (a *App) shrinkCommand() *cobra.Command {
 			if err := a.shrinkOn(&against, one, quiet); err != nil {
 				return err
 			}
-			return a.shrink(one, reason, out, quiet, against.virtualKafkaText())
+			return a.shrink(one, reason, out, quiet, against.againstText())
 		},
 	}
 	cmd.Flags().SortFlags = false
@@ -72,7 +72,7 @@ func (a *App) shrinkOn(f *againstFlags, one loaded, quiet bool) error {
 	case f.against != againstKafka:
 		return errors.New("shrink needs runs that repeat, so its --against takes only kafka")
 	}
-	f.kafkaTime = timeVirtual
+	f.time = timeVirtual
 	kafka, err := a.virtualKafka(f, quiet, one)
 	engine := a.Engine
 	a.Engine = func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {

@@ -18,7 +18,9 @@ type World interface {
 	// Check returns what prevents a run, before any process starts.
 	Check(ctx context.Context, s *spec.Scenario, o WorldOptions) error
 	// CheckVirtualTime returns why a scenario and its program cannot run in virtual time.
-	CheckVirtualTime(s *spec.Scenario) error
+	CheckVirtualTime(s *spec.Scenario, onKafka bool) error
+	// CheckForKafka returns why Apache Kafka cannot run a scenario without a program, in each kind of time. It fetches nothing.
+	CheckForKafka(s *spec.Scenario) (inVirtualTime, inRealTime error)
 	Run(ctx context.Context, s *spec.Scenario, o WorldOptions) (*reports.Result, error)
 }
 

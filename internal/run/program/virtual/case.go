@@ -45,7 +45,7 @@ func (s *Service) RunCase(ctx context.Context, c service.Case, log io.Writer) (r
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover does no harm
-	err = run(ctx, s.Plan, Options{Seed: c.Seed, Zone: s.Zone, Dir: dir, Built: s.Built}, func(w *world) (err error) {
+	err = run(ctx, s.Plan, Options{Seed: c.Seed, Zone: s.Zone, Dir: dir, Built: s.Built, Kafka: s.Kafka}, func(w *world) (err error) {
 		p := &place{world: w, of: s, program: s.Program(), schemas: registry.New(), producers: map[string]load.Producer{}}
 		result, err = p.runCase(c, log)
 		return err

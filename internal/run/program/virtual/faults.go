@@ -17,7 +17,12 @@ import (
 )
 
 // Check implements timeline.Cluster.
-func (w *world) Check(e *plan.Event) error { return support.CheckEvent(w.plan, e, support.Virtual) }
+func (w *world) Check(e *plan.Event) error {
+	if w.kafka != nil {
+		return support.CheckEvent(w.plan, e, engineOnKafka)
+	}
+	return support.CheckEvent(w.plan, e, support.Virtual)
+}
 
 // BackUp implements timeline.Cluster.
 func (w *world) BackUp(_ context.Context, e *plan.Event, _ int) error { return w.Check(e) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/check/logread"
 	"github.com/windtunnel/windtunnel/internal/check/program"
+	"github.com/windtunnel/windtunnel/internal/run/kafkanodes"
 	"github.com/windtunnel/windtunnel/internal/run/program/command"
 	"github.com/windtunnel/windtunnel/internal/run/program/service"
 	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
@@ -24,6 +25,8 @@ type Options struct {
 	Dir  string // the run's own directory, which the hosts share
 	// Built is a directory that the hosts see at BuiltDir. It may be empty.
 	Built string
+	// Kafka, unless it is nil, runs Apache Kafka on the nodes, in the same machine as the program.
+	Kafka *kafkanodes.Releases
 }
 
 // BuiltDir is a fixed place for programs that are built for a search.
@@ -66,7 +69,8 @@ type Service struct {
 	// templates of the plan's first producer.
 	Plan  *plan.Cluster
 	Zone  string
-	Built string // as in Options
+	Built string               // as in Options
+	Kafka *kafkanodes.Releases // likewise
 	// Program returns a new value for each case. It needs only its command, its variables and its secrets.
 	Program func() *command.Program
 	// Expect replaces what the plan expects of the program, unless it is nil.
@@ -93,5 +97,16 @@ func Check(s *plan.Cluster) error {
 	}
 	return nil
 }
+
+// CheckOnKafka is Check for a run with Options.Kafka.
+func CheckOnKafka(s *plan.Cluster) error {
+	if reasons := support.Refusals(s, engineOnKafka); len(reasons) > 0 {
+		return &Obstacle{Why: "of the scenario: " + reasons[0]}
+	}
+	return Check(s)
+}
+
+// engineOnKafka lacks what either of its parts lacks.
+const engineOnKafka = support.Virtual | support.VirtualKafka
 
 const startInside = "To run in virtual time, let simrun start that server, with --with or program.servers."

@@ -19,6 +19,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/check/history"
+	"github.com/windtunnel/windtunnel/internal/run/kafkanodes"
 	"github.com/windtunnel/windtunnel/internal/run/lockstep"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/relay"
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simcluster"
@@ -54,6 +55,10 @@ type world struct {
 	nextDue time.Duration   // of the tasks
 	files   *files
 
+	kafka kafkanodes.SharedNodes // nil without Options.Kafka
+	// warmUp is the machine's time at which the tasks begin. Only Kafka's nodes need the machine before then.
+	warmUp time.Duration
+
 	tls          *tls.Config // nil unless the instances speak TLS with the brokers
 	trusted      string      // the certificate of their CA, as PEM
 	hasHandshake bool
@@ -82,6 +87,9 @@ func Run(ctx context.Context, s *plan.Cluster, o Options, drive func(context.Con
 
 func run(ctx context.Context, s *plan.Cluster, o Options, drive func(*world) error) error {
 	machine := lockstep.Config{Seed: o.Seed, Epoch: epoch}
+	if o.Kafka != nil {
+		machine.Epoch = epoch.Add(-spec.WarmUp)
+	}
 	if os.Getenv(traceVariable) != "" {
 		file, err := os.Create(filepath.Join(o.Dir, "calls.log"))
 		if err != nil {
@@ -91,11 +99,12 @@ func run(ctx context.Context, s *plan.Cluster, o Options, drive func(*world) err
 		machine.Trace = file
 	}
 	return lockstep.Run(machine, func(m *lockstep.Machine) (err error) {
-		w := &world{plan: s, options: o, machine: m, tasks: wait.NewScheduler(epoch)}
+		w := &world{plan: s, options: o, machine: m, tasks: wait.NewScheduler(epoch), warmUp: epoch.Sub(machine.Epoch)}
 		w.ports, w.arriving, w.checkedPorts = map[uint16]*port{}, map[uint32]*stream{}, map[uint16]bool{}
 		w.served = map[string]bool{}
 		w.ctx = site.With(w.tasks.Context(context.Background()), w)
-		if err := w.startCluster(); err != nil {
+		defer func() { err = cmp.Or(w.stopKafka(), err) }()
+		if err := w.startCluster(ctx, machine); err != nil {
 			return err
 		}
 		if w.files, err = newFiles(w); err != nil {
@@ -112,7 +121,7 @@ func run(ctx context.Context, s *plan.Cluster, o Options, drive func(*world) err
 			err = drive(w)
 			isOver = true
 		})
-		machineErr := m.RunUntil(lockstep.Never, w, func() bool { return isOver || w.obstacle != nil || wait.IsClosed(ctx.Done()) })
+		machineErr := m.RunUntil(lockstep.Never, w, func() bool { return isOver || w.mustStop(ctx) })
 		if failure, is := errors.AsType[*lockstep.Failure](machineErr); is && failure.Kind != lockstep.WaitsForever {
 			w.obstacle = &Obstacle{Why: failure.Error()}
 		}
@@ -123,8 +132,12 @@ func run(ctx context.Context, s *plan.Cluster, o Options, drive func(*world) err
 	})
 }
 
-// startCluster builds the simulation, and runs it until the topics exist. The machine's time begins then.
-func (w *world) startCluster() (err error) {
+func (w *world) mustStop(ctx context.Context) bool {
+	return w.obstacle != nil || wait.IsClosed(ctx.Done()) || w.kafka != nil && w.kafka.Err() != nil
+}
+
+// startCluster builds the simulation, and runs it until the topics exist.
+func (w *world) startCluster(ctx context.Context, machine lockstep.Config) (err error) {
 	w.sim = simcluster.NewExternal(w.plan, 0)
 	for i := range w.sim.Plan.Nodes {
 		m := &w.sim.Plan.Nodes[i].Machine
@@ -145,10 +158,19 @@ func (w *world) startCluster() (err error) {
 	for broker := range w.sim.Brokers {
 		start.Advertised = append(start.Advertised, simclient.Address{Host: w.brokerName(broker), Port: brokerPort})
 	}
+	if w.options.Kafka != nil {
+		if w.kafka, err = kafkanodes.Join(w.machine, machine, w.sim.Cluster, w.options.Kafka); err != nil {
+			return err
+		}
+		start.Outside = w.kafka
+	}
 	if err := w.sim.Start(start); err != nil {
 		return err
 	}
-	w.sim.World.Run(history.Origin)
+	w.nextDue = lockstep.Never
+	if err := w.machine.RunUntil(w.warmUp, w, func() bool { return w.mustStop(ctx) }); err != nil || w.mustStop(ctx) {
+		return cmp.Or(err, ctx.Err(), w.stopKafka())
+	}
 	if !w.sim.Admin.Ready() {
 		return fmt.Errorf("the topics were not ready %s after the cluster started", spec.WarmUp)
 	}
@@ -170,19 +192,44 @@ func (w *world) boot(id netsim.HostID) edge.Machine {
 
 // Next implements lockstep.World.
 func (w *world) Next() time.Duration {
-	if next := w.sim.World.Next(); next != clock.Never {
-		return min(w.nextDue, next.Sub(history.Origin))
+	next := w.nextDue
+	if due := w.sim.World.Next(); due != clock.Never {
+		next = min(next, due.Sub(history.Origin))
 	}
-	return w.nextDue
+	if next == lockstep.Never {
+		return next
+	}
+	return next + w.warmUp
 }
 
 // RunUntil implements lockstep.World.
-func (w *world) RunUntil(elapsed time.Duration) {
+func (w *world) RunUntil(machineTime time.Duration) {
+	elapsed := machineTime - w.warmUp
 	now := history.Origin.Add(elapsed)
 	for hasEvents := true; hasEvents; hasEvents = w.sim.World.Next() <= now {
 		w.sim.World.Run(now)
-		w.nextDue = w.tasks.RunUntil(elapsed)
+		if elapsed >= 0 {
+			w.nextDue = w.tasks.RunUntil(elapsed)
+		}
+		if w.kafka != nil {
+			w.kafka.Follow()
+		}
 	}
+}
+
+// stopKafka ends Kafka's nodes, if any run, and leaves their logs in the run's directory.
+func (w *world) stopKafka() error {
+	nodes := w.kafka
+	if nodes == nil {
+		return nil
+	}
+	w.kafka = nil
+	nodes.Close()
+	err := nodes.Err()
+	for name, text := range nodes.Logs() { // the order has no effect
+		err = cmp.Or(err, os.WriteFile(filepath.Join(w.options.Dir, name), text, 0o600))
+	}
+	return err
 }
 
 // until blocks a task until a condition holds.

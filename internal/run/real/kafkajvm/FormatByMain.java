@@ -4,20 +4,24 @@ import org.apache.kafka.common.utils.Exit;
 public final class FormatByMain {
     private static final class Formatted extends RuntimeException {}
 
-    public static void main(String[] args) {
+    public static void main(String[] nodes) {
+        for (String node : nodes) {
+            format(node);
+        }
+        System.exit(0);
+    }
+
+    public static void format(String node) {
         Exit.setExitProcedure((status, message) -> {
             if (status != 0) {
                 System.exit(status);
             }
             throw new Formatted();
         });
-        for (int i = 1; i < args.length; i++) {
-            try {
-                kafka.tools.StorageTool.main(new String[] {"format", "-t", args[0], "-c", args[i]});
-            } catch (Formatted e) {
-                // on to the next node
-            }
+        try {
+            kafka.tools.StorageTool.main(node.split("\n"));
+        } catch (Formatted e) {
+            Exit.resetExitProcedure();
         }
-        System.exit(0);
     }
 }

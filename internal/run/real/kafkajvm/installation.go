@@ -17,7 +17,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/run/real/usercache"
 )
 
-//go:embed Driver.java Format.java FormatByMain.java pom.xml
+//go:embed Driver.java Format.java FormatByMain.java SimulatedStore.java Train.java pom.xml
 var sources embed.FS
 
 // Installation is a JDK and the jars of one release of Apache Kafka.
@@ -27,7 +27,7 @@ type Installation struct {
 
 	java    string
 	jars    []string
-	classes string // the directory of the compiled Driver and Format
+	classes string // the directory of the compiled Java files of this package
 }
 
 // patches are the latest patch releases on Maven Central. After a change, run make kafka-sums.
@@ -124,7 +124,7 @@ func (in *Installation) compile(ctx context.Context, progress func(string)) (err
 	}
 	progress("compiling the Java driver")
 	err = entry.Build(exec.CommandContext(ctx, javac, "--release", "17", "-proc:none", "-nowarn", "-cp", pathList(in.jars), "-d", ".",
-		"Driver.java", in.formatClass()+".java"))
+		"Driver.java", "SimulatedStore.java", "Train.java", in.formatClass()+".java"))
 	if err != nil {
 		return fmt.Errorf("compile the Java driver for Kafka %s, which needs a JDK 17 or later: %w", in.Version, err)
 	}

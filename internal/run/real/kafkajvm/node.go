@@ -50,16 +50,33 @@ func (in *Installation) Driver(debug bool) *exec.Cmd {
 // Format formats the log directory of each configuration file. Kafka checks the
 // properties as it does so.
 func (in *Installation) Format(ctx context.Context, clusterID string, configs []string) error {
-	out, err := exec.CommandContext(ctx, in.java, in.Formatter(clusterID, configs).Args[1:]...).CombinedOutput()
+	var nodes []Formatting
+	for _, config := range configs {
+		nodes = append(nodes, Formatting{ClusterID: clusterID, Config: config})
+	}
+	out, err := exec.CommandContext(ctx, in.java, in.Formatter(nodes).Args[1:]...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("format the log directories of Kafka %s: %w\n%s", in.Version, err, LastError(string(out)))
 	}
 	return nil
 }
 
-// Formatter returns the command that Format runs. options override the flags of its JVM.
-func (in *Installation) Formatter(clusterID string, configs []string, options ...string) *exec.Cmd {
-	mainAndArgs := append([]string{in.formatClass(), clusterID}, configs...)
+// Formatting is the work of kafka-storage format for one node.
+type Formatting struct {
+	ClusterID, Config string
+	Arguments         []string // further ones, such as --feature
+}
+
+func (f Formatting) lines() string {
+	return strings.Join(append([]string{"format", "-t", f.ClusterID, "-c", f.Config}, f.Arguments...), "\n")
+}
+
+// Formatter returns the command that formats the log directories of some nodes. options override the flags of its JVM.
+func (in *Installation) Formatter(nodes []Formatting, options ...string) *exec.Cmd {
+	mainAndArgs := []string{in.formatClass()}
+	for _, n := range nodes {
+		mainAndArgs = append(mainAndArgs, n.lines())
+	}
 	return exec.Command(in.java, in.arguments(slices.Concat(lightFlags, options), mainAndArgs...)...)
 }
 

@@ -56,6 +56,9 @@ func (c *Cluster) watchDisks(h *Host, n *broker.Node) {
 
 // DiskFailures returns the failures of a broker's log directories, those of older processes first.
 func (c *Cluster) DiskFailures(id netsim.HostID) []DiskFailure {
+	if !c.SeesReplicas() {
+		return c.outside.DiskFailures(id)
+	}
 	disks := &c.Hosts[id].disks
 	all := slices.Clone(disks.earlier)
 	for _, d := range disks.dirs {

@@ -74,8 +74,8 @@ func (x *External) HighWatermarks(topic string) (ends []int64) {
 	t := x.Image().Topic(topic)
 	for number := int32(0); t != nil && int(number) < len(t.Partitions); number++ {
 		end := int64(-1)
-		if leader := x.LeaderNamed(topic, number); leader != nil {
-			end = leader.Log().HighWatermark()
+		if leader := x.LeaderLogNamed(topic, number); leader != nil {
+			end = leader.HighWatermark()
 		}
 		ends = append(ends, end)
 	}
@@ -100,6 +100,9 @@ func (x *External) Start(o ExternalOptions) error {
 	}
 	cfg := sim.Config{Seed: o.Seed, Topology: x.Topology(x.Plan), Start: o.Start, TraceTo: o.TraceTo, Timelines: o.Timelines}
 	cfg.Observers = o.Observers
+	if x.outside = o.Outside; x.outside != nil {
+		cfg.Observers = append(cfg.Observers, x.outside)
+	}
 	for i := range x.Hosts {
 		cfg.Hosts = append(cfg.Hosts, x.hostConfig(netsim.HostID(i)))
 	}
@@ -117,6 +120,9 @@ func (x *External) Start(o ExternalOptions) error {
 			withLogin := listeners.All[len(listeners.All)-1]
 			withLogin.Name, withLogin.Protocol = "LOGIN", listener.SASLPlaintext
 			listeners.All = append(listeners.All, withLogin)
+		}
+		if !x.SeesReplicas() { // such a node has one listener, which takes the connections of all ports
+			continue
 		}
 		cfg.Hosts[id].Boot = func(info sim.BootInfo) edge.Machine {
 			node := x.node(h)

@@ -56,7 +56,7 @@ func (c *Cluster) NewInvariants() *invariant.Checker {
 		Images: c.observeBroker,
 		Leads:  c.observeLeader,
 	}
-	if s.HasObjectStore() {
+	if s.HasObjectStore() && c.SeesReplicas() {
 		cfg.Store = func() invariant.Objects { return c.Store() }
 	}
 	for i, h := range c.Hosts {

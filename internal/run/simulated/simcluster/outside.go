@@ -1,7 +1,10 @@
 package simcluster
 
 import (
+	"math"
+
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/log"
 	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/netsim"
@@ -32,6 +35,9 @@ type OutsideNodes interface {
 	Applied(netsim.HostID) int64
 	// LeaderLog returns nil unless a broker has begun the partition's present leader epoch.
 	LeaderLog(broker netsim.HostID, t *meta.Topic, index int32) Log
+	// DiskFailures is Cluster.DiskFailures, and IsOffline Cluster.IsOffline.
+	DiskFailures(netsim.HostID) []DiskFailure
+	IsOffline(broker netsim.HostID, topic string, index int32) bool
 }
 
 // Log is the offsets of a leader's log.
@@ -66,10 +72,43 @@ func (c *Cluster) Elected(t *meta.Topic, index int32, l Leadership) {
 	}
 }
 
+// LogStart is the log of a leader that has deleted records.
+type LogStart struct {
+	Epoch int32
+	// Start is the first offset of the log, and LocalStart the first that is on the leader's disk.
+	Start, LocalStart int64
+	LocalBytes        int64
+}
+
+// LogStarts takes a higher log start of an outside leader, before any client learns of it.
+func (c *Cluster) LogStarts(t *meta.Topic, index int32, l LogStart) {
+	at := history.At(c.History.TopicIndex(t.Name, t.ID), index)
+	if !c.predictor.follows(at) {
+		return
+	}
+	seen := leaderLog{epoch: l.Epoch, start: l.Start, size: l.LocalBytes}
+	tiers := leaderTiers{isTiered: c.Plan.IsTiered(&c.Plan.Incarnations[at.Topic]), start: l.Start, localStart: l.LocalStart}
+	if tiers.isTiered {
+		seen.size = math.MaxInt64 // the remote part is not known, so only the policy is checked
+	}
+	c.predictor.moveStart(at, seen, tiers)
+}
+
+// IsOffline reports whether a running broker has a replica in a log directory that has failed.
+func (c *Cluster) IsOffline(broker netsim.HostID, key log.Partition) bool {
+	if !c.SeesReplicas() {
+		return c.outside.IsOffline(broker, key.Topic, key.Index)
+	}
+	return c.Node(broker) != nil && c.Node(broker).Partitions().IsOffline(key)
+}
+
+// AdvertisedHost is the name or the address that an outside node must advertise if it boots now.
+func (c *Cluster) AdvertisedHost(id netsim.HostID) string { return c.advertisedHost(&c.Hosts[id]) }
+
 func (c *Cluster) outsideHost(id netsim.HostID) sim.HostConfig {
 	cfg := c.nodeHost(&c.Hosts[id], nil)
 	return sim.HostConfig{
 		Boot:      func(sim.BootInfo) edge.Machine { return c.outside.Boot(id) },
-		StartTime: cfg.StartTime, Disk: cfg.Disk, RestartAfterExit: cfg.RestartAfterExit, StayDown: cfg.StayDown,
+		StartTime: cfg.StartTime, Disk: cfg.Disk, Store: cfg.Store, RestartAfterExit: cfg.RestartAfterExit, StayDown: cfg.StayDown,
 	}
 }

@@ -130,19 +130,28 @@ func (p *predictor) leads(r *partition.Partition) (skipped int64) {
 }
 
 func (p *predictor) followStart(at lin.Partition, r *partition.Partition) (skipped int64) {
+	start := r.StartOffset()
+	if start <= p.history.Partition(at).LogStart {
+		return -1
+	}
+	tiers := leaderTiers{isTiered: r.Log().Config().Tiering.Enabled, start: start, localStart: r.Log().LocalStartOffset()}
+	return p.moveStart(at, logOf(r), tiers)
+}
+
+// moveStart gives the history a leader's log start, with the reason that permits it. It returns what leads does.
+func (p *predictor) moveStart(at lin.Partition, log leaderLog, tiers leaderTiers) (skipped int64) {
 	h, part := p.history, p.of(at)
-	before, start := h.Partition(at).LogStart, r.StartOffset()
+	before, start := h.Partition(at).LogStart, log.start
 	if start <= before {
 		return -1
 	}
-	reason := p.retention[at.Topic].reason(part, logOf(r), h.Now())
+	reason := p.retention[at.Topic].reason(part, log, h.Now())
 	if p.historyExpired(at, start) {
 		reason = lin.RetentionReason
 	}
-	if start <= h.Partition(at).Deleted || p.retention[at.Topic].dropsRemote(r, h.Now()) {
+	if start <= h.Partition(at).Deleted || p.retention[at.Topic].dropsRemote(tiers, h.Now()) {
 		reason = lin.DeleteRecordsReason
 	}
-	tiers := leaderTiers{isTiered: r.Log().Config().Tiering.Enabled, start: start, localStart: r.Log().LocalStartOffset()}
 	if reason == 0 {
 		reason = tiers.reason(&h.Topics[at.Topic])
 	}

@@ -75,8 +75,8 @@ func tieringOffAt(s *plan.Cluster, t *spec.Topic) (first clock.Instant) {
 }
 
 // dropsRemote reports whether a log begins where its local part does, after an operator has given up the remote part (KIP-950).
-func (x *Retention) dropsRemote(p *partition.Partition, now clock.Instant) bool {
-	return x.tieringOffAt > 0 && now >= x.tieringOffAt && p.StartOffset() == p.Log().LocalStartOffset()
+func (x *Retention) dropsRemote(l leaderTiers, now clock.Instant) bool {
+	return x.tieringOffAt > 0 && now >= x.tieringOffAt && l.start == l.localStart
 }
 
 // leaderLog is the log of a leader in an epoch: where it begins now, and its bytes.

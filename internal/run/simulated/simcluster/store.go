@@ -53,7 +53,7 @@ func newUploads(s *plan.Cluster) *uploads {
 // pollUploads measures the upload lag. A partition without a leader keeps its last lag.
 func (c *Cluster) pollUploads() {
 	u := c.uploads
-	if u == nil {
+	if u == nil || !c.SeesReplicas() {
 		return
 	}
 	u.lag = 0
@@ -128,7 +128,7 @@ func (c *Cluster) dueUploadBytes() (bytes int64) {
 }
 
 func (c *Cluster) describeStore(res *reports.Result) {
-	if c.uploads == nil {
+	if c.uploads == nil || !c.SeesReplicas() {
 		return
 	}
 	if bytes := c.dueUploadBytes(); bytes > 0 {

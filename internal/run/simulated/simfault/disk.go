@@ -116,7 +116,7 @@ func (in *Injector) restartAfterFault(f *Fault, h netsim.HostID) {
 // No cluster gets such a replica back by itself. A disk that the load has filled is no fault.
 func (in *Injector) FailedByFault(broker int32, key log.Partition) bool {
 	h, known := in.Broker(broker)
-	if !known || in.Node(h) == nil || !in.Node(h).Partitions().IsOffline(key) {
+	if !known || !in.IsOffline(h, key) {
 		return false
 	}
 	return !slices.ContainsFunc(in.DiskFailures(h), func(failure simcluster.DiskFailure) bool {
