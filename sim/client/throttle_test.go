@@ -14,8 +14,11 @@ func TestEveryAnswerThrottles(t *testing.T) {
 		for version := s.min; version <= s.max; version++ {
 			resp := kmsg.ResponseForKey(s.key)
 			resp.SetVersion(version)
-			resp.(kmsg.SetThrottleResponse).SetThrottle(1234)
-			_, waits := resp.(kmsg.ThrottleResponse).Throttle()
+			waits := false
+			if throttled, has := resp.(kmsg.SetThrottleResponse); has { // DescribeQuorum has no throttle time
+				throttled.SetThrottle(1234)
+				_, waits = resp.(kmsg.ThrottleResponse).Throttle()
+			}
 			want := int32(0)
 			if waits && s.key != wire.KeyProduce { // which has it at its end (TestTranscripts)
 				want = 1234

@@ -11,7 +11,7 @@ import (
 func TestSpeedOnKafkaComesFromTheModel(t *testing.T) {
 	for _, limit := range []string{
 		always + `produce_latency="p99<1s"`, during + `produce_throughput=">=1kB/s"`, always + `broker_start_time="max<1m"`,
-		`expect.after_heal.produce_latency={ reach: "p99<1s", within: 1m }`,
+		`expect.after_heal.produce_latency={ reach: baseline, within: 1m }`,
 	} {
 		changes := []string{fault, limit}
 		own := decide(t, changes, nil).Thresholds[0]

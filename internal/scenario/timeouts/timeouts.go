@@ -34,6 +34,8 @@ func Of(s *plan.Cluster) []Timeout {
 		t.addNode(&n.Machine.Settings)
 		if n.Controller {
 			controllers++
+		} else if n.Machine.Disks.Count > 1 {
+			t.add(row{property: "log.dir.failure.timeout.ms", value: n.Machine.Settings.LogDirs.FailureTimeoutMillis})
 		}
 	}
 	if controllers > 1 {

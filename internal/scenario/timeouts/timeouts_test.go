@@ -14,7 +14,7 @@ import (
 const everyKindOfClient = `
 name: timeouts
 duration: 1m
-cluster: { zones: [a, b, c], controllers: { per_zone: 1 }, brokers: { per_zone: 1 } }
+cluster: { zones: [a, b, c], controllers: { per_zone: 1 }, brokers: { per_zone: 1 }, disks: { count: 2 } }
 topics:
   orders: { partitions: 2, replication.factor: 3, config: { retention.bytes: 1000000 } }
   prices: { partitions: 1, replication.factor: 3, config: { cleanup.policy: compact } }
