@@ -32,12 +32,14 @@ func (d *TopicDeletion) Handle(resp kmsg.Response) (bool, error) {
 		}
 		return false, err
 	case *kmsg.DeleteTopicsResponse:
-		for _, t := range resp.Topics {
-			if t.ErrorCode == kerr.UnknownTopicID.Code {
-				return true, nil // the response to an earlier attempt was lost
-			}
-			return outcome(t.ErrorCode, "delete "+d.Topic)
+		if len(resp.Topics) == 0 {
+			break
 		}
+		code := resp.Topics[0].ErrorCode
+		if code == kerr.UnknownTopicID.Code {
+			return true, nil // the response to an earlier attempt was lost
+		}
+		return outcome(code, "delete "+d.Topic)
 	}
 	return false, nil
 }
