@@ -22,7 +22,7 @@ func TestScenariosSuitKafka(t *testing.T) {
 	if err != nil || len(all) < 15 {
 		t.Fatalf("%d scenarios, %v", len(all), err)
 	}
-	for seed := range uint64(testtier.Pick(t, 1, 20)) {
+	for seed := range uint64(testtier.Pick(t, 1, 5)) { // the fifth has tiered storage
 		s := swarm.Small(seed + 1)
 		if all = append(all, s); string(spec.Marshal(s)) != string(spec.Marshal(swarm.Small(seed+1))) {
 			t.Errorf("seed %d gives two scenarios", seed+1)
