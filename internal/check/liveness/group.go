@@ -271,6 +271,11 @@ func (c *Checker) uncommittedGroup(g *history.Group, at lin.Partition) Stuck {
 
 func (c *Checker) explainGroup(g *history.Group, s Stuck) Stuck {
 	if o := c.Cluster.GroupObstacle(g, s.At); o.Kind != "" {
+		// Damage may be anywhere in the cluster, whereas a rejection has hit this group.
+		rejected := c.rejectedOutput(g)
+		if mark.If(o.Kind == reports.ObstacleUnavailable && rejected.Kind != "", "rejected-beside-damaged-data") {
+			o = rejected
+		}
 		return explained(s, o)
 	}
 	if o := c.slowPoll(g); o.Kind != "" {
