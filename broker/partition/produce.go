@@ -146,6 +146,9 @@ func (m *Manager) appendPart(c *step.Context, req *Produce, index int32) {
 	m.touch(p)
 	part.BaseOffset, part.LogAppendTime, part.LogStartOffset = info.BaseOffset, info.LogAppendTime, p.log.StartOffset()
 	m.awaitAcks(c, p, req, index, info.LastOffset+1)
+	if err != nil { // a duplicate leads to no write, and the wait for a follower outside the ISR may be over by now
+		m.advance(c, p)
+	}
 }
 
 // awaitAcks decides an appended batch, or queues it for what its acks need: with

@@ -3,6 +3,7 @@ package runner
 import (
 	"bytes"
 	"flag"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -34,9 +35,11 @@ func behaving(t *testing.T, path, behavior string) *spec.Scenario {
 func TestKafkaFailsWhereOurBrokerPasses(t *testing.T) {
 	testtier.Long(t)
 	for name, asOnKafka := range map[string]func(*reports.Result) bool{
-		"flush-ms":      func(r *reports.Result) bool { return r.Records.Lost > 500 }, // of 2,000 that were never flushed
-		"restart-one":   func(r *reports.Result) bool { return measuredDuration(t, r) >= 11*time.Second },
-		"follower-disk": func(r *reports.Result) bool { return measuredDuration(t, r).Round(2*time.Second) == 30*time.Second },
+		"flush-ms":    func(r *reports.Result) bool { return r.Records.Lost > 500 }, // of 2,000 that were never flushed
+		"restart-one": func(r *reports.Result) bool { return measuredDuration(t, r) >= 11*time.Second },
+		"follower-disk": func(r *reports.Result) bool {
+			return slices.ContainsFunc(r.Unavailability, func(u reports.Unavailability) bool { return math.Round(u.LongestSeconds) == 30 })
+		},
 		"kill-recovery": func(r *reports.Result) bool { return !r.Thresholds[0].Held },
 	} {
 		path := "../testdata/kafka/" + name + ".yaml"

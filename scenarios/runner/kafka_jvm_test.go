@@ -135,7 +135,10 @@ func TestPublishedBugsOnKafka(t *testing.T) {
 func TestOneDiskOfSeveralOnKafka(t *testing.T) {
 	kafka, own := onBoth(t, "../../../testdata/kafka/follower-disk", "")
 	for _, r := range []*reports.Result{kafka.Result, own.Result} {
-		stall := r.Unavailability[0].LongestSeconds
+		var stall float64
+		for _, u := range r.Unavailability {
+			stall = max(stall, u.LongestSeconds)
+		}
 		if stall < 29 || stall > 31 || r.Records.Lost > 0 || len(r.Halts) > 0 || len(r.FailedDisks) != 1 {
 			t.Errorf("a stall of %v s, with the halts %+v and the disks %+v: %v", stall, r.Halts, r.FailedDisks, r.ReasonTexts())
 		}
