@@ -176,7 +176,8 @@ func configure(file *spec.Scenario, number int, settings *live.Settings) (*spec.
 	if len(file.Clusters) > 0 {
 		path = "clusters." + file.Clusters[number].Name
 	}
-	s.Timeline, s.Program, s.Workload, s.Cluster.Brokers.Added = nil, nil, spec.Workload{}, nil
+	s.Timeline, s.Program, s.Workload = nil, nil, spec.Workload{}
+	s.Cluster.Brokers.Added, s.Cluster.Controllers.Added = nil, nil
 	s.Scale, s.Fast = 1, false
 	settings.Brokers = 0
 	for _, n := range s.Cluster.Nodes() {
@@ -219,7 +220,7 @@ func configure(file *spec.Scenario, number int, settings *live.Settings) (*spec.
 		return nil, err
 	}
 	s.Cluster, s.Topics = changed.Cluster, changed.Topics
-	s.Cluster.Brokers.Added = nil
+	s.Cluster.Brokers.Added, s.Cluster.Controllers.Added = nil, nil
 	return s, nil
 }
 

@@ -139,7 +139,7 @@ func Reason(e *yamltree.Error) string {
 func Steady(base *spec.Scenario) *spec.Scenario {
 	s := *base
 	s.Timeline = nil
-	s.Cluster.Brokers.Added = nil
+	s.Cluster.Brokers.Added, s.Cluster.Controllers.Added = nil, nil
 	s.Origins = nil
 	s.ImportedFrom = nil
 	s.NotRead, s.Notes = nil, nil

@@ -12,7 +12,7 @@ import (
 func steadyRegions(s *spec.Scenario) {
 	s.Clusters, s.Mirrors = slices.Clone(s.Clusters), slices.Clone(s.Mirrors)
 	for i := range s.Clusters {
-		s.Clusters[i].Brokers.Added = nil
+		s.Clusters[i].Brokers.Added, s.Clusters[i].Controllers.Added = nil, nil
 	}
 	for i := range s.Mirrors {
 		s.Mirrors[i].StartAt = nil
