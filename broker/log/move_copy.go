@@ -303,8 +303,19 @@ func (x *move) endPass(c *step.Context) {
 	case x.phase == moveFrozen:
 		x.log.m.commitMoves(c)
 	case couldHaveFrozen && k.isClose && !x.mayFreeze():
+		x.log.settleActiveFiles(c)
 		x.wait(c, movePause)
 	default:
 		x.beginPass(c)
 	}
+}
+
+// settleActiveFiles syncs and closes the small files of a rolled segment that a truncation has made the active one again. They would
+// stay open until the next roll, so the move of an idle log would never end.
+func (l *Log) settleActiveFiles(c *step.Context) {
+	s := l.segments[len(l.segments)-1]
+	for _, file := range s.files {
+		l.besideOp(c, queueSyncs, edge.DiskOp{Kind: edge.OpSync, File: file}, tokenPlain)
+	}
+	l.closeFiles(c, s)
 }
