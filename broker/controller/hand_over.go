@@ -16,7 +16,7 @@ func (k *Controller) HandOver(c *step.Context) {
 	}
 	successor := k.chooseSuccessor()
 	if successor == raft.None {
-		// Raft may just have begun to find out anew who lives: it knows at the next tick.
+		// Raft may just have reset its record of active voters, which is complete again at the next tick.
 		q.searching = !q.searching
 		return
 	}

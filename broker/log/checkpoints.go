@@ -155,7 +155,7 @@ func (m *Manager) probeDirs() {
 	}
 }
 
-// checkpointing says that a checkpoint is on its way to a disk.
+// checkpointing reports whether a checkpoint is being written to a disk.
 func (m *Manager) checkpointing() bool {
 	return slices.ContainsFunc(m.online, func(d *Dir) bool {
 		return slices.ContainsFunc(d.checkpoints[:], func(k checkpoint) bool { return k.underWay })
