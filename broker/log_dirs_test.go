@@ -247,3 +247,31 @@ func TestReplicaMovesToAnotherDirectory(t *testing.T) {
 		c.expectPartition("theirs", 0, "leader -1, ISR [], offline [1]")
 	})
 }
+
+// Goal: KIP-858. A move waits for the controller. If the old directory fails while the metadata already names the new one, the replica
+// stays offline for the broker and for the controller, and comes back with its records.
+func TestMoveWaitsForTheController(t *testing.T) {
+	c := newJBOD(t)
+	c.create("alone", []int32{1}, []int32{1})
+	c.expectCode("before the move", c.produce("alone", 1, 9), nil)
+	c.w.Pause(0)
+	c.expectCode("the move", c.move("alone", 1, "/c"), nil)
+	c.run(2 * time.Second)
+	c.expectDirs("/a alone-0 t-0 /b alone-1 t-1 /c alone-1-future t-2")
+	c.expectCode("while the move waits", c.produce("alone", 1, 9), nil)
+
+	c.w.Kill(1)
+	c.w.Resume(0)
+	c.breakDisk(1, 1, 1_000_000)
+	c.run(15 * time.Second)
+	c.w.Start(1, 0)
+	c.run(15 * time.Second)
+	c.connect("n1", 9092)
+	c.expectPartition("alone", 1, "leader -1, ISR [], offline [1]")
+
+	c.restart(func() { c.breakDisk(1, 1, 0) })
+	c.expectPartition("alone", 1, "leader 1, ISR [1], offline []")
+	if end := c.nodes[1].Partitions().Get(log.Partition{Topic: "alone", Index: 1}).EndOffset(); end != 2 {
+		t.Errorf("the replica ends at %d", end)
+	}
+}

@@ -56,12 +56,12 @@ const (
 	Truncated
 	// StartOffsetMoved: StartOffset has risen.
 	StartOffsetMoved
-	// Moved: the log lies in another log directory now.
-	Moved
+	// DirAssigned: AssignedDir has changed.
+	DirAssigned
 )
 
 func (k ChangeKind) String() string {
-	names := [...]string{"none", "end offset moved", "flushed", "loaded", "truncated", "start offset moved", "moved"}
+	names := [...]string{"none", "end offset moved", "flushed", "loaded", "truncated", "start offset moved", "directory assigned"}
 	if int(k) < len(names) {
 		return names[k]
 	}

@@ -15,6 +15,7 @@ import (
 //
 //	queued      the future directory exists, so that a restart begins the move again
 //	copying     pass after pass copies what has changed since the pass before; see move_copy.go
+//	            once the copy has caught up, they go on until the controller has recorded the future directory (KIP-858)
 //	frozen      the last pass: the log's disk operations are held back, as if its disk were slow
 //	committed   the future directory gets the log's name; then the old files are deleted, and the held operations run on the new ones
 //
@@ -53,6 +54,9 @@ type move struct {
 	copier copier
 	next   *Dir // where the log goes after this move, which could not be cancelled any more
 
+	isAssigned bool // the copy has caught up, so the controller is to record the future directory
+	isRecorded bool // the controller has done so
+
 	held []edge.DiskOp
 	// atFreeze is what the future directory's checkpoints rely on.
 	atFreeze frozenState
@@ -86,13 +90,29 @@ func (l *Log) Future() (f Future, isMoving bool) {
 	return Future{Dir: x.parked.home, Bytes: bytes, Lag: max(0, l.end-offset)}, true
 }
 
+// AssignedDir returns the directory that the controller is to record for the log. Towards the end of a move that is the future directory.
+func (l *Log) AssignedDir() *Dir {
+	if x := l.move; x != nil && x.isAssigned && x.phase != moveCommitted {
+		return x.parked.home
+	}
+	return l.home
+}
+
+// ConfirmDir says that the metadata has the directory of AssignedDir, which lets a move end. Otherwise the new directory could fail while
+// no metadata points to it, and after a restart the broker would take the replica for a new one.
+func (l *Log) ConfirmDir() {
+	if x := l.move; x != nil {
+		x.isRecorded = x.isAssigned
+	}
+}
+
 // CanMove reports whether the name of a partition's future directory is short enough for a file system.
 func CanMove(p Partition) bool {
 	return strings.HasPrefix(goneDir(p, 0, 0, futureDirSuffix), p.String())
 }
 
-// MoveTo begins to move the log to a directory that is online, and cancels a move to another one. Change Moved follows, unless the log is
-// in that directory already.
+// MoveTo begins to move the log to a directory that is online, and cancels a move to another one. Change DirAssigned follows, unless the log
+// is in that directory already.
 func (l *Log) MoveTo(c *step.Context, target *Dir) {
 	m := l.m
 	switch x := l.move; {
@@ -170,11 +190,12 @@ func (x *move) intercept(l *Log, op edge.DiskOp) bool {
 	return false
 }
 
-// mayFreeze reports whether the log has no open files but its segments, and nothing waits for its checkpoints.
+// mayFreeze reports whether the controller has recorded the future directory, the log has no open files but its segments, and nothing
+// waits for its checkpoints.
 func (x *move) mayFreeze() bool {
 	l := x.log
 	isSealing := slices.ContainsFunc(l.segments, func(s *segment) bool { return s.syncing || len(s.files) > 0 })
-	return !isSealing && l.m.clean.log != l && (l.gaps == gapsNone || l.gaps == gapsKnown)
+	return x.isRecorded && !isSealing && l.m.clean.log != l && (l.gaps == gapsNone || l.gaps == gapsKnown)
 }
 
 // freeze holds the log's operations back, and has the future directory's checkpoints describe the log as it is now.
@@ -240,7 +261,6 @@ func (x *move) commit(c *step.Context) {
 		x.issue(c, l, queueOrdered, edge.DiskOp{Kind: edge.OpClose, File: s.file})
 		x.issue(c, l, queueOrdered, edge.DiskOp{Kind: edge.OpOpen, File: s.file, Path: l.path(s.base, logSuffix)})
 	}
-	l.m.changed(l, Moved)
 }
 
 // rebase returns the path of a file after its directory has moved.
@@ -301,6 +321,9 @@ func (x *move) lose(c *step.Context, failed *Log) {
 func (x *move) detach(c *step.Context) {
 	m := x.log.m
 	x.log.move, x.parked.move = nil, nil
+	if x.isAssigned && x.phase != moveCommitted {
+		m.changed(x.log, DirAssigned)
+	}
 	if x.copier.out != 0 {
 		x.parked.op(c, edge.DiskOp{Kind: edge.OpClose, File: x.copier.out}, tokenPlain)
 	}

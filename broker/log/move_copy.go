@@ -299,6 +299,10 @@ func (x *move) endPass(c *step.Context) {
 	k.step = copyDone
 	couldHaveFrozen := k.isClose
 	k.isClose = !k.wasPaused && (k.bytes <= moveReadBytes || c.Now.Sub(k.began) <= quickPass)
+	if k.isClose && !x.isAssigned {
+		x.isAssigned = true
+		x.log.m.changed(x.log, DirAssigned)
+	}
 	switch {
 	case x.phase == moveFrozen:
 		x.log.m.commitMoves(c)

@@ -218,6 +218,35 @@ func TestDeletionInMove(t *testing.T) {
 	}
 }
 
+// Goal: as in Kafka, a move ends only after the controller has recorded the new directory, and a cancelled move takes its report back.
+func TestMoveWaitsForTheController(t *testing.T) {
+	x := newDirsRig(1, config.CleanupDelete)
+	all := x.fill(t)
+	x.isControllerDown = true
+	expect := func(home, assigned string) {
+		t.Helper()
+		if l := x.log(); l.Dir().Name() != home || l.AssignedDir().Name() != assigned {
+			t.Fatalf("the log is in %s and assigned to %s, want %s and %s", l.Dir().Name(), l.AssignedDir().Name(), home, assigned)
+		}
+	}
+	x.moveTo(2)
+	x.log().ConfirmDir() // of the old directory
+	expect("b", "b")
+	x.run(2000)
+	expect("b", "c")
+	x.moveTo(0)
+	expect("b", "b")
+	if !slices.Contains(x.changes, Change{x.log(), DirAssigned}) {
+		t.Errorf("the changes are %v", x.changes)
+	}
+	x.run(2000)
+	expect("b", "a")
+	x.log().ConfirmDir()
+	x.settleSim()
+	expect("a", "a")
+	x.verify(t, all)
+}
+
 // Goal: a move keeps to its throttle, and shows how far it has come.
 func TestThrottledMove(t *testing.T) {
 	x := newDirsRig(1, config.CleanupDelete)
@@ -280,7 +309,7 @@ func TestLogDirectories(t *testing.T) {
 		t.Errorf("a start with a failed disk: clean %v, ready %v", x.m.CleanShutdown(), x.m.Ready())
 	}
 	if !x.m.IsOffline(thePartition, [16]byte{1}, x.m.dirs[0].ID()) {
-		t.Error("a replica whose move the controller has not recorded would be created again, empty")
+		t.Error("a replica whose move was cut off would be created again, empty")
 	}
 	if restart(func() { x.sim.SetError(0, edge.DiskOK, 0) }) || x.log().EndOffset() != 20 {
 		t.Errorf("a start with the repaired disk: clean %v", x.m.CleanShutdown())

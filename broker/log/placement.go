@@ -71,7 +71,7 @@ func (m *Manager) IsOffline(p Partition, id meta.TopicID, assigned meta.Director
 		return true
 	}
 	isOnline := slices.ContainsFunc(m.online, func(d *Dir) bool { return d.id == assigned })
-	// A log that is missing from its online directory may have moved to the failed one, before the controller has learned of that.
+	// A log that is missing from its online directory may be in the failed one, if a move to the online directory was cut off.
 	return assigned != meta.DirectoryID{} && (!isOnline || m.find[p] == nil)
 }
 

@@ -21,6 +21,8 @@ type simRig struct {
 	rig
 	sim  *disk.Disk
 	dirs []string // nil is one log directory
+
+	isControllerDown bool
 }
 
 func (x *simRig) submit() {
@@ -29,6 +31,11 @@ func (x *simRig) submit() {
 	}
 	x.out.Disk = x.out.Disk[:0]
 	x.changes = x.m.TakeChanges(x.changes[:0])
+	for _, move := range x.m.mover.moves {
+		if !x.isControllerDown {
+			move.log.ConfirmDir()
+		}
+	}
 }
 
 // run delivers the results of the next n instants.

@@ -24,6 +24,9 @@ const (
 	assignPauseMax = 10 * time.Second
 )
 
+// lostDirectory is Kafka's reserved id for a replica in a failed directory whose id the broker does not know.
+var lostDirectory = meta.DirectoryID{15: 1}
+
 // directories is what a broker with several log directories knows besides its replicas. It compares the directory of each replica with
 // the metadata, and reports the differences to the controller (KIP-858). So no failure, move or restart can make it forget a report.
 type directories struct {
@@ -131,28 +134,34 @@ func (m *Manager) MoveReplica(c *step.Context, key log.Partition, dir string) in
 	return errcode.None
 }
 
-// sendAssignments reports the replicas whose directory differs from the metadata. A controller that has not recorded the broker's
-// directories is of a release without that request.
+// sendAssignments reports the replicas whose directory differs from the metadata, and lets the moves of the others end. A controller that
+// has not recorded the broker's directories is of a release without that request.
 func (m *Manager) sendAssignments(c *step.Context) {
 	m.dirs.isDue = false
-	if self := m.image.Broker(m.brokerID); self == nil || self.Directories == nil {
+	self := m.image.Broker(m.brokerID)
+	if self == nil {
 		return
 	}
 	req := kmsg.NewPtrAssignReplicasToDirsRequest()
 	req.BrokerID, req.BrokerEpoch = m.brokerID, m.brokerEpoch
 	count := 0
-	compare := func(key log.Partition, id meta.TopicID, dir *log.Dir) {
-		reg := m.registration(key.Topic, key.Index)
-		if dir != nil && count < assignmentsMax && reg.Directory(m.brokerID) != dir.ID() && dir.ID() != (meta.DirectoryID{}) {
-			addAssignment(req, dir.ID(), id, key.Index)
+	compare := func(key log.Partition, id meta.TopicID, dir meta.DirectoryID) (isRecorded bool) {
+		if self.Directories == nil || dir == (meta.DirectoryID{}) || dir == m.recordedDir(key) {
+			return true
+		}
+		if count < assignmentsMax {
+			addAssignment(req, dir, id, key.Index)
 			count++
 		}
+		return false
 	}
 	for _, r := range m.dirs.offline { // first, because the controller may still count on them
-		compare(r.key, r.id, m.logs.LostDir(r.key, r.id))
+		compare(r.key, r.id, m.offlineDir(self, r))
 	}
 	for _, p := range m.partitions {
-		compare(p.key, p.id, p.log.Dir())
+		if compare(p.key, p.id, p.log.AssignedDir().ID()) {
+			p.log.ConfirmDir()
+		}
 	}
 	if count == 0 {
 		return
@@ -161,6 +170,21 @@ func (m *Manager) sendAssignments(c *step.Context) {
 	call := caller.EncodeCall(caller.ActiveController, caller.ChannelControl, req, edge.Token{Owner: step.OwnerPartition, Kind: tokenAssign})
 	call.Timeout = time.Duration(m.cfg.ControllerSocketTimeoutMillis) * time.Millisecond
 	m.sender.Send(c, call)
+}
+
+func (m *Manager) recordedDir(key log.Partition) meta.DirectoryID {
+	return m.registration(key.Topic, key.Index).Directory(m.brokerID)
+}
+
+// offlineDir returns a directory that makes the controller see a replica as offline.
+func (m *Manager) offlineDir(self *meta.Broker, r offlineReplica) meta.DirectoryID {
+	if dir := m.logs.LostDir(r.key, r.id); dir != nil && dir.ID() != (meta.DirectoryID{}) {
+		return dir.ID()
+	}
+	if recorded := m.recordedDir(r.key); !self.HasOnline(recorded) {
+		return recorded
+	}
+	return lostDirectory
 }
 
 func addAssignment(req *kmsg.AssignReplicasToDirsRequest, dir meta.DirectoryID, topic meta.TopicID, index int32) {

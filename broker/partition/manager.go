@@ -206,7 +206,7 @@ func (m *Manager) LogChanges(c *step.Context, changes []log.Change) {
 			p.wake(m)
 		case log.Loaded:
 			p.wake(m)
-		case log.Moved:
+		case log.DirAssigned:
 			m.dirs.isDue = true
 		case log.StartOffsetMoved:
 			if f := p.fetch.fetcher; f != nil {
