@@ -1,5 +1,7 @@
 package spec
 
+import "slices"
+
 // DrainDisk is the operator action drain_disk.
 type DrainDisk struct{}
 
@@ -20,5 +22,21 @@ func (*DrainDisk) arrange(g *Generator, e *Event) bool {
 		return false
 	}
 	e.At, e.Target = g.millis("drain at", g.From, g.Until), g.oneBroker()
-	return g.drawDisk(e)
+	used := min(g.Scenario.fewestDisks(), g.Scenario.replicasPerBroker())
+	e.Target = e.Target.onDisk(g.Dice.Below("disk", max(used, 1)))
+	return g.Scenario.fewestDisks() > 1
+}
+
+// likelyHits needs a replica on the disk. A broker fills its disks in turn.
+func (*DrainDisk) likelyHits(f *forecast, e *Event) bool {
+	aimsAtDisk := func(other *Event) bool { return other.Target.HasDisk }
+	return e.Target.Disk < f.replicasPerBroker() && !slices.ContainsFunc(f.earlier(), aimsAtDisk)
+}
+
+// replicasPerBroker is how many replicas of the topics each broker has at least, if each topic is spread evenly.
+func (s *Scenario) replicasPerBroker() (count int64) {
+	for i := range s.Topics {
+		count += s.Topics[i].Partitions * s.Topics[i].ReplicationFactor / int64(len(s.firstNodes(brokers)))
+	}
+	return count
 }

@@ -81,14 +81,35 @@ func (s *Scenario) InternalUncleanElection() bool {
 
 // follow gives a leader its partitions back, soon after the leader has returned from a crash.
 func (*PreferredElection) follow(g *Generator, e, earlier *Event) bool {
-	hitsLeader := slices.Contains([]TargetKind{TargetLeaderOf, TargetOne, TargetMinority, TargetZone}, earlier.Target.Kind)
-	isReplicated := slices.ContainsFunc(g.Scenario.Topics, func(t Topic) bool { return t.ReplicationFactor > 1 })
-	if !earlier.TakesDown() || earlier.For == 0 || !hitsLeader || !isReplicated || !g.chance("preferred election", 50) {
+	if !earlier.TakesDown() || earlier.For == 0 || !g.Scenario.includesLeader(&earlier.Target) || !g.chance("preferred election", 80) {
 		return false
 	}
 	rejoined := max(earlier.End(), earlier.At+g.Scenario.brokerSession()) + g.Scenario.launchTime() + 2*trafficGap
 	e.At = rejoined + g.millis("until the election", 0, 5*time.Second)
 	return true
+}
+
+// includesLeader reports whether a target probably includes the preferred leader of a partition that has other replicas.
+func (s *Scenario) includesLeader(t *Target) bool {
+	count := int64(len(s.firstNodes(brokers)))
+	switch t.Kind {
+	case TargetLeaderOf:
+		return s.Topic(t.Topic).ReplicationFactor > 1
+	case TargetOne, TargetMinority, TargetZone:
+		isLedByAll := func(topic Topic) bool { return topic.ReplicationFactor > 1 && topic.Partitions >= count }
+		return s.selectionOf(t).count > 0 && slices.ContainsFunc(s.Topics, isLedByAll)
+	}
+	return false
+}
+
+// likelyHits needs preferred replicas that are in sync again, and that no other election has made leaders.
+func (*PreferredElection) likelyHits(f *forecast, e *Event) bool {
+	b := &f.Cluster.Brokers.Settings
+	if b.AutoLeaderRebalanceEnable && time.Duration(b.LeaderImbalanceCheckIntervalSeconds)*time.Second <= e.At {
+		return false
+	}
+	elects := func(other *Event) bool { return other.has(ElectsLeaders) }
+	return f.stoppedAmong(f.firstNodes(brokers), trafficGap) == 0 && !slices.ContainsFunc(f.earlier(), elects)
 }
 
 // arrange isolates the follower of a partition with two replicas, and then kills its leader. The election comes once the follower is
@@ -97,7 +118,9 @@ func (u *UncleanElection) arrange(g *Generator, e *Event) bool {
 	s, topic := g.Scenario, g.topic("uncleanly elected topic")
 	fenced := s.brokerSession() + trafficGap
 	isLongEnough := g.From+2*fenced+2*time.Second <= g.Until
-	if topic.ReplicationFactor != 2 || !isLongEnough || len(s.Timeline) > 0 || !g.chance("unclean election", 40) {
+	// With a higher minimum the follower would stay eligible to lead (KIP-966).
+	needsOperator := topic.ReplicationFactor == 2 && topic.Settings.MinInsyncReplicas == 1 && !topic.Settings.UncleanLeaderElection
+	if !needsOperator || !isLongEnough || len(s.Timeline) > 0 || !g.chance("unclean election", 70) {
 		return false
 	}
 	isolation, crash := FindVerb("partition").Blank(), FindVerb("kill").Blank()
