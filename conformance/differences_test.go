@@ -30,7 +30,15 @@ var differences = []difference{
 		`Topics\[config\d+\]\.Configs\[(local\.retention\.\w+|remote\.storage\.enable)\]\.(Source|Value)`, "1", "5|-2",
 		"a cluster without tiered storage does not store these configs, because older nodes could not read them",
 	},
-	{`CreateTopics: message\.(format|downconversion).*`, `Topics\[config\d+\]\.(ErrorCode|NumPartitions|ReplicationFactor|TopicID|Configs.*)`, "", "", "Kafka 4.0 removed these configs; brokerd ignores them, so that topics of Kafka 3 can be mirrored"},
+	{
+		`CreateTopics: message\.(format|downconversion).*`,
+		`Topics\[config\d+\]\.(Error.*|NumPartitions|ReplicationFactor|TopicID|Configs.*)`, "", "",
+		"Kafka 4.0 removed these configs; brokerd ignores them, so that topics of Kafka 3 can be mirrored",
+	},
+	{
+		`CreateTopics: \S+=(TRUE| 5 )`, `Topics\[config\d+\]\.Configs\[.*\]\.Value`, "TRUE| 5 ", "true|5",
+		"Kafka repeats a value as it was typed; brokerd gives the value that DescribeConfigs gives on both",
+	},
 	{"DescribeConfigs: a group", `Resources\[g\]\.Configs(#|\[((consumer|share|streams)\.assignor\.offload\.enable|streams\.(num\.warmup\.replicas|acceptable\.recovery\.lag|task\.offset\.interval\.ms))\])`, "", "", "configs without effect are not listed, and Kafka hides two that have one"},
 	{"DescribeConfigs: this broker", `Resources\[1\]\.Configs(#|\[(log\.cleaner\.threads|log\.dirs|no\.such\.config)\])`, "", "", "each broker has its own directory, the cleaner has no threads, and an unknown name is not stored"},
 	{"frame: ApiVersions negative", "Outcome", "", "connection closed", "a negative version is no version that a client could have meant"},

@@ -12,7 +12,7 @@ type epochs struct{ transacting }
 
 const (
 	produceJoining = 12 // and later
-	commitJoining  = 5
+	commitJoining  = 5  // and later
 	endRaising     = 5
 )
 
@@ -36,12 +36,15 @@ func (x epochs) produce(name string, partition int32, epoch int16, sequence int3
 }
 
 func (x epochs) commitOffsets(name string, epoch int16, change func(r *kmsg.TxnOffsetCommitRequest)) {
-	x.o.askAt(commitJoining, name, func(s *side) kmsg.Request {
+	last := x.o.ranges[int16(kmsg.TxnOffsetCommit)].max
+	x.o.askAt(max(commitJoining, last-x.o.pass), name, func(s *side) kmsg.Request {
 		req := kmsg.NewPtrTxnOffsetCommitRequest()
 		req.TransactionalID, req.Group, req.ProducerID, req.ProducerEpoch = s.nameOf(x.name), s.nameOf("epochs group"), x.id(s, 0), epoch
 		p := kmsg.NewTxnOffsetCommitRequestTopicPartition()
 		p.Partition, p.Offset = 0, 7
-		req.Topics = []kmsg.TxnOffsetCommitRequestTopic{{Topic: s.nameOf("ledger"), Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{p}}}
+		req.Topics = []kmsg.TxnOffsetCommitRequestTopic{
+			{Topic: s.nameOf("ledger"), TopicID: s.id("ledger"), Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{p}},
+		}
 		if change != nil {
 			change(req)
 		}

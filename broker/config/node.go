@@ -103,7 +103,7 @@ var nodeTable = NewTable("node property", []Row[Node]{
 		Doc: "The older name of node.id."}, func(n *Node) any { return &n.NodeID }},
 	{Property{Name: "process.roles", Type: TypeList, Default: "", Null: true,
 		Doc: "The node's roles: broker, controller, or broker,controller."}, func(n *Node) any { return &n.ProcessRoles }},
-	{Property{Name: "log.dirs", Type: TypeString, Null: true,
+	{Property{Name: "log.dirs", Type: TypeList, Null: true,
 		Doc: "The log directories, one for each disk. The first also holds the node's metadata."}, func(n *Node) any { return &n.LogDirs }},
 	{Property{Name: "log.dir", Type: TypeString, Default: "data",
 		Doc: "The data directory, if log.dirs is not set."}, func(n *Node) any { return &n.LogDirs }},
