@@ -111,8 +111,8 @@ func CanMove(p Partition) bool {
 	return strings.HasPrefix(goneDir(p, 0, 0, futureDirSuffix), p.String())
 }
 
-// MoveTo begins to move the log to a directory that is online, and cancels a move to another one. Change DirAssigned follows, unless the log
-// is in that directory already.
+// MoveTo begins to move the log to a directory that is online, and cancels a move to another one. Change DirAssigned follows, unless the
+// log is in that directory already.
 func (l *Log) MoveTo(c *step.Context, target *Dir) {
 	m := l.m
 	switch x := l.move; {

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"github.com/windtunnel/windtunnel/internal/system/fileio"
 )
 
 // ErrBusy is the error of opening a journal that is in use.
@@ -43,7 +45,7 @@ func Open(dir string, spec Spec, header Header) (*Journal, error) {
 }
 
 func (j *Journal) resume(spec Spec, header *Header) error {
-	if !tryLock(j.file) {
+	if !fileio.TryLock(j.file) {
 		return fmt.Errorf("%w shard %s into %s", ErrBusy, &spec, j.Path())
 	}
 	found, err := scanOpen(j.file)
