@@ -50,7 +50,8 @@ func (a *App) devClusterCommand() *cobra.Command {
 Each node is a process with its own configuration in DIR/node-N. You can kill it, pause
 it, and restart it with brokerd --config. The ports and the data stay in DIR, so the next
 start brings back the same cluster. Ctrl-C stops all nodes. The nodes share
-DIR/object-store for tiered topics.
+DIR/object-store for tiered topics. With DIR/commands.yaml, simrun can inject a
+scenario's faults into the cluster.
 
 With --tls, it creates a CA and certificates in DIR/tls, encrypts every listener and
 requires client certificates. brokerd env prints the variables that clients need.`,

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	_ "embed"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,6 +18,34 @@ import (
 
 // startInterval is the least time between two starts of a node, also of one that ends at once.
 const startInterval = time.Second
+
+// The files with which the commands of commandsFile control a node, in the node's directory.
+const (
+	pidFile  = "pid"  // exists while the process does
+	holdFile = "hold" // a node that exits while this file exists is started again once it is gone
+	// holdEvery is how often a node that is held down checks for that.
+	holdEvery = 100 * time.Millisecond
+)
+
+// commandsFile is in the cluster's directory.
+const commandsFile = "commands.yaml"
+
+//go:embed commands.yaml
+var commandsText []byte
+
+func (m *member) isHeld() bool {
+	_, err := os.Stat(filepath.Join(m.dir, holdFile))
+	return err == nil
+}
+
+// writeCommands leaves a file alone that the user may have changed.
+func (c *cluster) writeCommands() error {
+	path := filepath.Join(filepath.Dir(c.members[0].dir), commandsFile)
+	if _, err := os.Lstat(path); err == nil {
+		return nil
+	}
+	return os.WriteFile(path, commandsText, host.FileMode)
+}
 
 // cluster is the running nodes of dev-cluster.
 type cluster struct {
@@ -43,7 +72,11 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 	// The kernel tells children of the end of the thread that started them.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+	if err := c.writeCommands(); err != nil {
+		return fmt.Errorf("write the commands for simrun: %w", err)
+	}
 	for _, m := range c.members {
+		_ = os.Remove(filepath.Join(m.dir, holdFile)) // usually there is none
 		if err := c.start(m); err != nil {
 			c.tell(syscall.SIGKILL)
 			return err
@@ -62,16 +95,20 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 			}
 		case e := <-c.ends:
 			e.member.ended = true
+			restarts := c.restart || e.member.isHeld()
+			_ = os.Remove(filepath.Join(e.member.dir, pidFile)) // the user may have removed it
 			if c.stopping {
 				c.running--
 				continue
 			}
 			next := "restart it with brokerd --config " + textlayout.ShellWord(e.member.config())
-			if c.restart {
+			if e.member.isHeld() {
+				next = "restarting it once the file " + holdFile + " is gone"
+			} else if restarts {
 				next = "restarting it"
 			}
 			_, _ = fmt.Fprintf(c.app.Stderr, "%s %s; its log is %s; %s\n", e.member.name(), e.how, filepath.Join(e.member.dir, "log"), next)
-			if c.restart {
+			if restarts {
 				time.AfterFunc(startInterval-time.Since(e.member.started), func() { c.again <- e.member })
 				continue
 			}
@@ -80,6 +117,10 @@ func (c *cluster) run(signals <-chan os.Signal) error {
 				c.stop()
 			}
 		case m := <-c.again:
+			if m.isHeld() && !c.stopping {
+				time.AfterFunc(holdEvery, func() { c.again <- m })
+				continue
+			}
 			c.running--
 			if c.stopping {
 				continue
@@ -126,6 +167,9 @@ func (c *cluster) start(m *member) error {
 	}
 	m.process, m.started, m.ended = cmd, time.Now(), false
 	c.running++
+	if err := os.WriteFile(filepath.Join(m.dir, pidFile), fmt.Appendln(nil, cmd.Process.Pid), host.FileMode); err != nil {
+		_, _ = fmt.Fprintf(c.app.Stderr, "the commands for simrun cannot reach %s: %v\n", m.name(), err)
+	}
 	go func() {
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
