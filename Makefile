@@ -291,6 +291,9 @@ real-cases: ## real runs on brokerd with Kafka's default timeouts, each compared
 against-kafka: ## the tests of simrun --against kafka; needs a JDK and Maven
 	$(GO) test -tags jvm -count=1 -timeout 1h -p 1 -run 'OnKafka' ./scenarios/runner ./scenarios/real ./cmd/simrun
 
+rehearse: ## simrun --against kafka://HOST:PORT on brokerd and on Apache Kafka, with twenty interruptions; needs a JDK and Maven
+	LONG_TESTS=1 $(GO) test -tags jvm -count=1 -timeout 1h -v -run 'TestRehearsal' ./cmd/simrun -interruptions 20
+
 kill-loop: ## kill -9 of three brokers under load, N times, half of it to preallocated files
 	$(GO) test -count=1 -timeout 0 -v -run '^TestKillLoop$$' ./cmd/brokerd -kills $(N) -restart-limit 5s
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/windtunnel/windtunnel/reports/document"
 )
@@ -24,6 +25,7 @@ func Worlds(simulated, real *Result, note string, color bool) string {
 		title := simulated.Claims[i].title()
 		row(title, claimWord(simulated, title), claimWord(real, title))
 	}
+	row("history", historyWord(simulated), historyWord(real))
 	count := func(name string, of func(*Result) int64) {
 		row(name, fmt.Sprint(of(simulated)), fmt.Sprint(of(real)))
 	}
@@ -69,6 +71,16 @@ const (
 	worldsColumn = 25
 	worldsErrors = 6
 )
+
+func historyWord(r *Result) string {
+	if r.Linearizability == nil {
+		return markNotChecked.word
+	}
+	if r.Linearizability.Status == CheckViolated {
+		return "not linearizable"
+	}
+	return strings.ReplaceAll(string(r.Linearizability.Status), "_", " ")
+}
 
 func claimWord(r *Result, title string) string {
 	for _, c := range r.Claims {

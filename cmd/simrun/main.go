@@ -11,6 +11,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/cmd/brokerd/embedded"
 	"github.com/windtunnel/windtunnel/cmd/simrun/internal/cli"
+	"github.com/windtunnel/windtunnel/internal/run/real/deployment"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/system/memory"
 	"github.com/windtunnel/windtunnel/reports"
@@ -93,6 +94,10 @@ func (world) Run(ctx context.Context, s *spec.Scenario, o cli.WorldOptions) (*re
 		return nil, err
 	}
 	return real.Run(ctx, s, options)
+}
+
+func (world) Rehearse(ctx context.Context, r *deployment.Rehearsal, o cli.WorldOptions) (*reports.Result, error) {
+	return real.Rehearse(ctx, r, real.Options{Seed: o.Seed, Progress: o.Progress, Status: o.Status})
 }
 
 // findBrokerd returns the brokerd that the user has named, or this program with the arguments that make it one.

@@ -18,6 +18,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/check/starvation"
 	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
 	"github.com/windtunnel/windtunnel/internal/run/program/virtual"
+	"github.com/windtunnel/windtunnel/internal/run/real/deployment"
 	"github.com/windtunnel/windtunnel/internal/run/real/driverload"
 	"github.com/windtunnel/windtunnel/internal/run/real/franzload"
 	"github.com/windtunnel/windtunnel/internal/run/real/journal"
@@ -48,6 +49,8 @@ type run struct {
 	tasks   *wait.Scheduler // nil in real time
 	virtual virtual.Cluster // likewise; it takes the place of the network and the cluster
 	brokers realadmin.Brokers
+	// rehearsal is nil unless the cluster is a deployment. It takes the place of the network and the cluster.
+	rehearsal *deployment.Rehearsal
 
 	registry *registry.Registry
 	encoders load.Encoders
@@ -192,14 +195,30 @@ func (r *run) createTopics() (err error) {
 	return nil
 }
 
+// reach says how clients connect to the brokers.
+func (r *run) reach() franzload.Cluster {
+	if r.rehearsal != nil {
+		return r.rehearsal.Reach()
+	}
+	reach := franzload.Cluster{Seeds: r.cluster.Seeds(), Network: r.network, Brokers: map[string]int32{}}
+	for _, n := range r.cluster.Nodes {
+		reach.Brokers[n.Address] = n.ID
+	}
+	return reach
+}
+
 func (r *run) newAdmin() (*realadmin.Admin, error) {
-	reach := franzload.Cluster{Seeds: r.cluster.Seeds(), Network: r.network}
+	reach := r.reach()
 	client, err := kgo.NewClient(reach.Options(realadmin.ClientID)...)
 	if err != nil {
 		return nil, fmt.Errorf("create the admin client: %w", err)
 	}
 	r.onClose(client.Close)
-	return realadmin.New(r.scenario, client), nil
+	admin := realadmin.New(r.scenario, client)
+	if r.rehearsal != nil {
+		admin.Requests, admin.IsClusterShared = r.rehearsal.Router(client), true
+	}
+	return admin, nil
 }
 
 // prepareClients readies the client libraries.
@@ -208,12 +227,9 @@ func (r *run) prepareClients() (err error) {
 		return err
 	}
 	r.onClose(r.journal.Close)
-	reach := franzload.Cluster{Seeds: r.cluster.Seeds(), Network: r.network, Brokers: map[string]int32{}}
+	reach := r.reach()
 	if reach.Topics, err = r.admin.TopicIDs(r.ctx); err != nil {
 		return err
-	}
-	for _, n := range r.cluster.Nodes {
-		reach.Brokers[n.Address] = n.ID
 	}
 	r.replicas = realadmin.NewReplicaWatch(r.admin.MinISR)
 	r.workload = load.New(r.ctx, r.scenario, r.journal, r.options.Seed)
@@ -221,7 +237,7 @@ func (r *run) prepareClients() (err error) {
 	r.workload.NumberBase = load.NumberBase(r.scenario.Program, rand.Uint64()) // not from the seed, which runs share
 	r.franz = franzload.New(r.workload, reach)
 	r.onClose(r.franz.Close)
-	if !r.drivers.Needed() {
+	if r.rehearsal != nil || !r.drivers.Needed() {
 		return nil
 	}
 	r.driven, err = driverload.New(r.workload, driverload.Config{
@@ -271,12 +287,15 @@ func (r *run) startWorkload(reading, loading context.Context) error {
 	if err := r.workload.Start(library, reading, loading); err != nil {
 		return err
 	}
-	injector := realfault.New(realfault.Config{
-		Engine: engineOf(r.options.Kafka),
-		Plan:   r.scenario, Seed: r.options.Seed, Cluster: r.cluster, Network: r.network, Admin: r.admin,
-		Workload: r.workload, Journal: r.journal,
-		Clients: append(instances, r.workload.Clients()...), Poison: r.franz.Poison, Program: r.program, Loading: loading, Say: r.options.Progress,
-	})
+	events := realfault.Run{
+		Plan: r.scenario, Seed: r.options.Seed, Admin: r.admin, Workload: r.workload, Journal: r.journal,
+		Clients: append(instances, r.workload.Clients()...), Poison: r.franz.Poison, Loading: loading, Say: r.options.Progress,
+	}
+	if r.rehearsal != nil {
+		r.faults = r.rehearsal.NewTimeline(events)
+		return nil
+	}
+	injector := realfault.New(events, realfault.Processes{Engine: r.engine(), Cluster: r.cluster, Network: r.network, Program: r.program})
 	if r.options.Kafka != nil {
 		injector.ApplyDistances()
 	}
@@ -339,17 +358,21 @@ func (r *run) startWatchers(ctx context.Context) error {
 		r.watchers.Go(r.tasks, func() { r.replicas.Run(ctx, r.admin, r.journal, r.brokers) })
 		return nil
 	}
-	r.meter = starvation.Start(r.journal.Now, r.cluster.Processes)
+	processes := func() map[string]int { return nil }
+	if r.cluster != nil {
+		processes = r.cluster.Processes
+	}
+	r.meter = starvation.Start(r.journal.Now, processes)
 	r.onClose(func() { r.meter.Stop() })
 	watcher, err := r.newAdmin()
 	if err != nil {
 		return err
 	}
 	if slices.ContainsFunc(r.scenario.Workload.Consumers, func(c spec.Consumer) bool { return c.Share }) {
-		r.watchers.Go(r.tasks, func() { r.admin.WatchTerms(ctx, r.journal, r.cluster.BrokerIDs()) })
+		r.watchers.Go(r.tasks, func() { r.admin.WatchTerms(ctx, r.journal, r.brokers.BrokerIDs()) })
 	}
 	r.watchers.Go(r.tasks, func() { r.admin.WatchLeaders(ctx, r.journal) })
-	r.watchers.Go(r.tasks, func() { r.replicas.Run(ctx, watcher, r.journal, r.cluster) })
+	r.watchers.Go(r.tasks, func() { r.replicas.Run(ctx, watcher, r.journal, r.brokers) })
 	r.watchers.Go(r.tasks, func() { watcher.WatchOffsets(ctx, r.journal) })
 	r.watchers.Go(r.tasks, func() { r.watchErr = r.franz.ReadCompacted(ctx) })
 	return nil
@@ -397,11 +420,15 @@ func (r *run) runTimeline(endLoad func()) {
 
 // reportProgress says how far the load is, once a second.
 func (r *run) reportProgress(loaded <-chan struct{}) {
+	show := r.options.Status
+	if show == nil {
+		show = r.options.Progress
+	}
 	for !wait.AtMost(context.WithoutCancel(r.ctx), time.Second, loaded) {
 		if now := r.journal.Now().Round(time.Second); now < 0 {
-			r.options.Progress("consumers are joining; the load begins in " + quantity.SecondsText(-now.Seconds()))
+			show("consumers are joining; the load begins in " + quantity.SecondsText(-now.Seconds()))
 		} else if r.virtual == nil {
-			r.options.Progress(fmt.Sprintf("%s of %s · %d acked",
+			show(fmt.Sprintf("%s of %s · %d acked",
 				quantity.LengthText(now), quantity.LengthText(r.scenario.Duration), r.journal.AckedRecords()))
 		}
 	}

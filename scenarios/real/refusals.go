@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/run/real/deployment"
 	"github.com/windtunnel/windtunnel/internal/run/real/driverload"
 	"github.com/windtunnel/windtunnel/internal/run/real/realfault"
 	"github.com/windtunnel/windtunnel/internal/scenario/clientconfig"
@@ -44,9 +45,15 @@ func engineOf(k *Kafka) support.Engines {
 
 // notChecked names what a scenario describes, and what real processes on one machine cannot show.
 func notChecked(engine support.Engines, s *plan.Cluster) (texts []string) {
+	if engine == support.Deployment {
+		return deployment.NotChecked(s)
+	}
 	if keys := support.Ignored(s, engine); len(keys) > 0 {
 		texts = append(texts, "the effect of "+strings.Join(keys, ", ")+": real processes use this machine's hardware, "+
 			"whatever the scenario says.")
+	}
+	if len(s.KnownBugs) > 0 && engine == support.Brokerd {
+		texts = append(texts, "the effect of known_bugs: only the simulator's broker can switch them on.")
 	}
 	for _, l := range s.Libraries() {
 		if l.OtherVersion != "" {

@@ -19,9 +19,13 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 	res := &reports.Result{Faults: r.located(events.Done), FaultsInjected: len(events.Done)}
 	res.NotChecked = notChecked(r.engine(), r.scenario)
 	run := verdict.Run{Measures: metric.Real, Starvation: r.stopMeter(), FaultsInjected: events.Injected, Timeline: events.Missed}
-	if r.virtual != nil {
+	switch {
+	case r.virtual != nil:
 		r.concludeVirtual(&run, res, checked)
-	} else {
+	case r.rehearsal != nil:
+		run.Measures = metric.Deployed
+		r.rehearsal.Describe(res)
+	default:
 		res.Nodes = r.nodes()
 	}
 	notes = append(notes, r.reportOthers(&run, res, checked)...)
@@ -57,6 +61,9 @@ func (r *run) result(unsettled []string, checked *reports.Program) (*reports.Res
 func (r *run) engine() support.Engines {
 	if r.virtual != nil {
 		return support.Virtual
+	}
+	if r.rehearsal != nil {
+		return support.Deployment
 	}
 	return engineOf(r.options.Kafka)
 }

@@ -25,6 +25,8 @@ type Options struct {
 	Seed     uint64            // of the load's random choices; processes have their own
 	Progress func(text string) // may be nil
 	Guest    *Guest            // nil: there is none
+	// Status receives how far the load is, once a second. If it is nil, Progress does.
+	Status func(text string)
 	// VirtualTime runs the Guest's commands in the lockstep machine, on a simulated cluster. Only simrun's own Guest can run there.
 	VirtualTime bool
 	// Kafka runs the scenario on Apache Kafka; nil runs it on Brokerd.

@@ -18,6 +18,8 @@ const (
 	settleTime = 45 * time.Second
 	// restEvery is how often the driver looks whether it has.
 	restEvery = 100 * time.Millisecond
+	// recoveriesEvery is the least time between two checks of after_heal.
+	recoveriesEvery = 3 * time.Second
 )
 
 // awaitProducers returns when every record has its outcome, or no producer has got an acknowledgement for so long after
@@ -49,6 +51,9 @@ func (r *run) settle(stopConsumers func()) (failures []string) {
 	}
 	r.options.Progress("waiting for the cluster to recover")
 	fail(r.admin.AwaitInSync(r.ctx, max(settleTime, r.scenario.Settle), r.brokers.Down()...))
+	if r.rehearsal != nil {
+		r.awaitRecoveries()
+	}
 	r.journal.BeginWait()
 	err := r.awaitGroups()
 	r.journal.EndWait()
@@ -66,6 +71,16 @@ func (r *run) settle(stopConsumers func()) (failures []string) {
 		fail(fmt.Errorf("the final read failed: %w", err))
 	}
 	return failures
+}
+
+// awaitRecoveries returns when each state of after_heal has been reached, or its time is up.
+func (r *run) awaitRecoveries() {
+	for began := r.journal.Now(); r.journal.AwaitsRecovery(); began = r.journal.Now() {
+		r.options.Progress("waiting for the states of expect.after_heal")
+		if !wait.Sleep(r.ctx, recoveriesEvery+4*(r.journal.Now()-began)) { // so that the clients have the journal most of the time
+			return
+		}
+	}
 }
 
 func (r *run) finalRead() error {

@@ -35,14 +35,18 @@ type Source uint8
 
 // The sources.
 const (
-	Records Source = iota // what clients sent and received
-	Waits                 // how long they waited, which follows from Kafka's timeouts on any machine that keeps up
-	Timing                // their latencies, on machines that behave like the scenario's
-	Inside                // a view into the cluster and its clients, which only the simulator has
+	Records  Source = iota // what clients sent and received
+	Waits                  // how long they waited, which follows from Kafka's timeouts on any machine that keeps up
+	Timing                 // their latencies, on machines that behave like the scenario's
+	Replicas               // how fast leaders and replicas recover on such machines
+	Inside                 // a view into the cluster and its clients, which only the simulator has
 )
 
 // Real is what a run on real processes can measure.
 const Real = Waits
+
+// Deployed is what a run on a real deployment can measure.
+const Deployed = Replicas
 
 // table says how each metric is measured.
 var table = map[string]struct {
@@ -107,6 +111,8 @@ func SourceOfRecovery(state string) Source {
 		return Waits
 	case produceLatency:
 		return Timing
+	case inSyncReplicas, preferredLeaders, onlinePartitions:
+		return Replicas
 	}
 	return Inside
 }

@@ -51,7 +51,8 @@ func (d *decision) checkThresholds() {
 	}
 	d.addModelled(modelled)
 	d.dropThresholds(skipped[metric.Timing], "a real run", "all its processes share one machine", cure)
-	d.dropThresholds(skipped[metric.Inside], "a real run", "it cannot look into the brokers and the clients", cure)
+	d.dropThresholds(append(skipped[metric.Inside], skipped[metric.Replicas]...), "a real run",
+		"it cannot look into the brokers and the clients", cure)
 }
 
 // addModelled takes the outcome of some thresholds from the run on Windtunnel's broker, and says so.

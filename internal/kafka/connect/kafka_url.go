@@ -21,7 +21,7 @@ func fromKafkaURL(env func(string) string, chosen string) (layer, error) {
 	if text == "" {
 		return layer{}, nil
 	}
-	brokers, secure, err := parseKafkaURL(text)
+	brokers, secure, err := ParseURL(text)
 	if chosen != "" {
 		addresses, _ := parseBrokers(chosen) // Resolve reports the error
 		if err != nil || slices.ContainsFunc(addresses, func(a string) bool { return !slices.Contains(brokers, a) }) {
@@ -42,8 +42,8 @@ func fromKafkaURL(env func(string) string, chosen string) (layer, error) {
 	return layer{values: values, whole: true}, nil
 }
 
-// parseKafkaURL reads kafka+ssl://host:port,... An address without a scheme has that of the first.
-func parseKafkaURL(text string) (brokers []string, secure bool, err error) {
+// ParseURL reads kafka+ssl://host:port,... An address without a scheme has that of the first.
+func ParseURL(text string) (brokers []string, secure bool, err error) {
 	const form = "write kafka+ssl://host:port,... or, without TLS, kafka://host:port,..."
 	if strings.Contains(text, "@") { // not quoted: it may hold a password
 		return nil, false, fmt.Errorf("a user or password cannot be part of it; %s", form)

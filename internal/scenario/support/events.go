@@ -7,9 +7,26 @@ import (
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
+const changesTheCluster = "simrun changes only its own topics and groups there; use --real"
+
 // eventLimits has the first row that fits an event decide. A verb without a row works everywhere.
 var eventLimits = []eventLimit{
-	{"dependency expel refuse_write", "", Simulator | VirtualKafka, "it acts on your own program; use simrun exec", nil},
+	{"dependency expel refuse_write", "", Simulator | VirtualKafka | Deployment, "it acts on your own program; use simrun exec", nil},
+
+	{"add_brokers add_controllers admin_storm alter_quota decommission downgrade replace_controller restore_backup upgrade", "",
+		Deployment, changesTheCluster, nil},
+	{"disk dns hang hold_rpc link reset_connections stress", "", Deployment, "no command injects it; use kill, pause or a partition", nil},
+	{"alter_config", "of brokers", Deployment, changesTheCluster, func(_ *plan.Cluster, e *plan.Event) bool { return e.Topic() == "" }},
+	{"preferred_election unclean_election", "in all topics", Deployment, "name one of the scenario's topics",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Topic()+e.Partition() == "" }},
+	{"reassign", "with throttle", Deployment, changesTheCluster,
+		func(_ *plan.Cluster, e *plan.Event) bool { return spec.As[spec.Reassign](e.Action).Throttle > 0 }},
+	{"partition", "that does not isolate nodes both ways", Deployment, "use shape: isolate with a node or a zone as the target",
+		func(_ *plan.Cluster, e *plan.Event) bool {
+			return !e.Has(spec.Isolates) || e.Target.Kind == spec.TargetClients || spec.As[spec.Partition](e.Action).Direction != "both"
+		}},
+	{"pause", "of clients", Deployment, "they run inside simrun, which cannot pause itself; use stalls",
+		func(_ *plan.Cluster, e *plan.Event) bool { return e.Target.Kind == spec.TargetClients }},
 
 	{"auth", "", Real | Virtual, "the real cluster has no authentication; use a partition", nil},
 	{"clock", "", Real, "every process uses this machine's clock; simulate the wrong clock", nil},

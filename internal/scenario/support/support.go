@@ -16,7 +16,7 @@ import (
 type Engines uint8
 
 // The engines, in the order of the manual's columns. Kafkatest includes simrun serve. Virtual is simrun exec in virtual time.
-// VirtualKafka is the simulator with Apache Kafka's code on its nodes.
+// VirtualKafka is the simulator with Apache Kafka's code on its nodes. Deployment is a cluster that exists.
 const (
 	Simulator Engines = 1 << iota
 	Brokerd
@@ -24,9 +24,12 @@ const (
 	Kafkatest
 	Virtual
 	VirtualKafka
+	Deployment
 
+	// Local is the engines whose nodes are processes that simrun starts.
+	Local = Brokerd | Kafka
 	// Real is the engines with real processes.
-	Real = Brokerd | Kafka
+	Real = Local | Deployment
 )
 
 // eventLimit is a verb, or a form of a verb, that some engines lack.

@@ -17,6 +17,8 @@ import (
 
 var update = flag.Bool("update", false, "write docs/appendix/support.md again")
 
+const engineNames = "simulator | brokerd | Kafka in real time | kafkatest | virtual time | Kafka in virtual time | deployment"
+
 const pageStart = `# Where each event and key works
 
 <!-- make docs writes this page from the table in internal/scenario/support. -->
@@ -24,14 +26,15 @@ const pageStart = `# Where each event and key works
 A scenario runs in the simulator, or [on real processes](../real-clusters/real.md) of brokerd or Apache Kafka.
 A Go test can also inject a scenario's events into [kafkatest](../services/kafkatest.md), and your own program can run
 [in virtual time](../services/virtual-time.md). So can [Apache Kafka](../cluster/on-kafka.md).
+A scenario also runs on [a deployment](../real-clusters/rehearse.md), which is a cluster that exists.
 If your scenario uses an event or a key that is marked "no" below, simrun refuses the scenario before it starts anything.
 The error says where the scenario uses that event or key.
 [Real client libraries](../reference/real-runs.md#client-libraries) have a few limits of their own.
 
 ## Events
 
-| event | simulator | brokerd | Kafka in real time | kafkatest | virtual time | Kafka in virtual time | why not, and what to do instead |
-|---|---|---|---|---|---|---|---|
+| event | ` + engineNames + ` | why not, and what to do instead |
+|---|---|---|---|---|---|---|---|---|
 `
 
 const keysStart = `
@@ -41,12 +44,12 @@ Real processes use this machine's hardware, so they ignore the keys that describ
 The report names those keys as not checked. Real processes also ignore the speed of the disks and the DNS cache.
 kafkatest has no built-in clients, and takes only a scenario's cluster and topics.
 
-| section | key | simulator | brokerd | Kafka in real time | kafkatest | virtual time | Kafka in virtual time | why not, and what to do |
-|---|---|---|---|---|---|---|---|---|
+| section | key | ` + engineNames + ` | why not, and what to do |
+|---|---|---|---|---|---|---|---|---|---|
 `
 
 func cells(lacking Engines, word string) (text string) {
-	for engine := Simulator; engine <= VirtualKafka; engine <<= 1 {
+	for engine := Simulator; engine <= Deployment; engine <<= 1 {
 		text += map[bool]string{true: " yes |", false: " " + word + " |"}[lacking&engine == 0]
 	}
 	return text
@@ -59,7 +62,7 @@ func rowsOf(verb string) string {
 	for _, l := range own {
 		if l.form == "" {
 			where := map[Engines]string{
-				Kafkatest: "in kafkatest, ", Virtual: "for a program, ", VirtualKafka: "for Kafka in virtual time, ",
+				Kafkatest: "in kafkatest, ", Virtual: "for a program, ", VirtualKafka: "for Kafka in virtual time, ", Deployment: "on a deployment, ",
 			}[l.lacking]
 			lacking, advice = lacking|l.lacking, append(advice, where+l.advice)
 		}

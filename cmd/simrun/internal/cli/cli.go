@@ -176,7 +176,7 @@ func (a *App) addCommands(root *cobra.Command) {
 	group("to understand and cure a failure", a.withScenario(a.fixCommand()), a.withScenario(a.limitCommand()),
 		a.withScenario(a.sweepCommand()), a.withScenario(a.shrinkCommand()), a.replayCommand())
 	group("to test your own programs and clusters", a.testCommand(),
-		a.withScenario(a.execCommand()), a.serveCommand(), a.withScenario(a.k6Command()))
+		a.withScenario(a.execCommand()), a.serveCommand(), a.withScenario(a.k6Command()), a.healCommand())
 	group("to work with reports", a.compareCommand(), a.mergeCommand())
 	group(other, a.schemaCommand(), a.childCommand())
 	root.SetHelpCommand(a.helpCommand())

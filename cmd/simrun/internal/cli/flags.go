@@ -42,7 +42,8 @@ type runFlags struct {
 	verify    bool
 	real      bool
 	againstFlags
-	kafka *runner.Kafka // nil unless it runs in the simulation
+	kafka      *runner.Kafka // nil unless it runs in the simulation
+	deployment deploymentFlags
 
 	experiments experimentsFlag
 }
@@ -89,11 +90,14 @@ func (f *runFlags) addTo(set *pflag.FlagSet) {
 	f.experiments.addTo(set)
 	set.BoolVar(&f.verify, "verify", false, "run each seed in two processes, and fail if their simulated events differ")
 	set.BoolVar(&f.real, "real", false, "also run the scenario on real processes, and compare the results")
-	f.addAgainst(set, "run on real processes too, as --real does: brokerd, or kafka for Apache Kafka")
+	set.Var(againstOrURL{&f.against, &f.deployment.url}, "against",
+		"also run on brokerd, as --real does; or on Apache Kafka; or on the deployment at a URL such as kafka://host:9092")
+	f.addKafkaHome(set)
 	f.addTime(set)
 	set.Var((*pathFlag)(&f.brokerd), "brokerd",
 		"the path of the `brokerd` binary that --real starts (default: the broker built into simrun)")
 	f.outputFlags.addTo(set)
+	f.deployment.addTo(set)
 }
 
 // pathFlag is a path that may be left out, and is not empty: --out "$DIR" without a

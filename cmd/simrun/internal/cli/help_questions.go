@@ -20,6 +20,7 @@ var questions = []question{
 	{"Which value of a setting is best?", "simrun sweep SCENARIO --vary KEY=A,B", "cluster/sweep.md"},
 	{"How much load, or how long an outage, can I take?", "simrun limit SCENARIO KEY", "cluster/fix.md#find-a-limit"},
 	{"Which failures have I not thought of?", "simrun hunt SCENARIO", "cluster/hunt.md"},
+	{"Does my real cluster survive this fault?", "simrun SCENARIO --against kafka://HOST:PORT", "real-clusters/rehearse.md"},
 	{"How fast is my real cluster?", "simrun k6 SCENARIO", "real-clusters/load-tests.md"},
 	{"Does my service lose or repeat records? (Start here.)", "simrun exec --from IN --to OUT -- PROGRAM", "services/program-drills.md"},
 	{"Does my service survive a fault that I choose?", "simrun exec SCENARIO -- PROGRAM", "services/test-your-own-service.md"},

@@ -20,8 +20,20 @@ type interrupt struct {
 }
 
 func watchInterrupt(stderr io.Writer) *interrupt {
+	return watchSignals(stderr, "stopping; press Ctrl-C again to quit immediately", true, os.Interrupt, syscall.SIGTERM)
+}
+
+// watchInterruptOfHealer is for a command that must heal a cluster before it ends. Further signals do not end the program, and the loss
+// of its terminal or of its pipe only stops the run.
+func watchInterruptOfHealer(stderr io.Writer) *interrupt {
+	const notice = "stopping, and healing the cluster; if you kill simrun, simrun heal does the rest"
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a write to a closed pipe now fails, and does not end the program
+	return watchSignals(stderr, notice, false, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+}
+
+func watchSignals(stderr io.Writer, notice string, quitsAtSecond bool, signals ...os.Signal) *interrupt {
 	i := &interrupt{first: make(chan struct{}), signals: make(chan os.Signal, 2)}
-	for _, s := range []os.Signal{os.Interrupt, syscall.SIGTERM} {
+	for _, s := range signals {
 		if !signal.Ignored(s) { // a shell's background job stays deaf to Ctrl-C
 			signal.Notify(i.signals, s)
 		}
@@ -29,13 +41,14 @@ func watchInterrupt(stderr io.Writer) *interrupt {
 	go func() {
 		for s := range i.signals {
 			number, _ := s.(syscall.Signal)
-			if i.number.Load() != 0 {
+			if i.stopped() && quitsAtSecond {
 				os.Exit(exitSignal + int(number))
 			}
 			// The notice comes first, because the program may exit as soon as a run sees the signal.
-			_, _ = fmt.Fprintln(stderr, "\nsimrun: stopping; press Ctrl-C again to quit immediately")
-			i.number.Store(int32(number))
-			close(i.first)
+			_, _ = fmt.Fprintln(stderr, "\nsimrun: "+notice)
+			if i.number.CompareAndSwap(0, int32(number)) {
+				close(i.first)
+			}
 		}
 	}()
 	return i

@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 }
 
 // toyWorld is a real world in which all goes well, in half of the time.
-type toyWorld struct{}
+type toyWorld struct{ World } // the methods that it lacks are not called
 
 func (toyWorld) CheckVirtualTime(*spec.Scenario, bool) error {
 	return &virtual.Obstacle{Why: "a toy has no other."}

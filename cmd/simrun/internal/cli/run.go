@@ -18,6 +18,12 @@ func (a *App) run(files []string, f *runFlags) error {
 	if err != nil {
 		return err
 	}
+	if f.deployment.url != "" {
+		return a.rehearse(all, f)
+	}
+	if err := f.deployment.checkUnused(); err != nil {
+		return err
+	}
 	switch {
 	case f.real && f.time == timeVirtual:
 		return errors.New("--real cannot be used with --time virtual; leave out one of the two flags")

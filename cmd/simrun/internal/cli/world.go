@@ -5,6 +5,7 @@ import (
 	"os/exec"
 
 	"github.com/windtunnel/windtunnel/internal/run/program/command"
+	"github.com/windtunnel/windtunnel/internal/run/real/deployment"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -22,6 +23,8 @@ type World interface {
 	// CheckForKafka returns why Apache Kafka cannot run a scenario without a program, in each kind of time. It fetches nothing.
 	CheckForKafka(s *spec.Scenario) (inVirtualTime, inRealTime error)
 	Run(ctx context.Context, s *spec.Scenario, o WorldOptions) (*reports.Result, error)
+	// Rehearse runs a scenario on a cluster that exists. The caller heals that cluster afterwards.
+	Rehearse(ctx context.Context, r *deployment.Rehearsal, o WorldOptions) (*reports.Result, error)
 }
 
 // WorldOptions are what a real run needs besides its scenario.
@@ -32,7 +35,8 @@ type WorldOptions struct {
 	Dir       string // for data and logs; empty is a temporary one
 	Seed      uint64
 	Progress  func(text string)
-	Guest     *Guest // nil: there is none
+	Status    func(text string) // of Rehearse: how far the load is
+	Guest     *Guest            // nil: there is none
 	// VirtualTime runs the guest in the lockstep machine, on a simulated cluster.
 	VirtualTime bool
 }

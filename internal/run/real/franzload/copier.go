@@ -38,7 +38,7 @@ func (c *copier) join(name string, opts ...kgo.Opt) (*kgo.Client, error) {
 			return nil, err
 		}
 		return c.session.Client(), nil
-	}, name, slices.Concat(opts, c.reading(), producerOptions(c.spec.Group, name))...)
+	}, name, slices.Concat(opts, c.reading(), c.producerOptions(c.spec.Group, name))...)
 }
 
 // copy is one transaction. If it is not committed, the session goes back to where the group

@@ -5,6 +5,7 @@ package franzload
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -31,6 +32,10 @@ type Cluster struct {
 	Network *proxy.Network     // nil: nothing stands between clients and brokers
 	Brokers map[string]int32   // by their addresses
 	Topics  map[[16]byte]int32 // by their ids
+	// Login has the options for TLS and SASL.
+	Login []kgo.Opt
+	// IDPrefix begins each transactional.id, so that no producer of a shared cluster is fenced.
+	IDPrefix string
 }
 
 // New returns the library of a workload. The caller must close it.
@@ -66,7 +71,7 @@ func (c *Cluster) Options(name string) []kgo.Opt {
 	if c.Network != nil {
 		opts = append(opts, kgo.Dialer(c.Network.Dialer(name)))
 	}
-	return opts
+	return slices.Concat(c.Login, opts)
 }
 
 func (l *Library) client(name string, opts ...kgo.Opt) (*kgo.Client, error) {

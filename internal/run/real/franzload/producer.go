@@ -23,7 +23,7 @@ type producer struct {
 
 // NewProducer implements load.Library.
 func (l *Library) NewProducer(life context.Context, spec load.ProducerSpec) (load.Producer, error) {
-	cl, err := l.client(spec.Name, append(producerOptions(spec.Group, spec.Name), kgo.WithContext(life))...)
+	cl, err := l.client(spec.Name, append(l.producerOptions(spec.Group, spec.Name), kgo.WithContext(life))...)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func (l *Library) NewProducer(life context.Context, spec load.ProducerSpec) (loa
 	return producer{cl, spec.Group.Topic}, nil
 }
 
-func producerOptions(group *spec.Producer, name string) []kgo.Opt {
+func (l *Library) producerOptions(group *spec.Producer, name string) []kgo.Opt {
 	s := &group.Settings
 	opts := []kgo.Opt{
 		kgo.ClientID(group.ClientID()), kgo.MetadataMaxAge(metadataAge(&s.Common)), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DefaultProduceTopic(group.Topic),
@@ -55,7 +55,7 @@ func producerOptions(group *spec.Producer, name string) []kgo.Opt {
 		opts = append(opts, kgo.DisableIdempotentWrite(), kgo.MaxProduceRequestsInflightPerBroker(int(s.MaxInFlight)))
 	}
 	if group.Transaction.Every > 0 || s.TransactionalID != "" {
-		opts = append(opts, kgo.TransactionalID(cmp.Or(s.TransactionalID, name)),
+		opts = append(opts, kgo.TransactionalID(l.cluster.IDPrefix+cmp.Or(s.TransactionalID, name)),
 			kgo.TransactionTimeout(time.Duration(s.TransactionTimeoutMillis)*time.Millisecond))
 	}
 	return opts

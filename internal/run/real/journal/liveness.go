@@ -1,12 +1,14 @@
 package journal
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/check/liveness"
+	"github.com/windtunnel/windtunnel/internal/check/metric"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 )
 
@@ -24,6 +26,9 @@ func (j *Journal) Appended(p lin.Partition, end int64) {
 type PartitionState struct {
 	Led    bool // by a broker whose process runs
 	InSync int  // replicas
+
+	Replicas          int
+	IsLeaderPreferred bool
 }
 
 // PartitionChanged records the state of one of the scenario's partitions from now on.
@@ -43,12 +48,36 @@ func (j *Journal) Blocked(writes, commits bool) {
 	})
 }
 
-// sampleStates tells the history which partitions have leaders and would take writes.
+// sampleStates tells the history which partitions have leaders and would take writes, and counts them for after_heal.
 func (r *replay) sampleStates() {
+	r.health = metric.Health{UnderReplicated: r.health.UnderReplicated, LoadOver: r.Now().Sub(history.Origin) >= r.Plan.Duration}
 	for p, state := range r.states {
+		r.countState(state)
 		r.Led(p, state.Led)
 		r.Writable(p, state.Led && int64(state.InSync) >= r.Plan.Topics[p.Topic].Settings.MinInsyncReplicas)
 	}
+}
+
+func (r *replay) countState(state PartitionState) {
+	h := &r.health
+	h.Partitions++
+	h.Replicas += state.Replicas
+	h.InSync += state.InSync
+	if state.Led {
+		h.Online++
+	}
+	if state.Led && state.IsLeaderPreferred {
+		h.Preferred++
+	}
+}
+
+// AwaitsRecovery reports whether a state of after_heal is missing that may still be reached in time. It replays the whole journal.
+func (j *Journal) AwaitsRecovery() bool {
+	if len(j.scenario.Expect.AfterHeal) == 0 {
+		return false
+	}
+	r, err := j.replay()
+	return errors.Join(err, r.store.close()) == nil && r.sampler.Awaiting() // Decide reports the error
 }
 
 // ProducerAbandoned records that the driver no longer waits for a producer that has still work to do.

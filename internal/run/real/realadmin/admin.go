@@ -35,7 +35,9 @@ type Admin struct {
 	// Client is nil in an admin from Observing, which only reads metadata and offsets.
 	Client   *kgo.Client
 	Requests logread.Client
-	scenario *plan.Cluster
+	// IsClusterShared keeps the watchers from reading the metadata of topics that are not the scenario's.
+	IsClusterShared bool
+	scenario        *plan.Cluster
 }
 
 // New returns an admin that uses a client.
@@ -125,6 +127,16 @@ func (a *Admin) metadataRequest() *kmsg.MetadataRequest {
 		t.Topic = kmsg.StringPtr(a.scenario.Topics[i].Name)
 		req.Topics = append(req.Topics, t)
 	}
+	return req
+}
+
+// watchRequest asks for the topics whose leaders and replicas count.
+func (a *Admin) watchRequest() *kmsg.MetadataRequest {
+	if !a.IsClusterShared {
+		return kmsg.NewPtrMetadataRequest()
+	}
+	req := a.metadataRequest()
+	req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: new(offsetsTopic)})
 	return req
 }
 

@@ -21,7 +21,7 @@ func (a *Admin) WatchLeaders(ctx context.Context, j *journal.Journal) {
 	known := map[partitionID]kmsg.MetadataResponseTopicPartition{}
 	for ok := true; ok; ok = wait.Sleep(ctx, leadersEvery) {
 		limited, cancel := wait.WithTimeout(ctx, termsLimit)
-		m, err := kmsg.NewPtrMetadataRequest().RequestWith(limited, a.Requests)
+		m, err := a.watchRequest().RequestWith(limited, a.Requests)
 		if cancel(); err != nil {
 			continue // the broker is down, or too busy
 		}

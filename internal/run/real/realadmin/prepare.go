@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
@@ -38,6 +39,15 @@ func (a *Admin) Prepare(ctx context.Context, c *process.Cluster) error {
 			return fmt.Errorf("%d of %d brokers were ready within %v", have, want, c.ReadyTime())
 		}
 	}
+	var brokers []plan.Node
+	for _, n := range c.Brokers() {
+		brokers = append(brokers, n.Node)
+	}
+	return a.CreateTopics(ctx, brokers)
+}
+
+// CreateTopics creates the scenario's topics, quotas and groups, and returns when the brokers serve them.
+func (a *Admin) CreateTopics(ctx context.Context, brokers []plan.Node) error {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.TimeoutMillis = int32(topicsTime / time.Millisecond)
 	topics := slices.Clone(a.scenario.Topics)
@@ -56,7 +66,10 @@ func (a *Admin) Prepare(ctx context.Context, c *process.Cluster) error {
 		placeReplicas(&topic, t)
 		req.Topics = append(req.Topics, topic)
 	}
-	resp, err := req.RequestWith(ctx, a.Client)
+	// An interruption waits for the response. Otherwise the topics could appear after their deletion.
+	creating, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*topicsTime)
+	defer cancel()
+	resp, err := req.RequestWith(creating, a.Client)
 	if err != nil {
 		return fmt.Errorf("create the topics: %w", err)
 	}
@@ -76,7 +89,7 @@ func (a *Admin) Prepare(ctx context.Context, c *process.Cluster) error {
 			return err
 		}
 	}
-	if err := a.awaitTopics(ctx, c.Brokers()); err != nil {
+	if err := a.awaitTopics(ctx, brokers); err != nil {
 		return err
 	}
 	if err := a.commitStarts(ctx); err != nil {
@@ -109,7 +122,7 @@ func (a *Admin) commitStarts(ctx context.Context) error {
 }
 
 // awaitTopics returns when every broker knows the scenario's topics, since the first event may ask any broker for a leader.
-func (a *Admin) awaitTopics(ctx context.Context, brokers []*process.Node) error {
+func (a *Admin) awaitTopics(ctx context.Context, brokers []plan.Node) error {
 	unknown := func(t kmsg.MetadataResponseTopic) bool { return t.ErrorCode != 0 }
 	for len(brokers) > 0 {
 		m, err := a.metadataRequest().RequestWith(ctx, a.Client.Broker(int(brokers[0].ID)))

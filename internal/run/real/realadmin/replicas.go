@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -76,7 +77,7 @@ func (w *ReplicaWatch) Run(ctx context.Context, a *Admin, j *journal.Journal, c 
 		all.Go(tasks, func() {
 			for wait.Sleep(ctx, replicasEvery) {
 				limited, cancel := wait.WithTimeout(ctx, replicasFresh)
-				resp, err := logread.Broker(a.Requests, id).Request(limited, kmsg.NewPtrMetadataRequest())
+				resp, err := logread.Broker(a.Requests, id).Request(limited, a.watchRequest())
 				cancel()
 				if err == nil { // otherwise the broker is down or paused
 					w.observe(id, resp.(*kmsg.MetadataResponse), j.Now(), j.UnderReplicated)
@@ -136,6 +137,7 @@ func (w *ReplicaWatch) reportPartitions(ctx context.Context, a *Admin, j *journa
 		w.mu.Unlock()
 		for name, p := range newest {
 			at, state := a.partition(name.topic, name.index), journal.PartitionState{Led: runs(p.Leader), InSync: len(p.ISR)}
+			state.Replicas, state.IsLeaderPreferred = len(p.Replicas), slices.Index(p.Replicas, p.Leader) == 0
 			if was, known := reported[at]; at.Topic >= 0 && (!known || was != state) {
 				reported[at] = state
 				j.PartitionChanged(at, state)

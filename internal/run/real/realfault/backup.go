@@ -19,7 +19,7 @@ func (f *Injector) BackUp(ctx context.Context, e *plan.Event, index int) error {
 	if !wait.Sleep(f.Loading, e.At-spec.As[spec.RestoreBackup](e.Action).Age-f.Journal.Now()) {
 		return nil
 	}
-	nodes, err := f.resolve(ctx, &e.Target)
+	nodes, err := f.processesOf(ctx, &e.Target)
 	for _, n := range nodes {
 		n.Pause()
 		err = errors.Join(err, os.CopyFS(backupOf(n, index), os.DirFS(n.Disk)))

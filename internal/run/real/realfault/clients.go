@@ -3,6 +3,7 @@ package realfault
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,9 +16,33 @@ import (
 	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
 
+// clientsOf returns the names of the clients of a target.
+func (f *Outside) clientsOf(t *spec.Target) (names []string) {
+	for _, want := range t.Clients {
+		for _, client := range f.Clients {
+			if client.IsCalled(want) {
+				names = append(names, client.Name)
+			}
+		}
+	}
+	return names
+}
+
+func (f *Outside) onClients(e *plan.Event, apply func(names []string, target string) (func() error, error)) timeline.Action {
+	return func(context.Context) (string, func() error, error) {
+		names := f.clientsOf(&e.Target)
+		if len(names) == 0 {
+			return "", nil, fmt.Errorf("%s matches no node or client", e.Target.Text)
+		}
+		target := strings.Join(names, ",")
+		heal, err := apply(names, target)
+		return target, heal, err
+	}
+}
+
 // killClients ends the processes of clients.
-func (f *Injector) killClients(e *plan.Event) timeline.Action {
-	return f.onParties(e, func(names []string, target string) (func() error, error) {
+func (f *Outside) killClients(e *plan.Event) timeline.Action {
+	return f.onClients(e, func(names []string, target string) (func() error, error) {
 		start, met := f.Workload.Kill(names)
 		if met == 0 {
 			start()
@@ -31,8 +56,8 @@ func (f *Injector) killClients(e *plan.Event) timeline.Action {
 	})
 }
 
-func (f *Injector) pauseClients(e *plan.Event) timeline.Action {
-	return f.onParties(e, func(names []string, target string) (func() error, error) {
+func (f *Outside) pauseClients(e *plan.Event) timeline.Action {
+	return f.onClients(e, func(names []string, target string) (func() error, error) {
 		var resumes []func()
 		for _, name := range names {
 			if resume := f.Workload.Pause(name); resume != nil {
@@ -55,8 +80,8 @@ func (f *Injector) pauseClients(e *plan.Event) timeline.Action {
 const clientStartTime = time.Second
 
 // restartClients shuts clients down and starts them again, all together or one after the other.
-func (f *Injector) restartClients(e *plan.Event) timeline.Action {
-	return f.onParties(e, func(names []string, target string) (func() error, error) {
+func (f *Outside) restartClients(e *plan.Event) timeline.Action {
+	return f.onClients(e, func(names []string, target string) (func() error, error) {
 		var all sync.WaitGroup
 		var met atomic.Bool
 		for i, name := range names {
@@ -80,7 +105,7 @@ func (f *Injector) restartClients(e *plan.Event) timeline.Action {
 }
 
 // poison makes the next record of a partition a poison pill.
-func (f *Injector) poison(e *plan.Event) timeline.Action {
+func (f *Outside) poison(e *plan.Event) timeline.Action {
 	topic, index, _ := spec.ParsePartition(e.Partition())
 	return func(ctx context.Context) (string, func() error, error) {
 		ends, err := kadm.NewClient(f.Admin.Client).ListEndOffsets(ctx, topic)

@@ -12,7 +12,7 @@ import (
 // effect returns what an event does to real processes, or why it cannot. index is the event's in the timeline.
 type effect func(f *Injector, e *plan.Event, index int) (timeline.Action, error)
 
-// effects lacks the verbs that only the simulator supports, and those that do nothing but take processes down.
+// effects lacks the verbs that only the simulator supports, those of Outside, and those that do nothing but take processes down.
 var effects = plan.Effects[effect]{}
 
 func init() {
@@ -34,9 +34,6 @@ func init() {
 		}
 		f.Timeline.Note("A full disk is a quota of one byte, windtunnel.log.dirs.max.bytes.")
 		return f.onNodes(e, f.fill), nil
-	})
-	effects.Define(&spec.PoisonPill{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.poison(e), nil
 	})
 	effects.Define(&spec.ResetConnections{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
 		return f.resetConnections(e), nil
@@ -62,20 +59,11 @@ func init() {
 	effects.Define(&spec.HoldRPC{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
 		return f.holdRPC(e), nil
 	})
-	effects.Define(&spec.AddPartitions{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.addPartitions(e), nil
-	})
 	effects.Define(&spec.AlterConfig{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.alterConfig(e), nil
+		return f.alterBrokers(e), nil
 	})
 	effects.Define(&spec.AlterQuota{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
 		return f.alterQuota(e), nil
-	})
-	effects.Define(&spec.ResetOffsets{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.resetOffsets(e), nil
-	})
-	effects.Define(&spec.DeleteRecords{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.deleteRecords(e), nil
 	})
 	effects.Define(&spec.Upgrade{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
 		if e.Upgrade().Software != "" {
@@ -100,12 +88,6 @@ func init() {
 			return f.onNodes(e, f.decommissionController), nil
 		}
 		return f.onNodes(e, f.decommission), nil
-	})
-	effects.Define(&spec.Reassign{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.reassign(e), nil
-	})
-	effects.Define(&spec.MoveLeader{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return f.moveLeader(e), nil
 	})
 	effects.Define(&spec.Hang{}, func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
 		return f.hang(e), nil

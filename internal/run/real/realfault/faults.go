@@ -1,12 +1,11 @@
 // Package realfault runs the timeline of a real run: faults with signals and proxies, and operators' actions with the
-// requests that Kafka's tools send. No other code injects faults into real processes.
+// requests that Kafka's tools send. No other code injects faults into the processes that simrun has started.
 package realfault
 
 import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -14,57 +13,45 @@ import (
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/run/program/supervisor"
-	"github.com/windtunnel/windtunnel/internal/run/real/journal"
-	"github.com/windtunnel/windtunnel/internal/run/real/load"
 	"github.com/windtunnel/windtunnel/internal/run/real/process"
 	"github.com/windtunnel/windtunnel/internal/run/real/proxy"
-	"github.com/windtunnel/windtunnel/internal/run/real/realadmin"
 	"github.com/windtunnel/windtunnel/internal/run/real/timeline"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/scenario/support"
-	lin "github.com/windtunnel/windtunnel/linearizability"
 )
 
-// Config is the run that an Injector acts on.
-type Config struct {
-	Plan     *plan.Cluster
-	Engine   support.Engines
-	Seed     uint64
-	Cluster  *process.Cluster
-	Network  *proxy.Network
-	Admin    *realadmin.Admin
-	Workload *load.Workload
-	Journal  *journal.Journal
-	// Clients are those of the workload, and the instances of the program.
-	Clients []load.Client
-	// Poison makes the next record of a partition a poison pill.
-	Poison  func(p lin.Partition, from int64)
+// Processes is the cluster that simrun has started.
+type Processes struct {
+	Engine  support.Engines
+	Cluster *process.Cluster
+	Network *proxy.Network
 	Program *supervisor.Supervisor // nil without a program of the user's
-	Loading context.Context        // once it is over no event begins, and what lasts heals
-	Say     func(text string)
 }
 
 // Injector runs the timeline on processes and proxies.
 type Injector struct {
-	Config
+	*Outside
+	Processes
 	Timeline *timeline.Timeline
 	unsynced pageCache
 
 	rolls sync.Mutex // held while the software of nodes changes
-
-	mu     sync.Mutex
-	random *rand.Rand
-	orders orders
 }
 
 // New returns an injector whose timeline has not started.
-func New(c Config) *Injector {
-	f := &Injector{Config: c, random: rand.New(rand.NewPCG(c.Seed, 0))}
+func New(r Run, p Processes) *Injector {
+	members := func() (nodes []plan.Node) {
+		for _, n := range p.Cluster.Members() {
+			nodes = append(nodes, n.Node)
+		}
+		return nodes
+	}
+	f := &Injector{Outside: NewOutside(r, members), Processes: p}
 	f.Timeline = timeline.New(timeline.Config{
-		Plan: c.Plan, Seed: c.Seed, Journal: c.Journal, Program: c.Program, Loading: c.Loading, Say: c.Say, Cluster: f,
+		Plan: r.Plan, Seed: r.Seed, Journal: r.Journal, Program: p.Program, Loading: r.Loading, Say: r.Say, Cluster: f,
 	})
-	if DropsUnsynced(c.Plan, c.Engine) {
+	if DropsUnsynced(r.Plan, p.Engine) {
 		go f.watchSegments()
 	}
 	return f
@@ -75,15 +62,8 @@ func (f *Injector) Check(e *plan.Event) error { return support.CheckEvent(f.Plan
 
 // ActionOf implements timeline.Cluster.
 func (f *Injector) ActionOf(e *plan.Event, index int) (timeline.Action, error) {
-	if e.Target.Kind == spec.TargetClients {
-		switch {
-		case e.Has(spec.TakesDown):
-			return f.killClients(e), nil
-		case e.Has(spec.Restarts):
-			return f.restartClients(e), nil
-		case e.Has(spec.Freezes):
-			return f.pauseClients(e), nil
-		}
+	if action := f.Action(e); action != nil {
+		return action, nil
 	}
 	if e.Has(spec.LosesPower) {
 		return f.onNodes(e, f.cutPower), nil
@@ -100,7 +80,7 @@ func (f *Injector) ActionOf(e *plan.Event, index int) (timeline.Action, error) {
 // onNodes resolves the target when the event begins.
 func (f *Injector) onNodes(e *plan.Event, apply func(context.Context, []*process.Node) (func() error, error)) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
-		nodes, err := f.resolve(ctx, &e.Target)
+		nodes, err := f.processesOf(ctx, &e.Target)
 		if err != nil {
 			return "", nil, err
 		}

@@ -119,7 +119,7 @@ func runOnStoppedNodes(t *testing.T, scenario string) timeline.Report {
 		t.Fatal(err)
 	}
 	t.Cleanup(j.Close)
-	f := New(Config{Plan: s, Seed: 1, Cluster: cluster, Network: network, Journal: j, Loading: t.Context(), Say: func(string) {}})
+	f := New(Run{Plan: s, Seed: 1, Journal: j, Loading: t.Context(), Say: func(string) {}}, Processes{Cluster: cluster, Network: network})
 	f.Timeline.Start(t.Context()).Wait(nil)
 	return f.Timeline.Report()
 }

@@ -79,7 +79,7 @@ func (f *Injector) partition(e *plan.Event) (timeline.Action, error) {
 		ends := [][]string{{zones[0]}, {zones[2]}}
 		return f.cut(proxy.Between(f.parties(ends[0]), f.parties(ends[1]), "both"), fmt.Sprint(ends)), nil
 	case (keys.Shape == "halves" || keys.Shape == "majority") && len(zones) > 1:
-		order := shuffled(f, zones)
+		order := shuffled(f.Outside, zones)
 		small, large := order[:len(order)/2], order[len(order)/2:]
 		return f.cut(proxy.Between(f.parties(small), f.parties(large), keys.Direction), fmt.Sprint(small, large)), nil
 	}

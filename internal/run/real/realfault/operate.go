@@ -24,15 +24,9 @@ func (f *Injector) hit(ctx context.Context, t *spec.Target) (out []string, err e
 	case spec.TargetZone:
 		out = f.parties([]string{t.Zone})
 	case spec.TargetClients:
-		for _, want := range t.Clients {
-			for _, client := range f.Clients {
-				if client.IsCalled(want) {
-					out = append(out, client.Name)
-				}
-			}
-		}
+		out = f.clientsOf(t)
 	default:
-		nodes, err := f.resolve(ctx, t)
+		nodes, err := f.processesOf(ctx, t)
 		if err != nil {
 			return nil, err
 		}
@@ -96,11 +90,8 @@ func (f *Injector) resetConnections(e *plan.Event) timeline.Action {
 // growLimit bounds how long added partitions may take to have leaders.
 const growLimit = time.Minute
 
-// alterConfig changes the properties of a topic or of brokers.
-func (f *Injector) alterConfig(e *plan.Event) timeline.Action {
-	if e.Topic() == "" {
-		return f.alterBrokers(e)
-	}
+// alterTopic changes the properties of a topic.
+func (f *Outside) alterTopic(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		keys := spec.As[spec.AlterConfig](e.Action)
 		return e.Change(), nil, f.Admin.SetConfig(ctx, kmsg.ConfigResourceTypeTopic, keys.Topic, keys.Config)
@@ -109,7 +100,7 @@ func (f *Injector) alterConfig(e *plan.Event) timeline.Action {
 
 // deleteRecords deletes the oldest records of a partition, until every replica that is
 // alive has followed.
-func (f *Injector) deleteRecords(e *plan.Event) timeline.Action {
+func (f *Outside) deleteRecords(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		keys := spec.As[spec.DeleteRecords](e.Action)
 		topic, index, _ := spec.ParsePartition(keys.Partition)
@@ -126,7 +117,7 @@ func (f *Injector) deleteRecords(e *plan.Event) timeline.Action {
 }
 
 // addPartitions lets a topic grow, and waits until it has.
-func (f *Injector) addPartitions(e *plan.Event) timeline.Action {
+func (f *Outside) addPartitions(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		ctx, cancel := context.WithTimeout(ctx, growLimit)
 		defer cancel()

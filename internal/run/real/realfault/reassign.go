@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/windtunnel/windtunnel/internal/run/real/process"
 	"github.com/windtunnel/windtunnel/internal/run/real/timeline"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
@@ -21,7 +20,7 @@ import (
 type orders map[string]int
 
 // order takes a partition's turn and returns what tells whether another has come.
-func (f *Injector) order(partition string) (superseded func() bool) {
+func (f *Outside) order(partition string) (superseded func() bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.orders == nil {
@@ -37,9 +36,9 @@ func (f *Injector) order(partition string) (superseded func() bool) {
 }
 
 // nodeIDs are the ids of named nodes, in the order of the names.
-func (f *Injector) nodeIDs(t *spec.Target) (ids []int32, err error) {
+func (f *Outside) nodeIDs(t *spec.Target) (ids []int32, err error) {
 	for _, name := range t.Nodes {
-		nodes := f.where(func(n *process.Node) bool { return n.Name == name })
+		nodes := f.matching(func(n plan.Node) bool { return n.Name == name })
 		if len(nodes) == 0 {
 			return nil, fmt.Errorf("%s is not in the cluster at that time", name)
 		}
@@ -50,7 +49,7 @@ func (f *Injector) nodeIDs(t *spec.Target) (ids []int32, err error) {
 
 // reassign moves a partition to other replicas, or cancels that, and waits until
 // it has come to pass.
-func (f *Injector) reassign(e *plan.Event) timeline.Action {
+func (f *Outside) reassign(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		to, err := f.nodeIDs(e.To())
 		if err != nil {
@@ -81,7 +80,7 @@ func (f *Injector) reassign(e *plan.Event) timeline.Action {
 }
 
 // assign asks for the replicas of a partition; nil cancels.
-func (f *Injector) assign(ctx context.Context, topic string, index int32, to []int32) error {
+func (f *Outside) assign(ctx context.Context, topic string, index int32, to []int32) error {
 	var req kadm.AlterPartitionAssignmentsReq
 	req.Assign(topic, index, to)
 	resp, err := kadm.NewClient(f.Admin.Client).AlterPartitionAssignments(ctx, req)
@@ -96,10 +95,10 @@ func (f *Injector) assign(ctx context.Context, topic string, index int32, to []i
 
 // moveLeader lets one of a partition's replicas lead: it is made the preferred one,
 // and that is elected.
-func (f *Injector) moveLeader(e *plan.Event) timeline.Action {
+func (f *Outside) moveLeader(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		topic, index, _ := spec.ParsePartition(e.Partition())
-		nodes, err := f.resolve(ctx, e.To())
+		nodes, err := f.Resolve(ctx, e.To())
 		if err != nil {
 			return "", nil, err
 		}

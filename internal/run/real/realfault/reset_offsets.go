@@ -14,7 +14,7 @@ import (
 )
 
 // resetOffsets commits other offsets for a group once nobody is in it.
-func (f *Injector) resetOffsets(e *plan.Event) timeline.Action {
+func (f *Outside) resetOffsets(e *plan.Event) timeline.Action {
 	return func(ctx context.Context) (string, func() error, error) {
 		var to kadm.Offsets
 		return e.Change(), nil, f.Admin.Until(ctx, "reset_offsets "+e.Change(), func(ctx context.Context, _ *kadm.Metadata) (done bool, err error) {

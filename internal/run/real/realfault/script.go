@@ -24,18 +24,8 @@ const (
 	scriptPause = 100 * time.Millisecond
 )
 
-func init() {
-	election := func(f *Injector, e *plan.Event, _ int) (timeline.Action, error) {
-		return func(ctx context.Context) (string, func() error, error) {
-			return e.Change(), nil, f.runScript(ctx, operator.ElectionOf(e))
-		}, nil
-	}
-	effects.Define(&spec.PreferredElection{}, election)
-	effects.Define(&spec.UncleanElection{}, election)
-}
-
 // runScript sends the requests of a script until the script ends.
-func (f *Injector) runScript(ctx context.Context, script operator.Script) error {
+func (f *Outside) runScript(ctx context.Context, script operator.Script) error {
 	ctx, cancel := wait.WithTimeout(ctx, scriptLimit)
 	defer cancel()
 	for {
@@ -53,7 +43,7 @@ func (f *Injector) runScript(ctx context.Context, script operator.Script) error 
 }
 
 // send returns nil if no response came.
-func (f *Injector) send(ctx context.Context, req operator.Request) kmsg.Response {
+func (f *Outside) send(ctx context.Context, req operator.Request) kmsg.Response {
 	ctx, cancel := wait.WithTimeout(ctx, scriptRequestLimit)
 	defer cancel()
 	var receiver kmsg.Requestor = f.Admin.Client

@@ -10,54 +10,62 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/run/real/process"
+	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 )
 
-// resolve turns a target into nodes, from what the cluster says when the event
-// begins.
-func (f *Injector) resolve(ctx context.Context, t *spec.Target) ([]*process.Node, error) {
-	brokers := f.Cluster.Brokers()
+// Resolve turns a target into nodes, from what the cluster says when the event begins.
+func (f *Outside) Resolve(ctx context.Context, t *spec.Target) ([]plan.Node, error) {
+	brokers := f.matching(func(n plan.Node) bool { return !n.Controller })
 	switch t.Kind {
 	case spec.TargetZone:
-		return f.where(func(n *process.Node) bool { return n.Zone == t.Zone }), nil
+		return f.matching(func(n plan.Node) bool { return n.Zone == t.Zone }), nil
 	case spec.TargetNodes:
-		return f.where(func(n *process.Node) bool {
-			return slices.Contains(t.Nodes, n.Name) || slices.Contains(t.Nodes, n.Zone)
-		}), nil
+		return f.matching(func(n plan.Node) bool { return slices.Contains(t.Nodes, n.Name) || slices.Contains(t.Nodes, n.Zone) }), nil
 	case spec.TargetLeaderOf, spec.TargetFollowerOf:
-		id, err := f.replica(ctx, t)
-		if err != nil {
-			return nil, err
-		}
-		return f.byID(id)
+		return f.byID(f.replica(ctx, t))
 	case spec.TargetCoordinatorOf:
-		id, err := f.Admin.Coordinator(ctx, t.Group)
-		if err != nil {
-			return nil, err
-		}
-		return f.byID(id)
+		return f.byID(f.Admin.Coordinator(ctx, t.Group))
 	case spec.TargetActiveController:
-		id, err := f.activeController(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return f.byID(id)
-	case spec.TargetOne:
-		return f.draw(1), nil
-	case spec.TargetRandom:
-		return f.draw(int(t.Count)), nil
-	case spec.TargetMinority:
-		return f.draw((len(brokers) - 1) / 2), nil
-	case spec.TargetMajority:
-		return f.draw(len(brokers)/2 + 1), nil
+		return f.byID(f.activeController(ctx))
+	case spec.TargetOne, spec.TargetRandom, spec.TargetMinority, spec.TargetMajority:
+		return shuffled(f, brokers)[:DrawnBrokers(t, len(brokers))], nil
 	case spec.TargetAll:
-		return f.Cluster.Members(), nil
+		return f.members(), nil
 	case spec.TargetControllers:
-		return f.where(func(n *process.Node) bool { return n.Controller }), nil
+		return f.matching(func(n plan.Node) bool { return n.Controller }), nil
 	case spec.TargetBrokers, spec.TargetPrimaries, spec.TargetNone:
 		return brokers, nil
 	}
 	return nil, fmt.Errorf("a real run does not support the target %s", t.Text)
+}
+
+// DrawnBrokers is how many of some brokers a target picks when its event begins. It is 0 if the target names its nodes.
+func DrawnBrokers(t *spec.Target, brokers int) int {
+	switch t.Kind {
+	case spec.TargetOne, spec.TargetLeaderOf, spec.TargetFollowerOf, spec.TargetCoordinatorOf:
+		return min(1, brokers)
+	case spec.TargetRandom:
+		return min(int(t.Count), brokers)
+	case spec.TargetMinority:
+		return (brokers - 1) / 2
+	case spec.TargetMajority:
+		return min(brokers/2+1, brokers)
+	}
+	return 0
+}
+
+func (f *Outside) matching(is func(plan.Node) bool) []plan.Node {
+	return slices.DeleteFunc(f.members(), func(n plan.Node) bool { return !is(n) })
+}
+
+// processesOf returns the processes of the nodes of a target.
+func (f *Injector) processesOf(ctx context.Context, t *spec.Target) (processes []*process.Node, err error) {
+	nodes, err := f.Resolve(ctx, t)
+	for _, node := range nodes {
+		processes = append(processes, f.where(func(n *process.Node) bool { return n.Name == node.Name })...)
+	}
+	return processes, err
 }
 
 func (f *Injector) where(is func(*process.Node) bool) (out []*process.Node) {
@@ -78,19 +86,18 @@ func (f *Injector) withPartners(nodes []*process.Node) []*process.Node {
 	return nodes
 }
 
-func (f *Injector) byID(id int32) ([]*process.Node, error) {
-	if nodes := f.where(func(n *process.Node) bool { return n.ID == id }); len(nodes) > 0 {
+// byID returns the node whose id a request has found, unless the request has failed.
+func (f *Outside) byID(id int32, err error) ([]plan.Node, error) {
+	if err != nil {
+		return nil, err
+	}
+	if nodes := f.matching(func(n plan.Node) bool { return n.ID == id }); len(nodes) > 0 {
 		return nodes, nil
 	}
 	return nil, fmt.Errorf("the cluster reports node %d, which is not in the scenario", id)
 }
 
-func (f *Injector) draw(n int) []*process.Node {
-	out := shuffled(f, f.Cluster.Brokers())
-	return out[:min(n, len(out))]
-}
-
-func shuffled[T any](f *Injector, all []T) []T {
+func shuffled[T any](f *Outside, all []T) []T {
 	out := slices.Clone(all)
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -99,7 +106,7 @@ func shuffled[T any](f *Injector, all []T) []T {
 }
 
 // replica is the leader of a partition, or its first follower in sync.
-func (f *Injector) replica(ctx context.Context, t *spec.Target) (int32, error) {
+func (f *Outside) replica(ctx context.Context, t *spec.Target) (int32, error) {
 	m, err := f.Admin.Describe(ctx, t.Topic)
 	if err != nil {
 		return 0, fmt.Errorf("find the leader of %s/%d: %w", t.Topic, t.Partition, err)
@@ -126,7 +133,7 @@ func (f *Injector) replica(ctx context.Context, t *spec.Target) (int32, error) {
 }
 
 // activeController asks for the leader of the metadata quorum.
-func (f *Injector) activeController(ctx context.Context) (int32, error) {
+func (f *Outside) activeController(ctx context.Context) (int32, error) {
 	req := kmsg.NewPtrDescribeQuorumRequest()
 	t := kmsg.NewDescribeQuorumRequestTopic()
 	t.Topic = "__cluster_metadata"

@@ -23,7 +23,8 @@ func (f *Injector) alterQuota(e *plan.Event) timeline.Action {
 
 // throttle bounds what brokers send and get for a partition that moves, until lift is
 // called, as kafka-reassign-partitions does it (KIP-73).
-func (f *Injector) throttle(ctx context.Context, topic string, index int32, to []int32, bytesPerSecond int64) (lift func(context.Context) error, err error) {
+func (f *Outside) throttle(ctx context.Context, topic string, index int32, to []int32,
+	bytesPerSecond int64) (lift func(context.Context) error, err error) {
 	admin := kadm.NewClient(f.Admin.Client)
 	m, err := admin.Metadata(ctx, topic)
 	if err != nil {
