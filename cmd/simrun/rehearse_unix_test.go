@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	ossignal "os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/windtunnel/windtunnel/internal/base/lists"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -38,7 +40,7 @@ type staging struct {
 // theirTopic has the name of a topic of the scenarios, which a rehearsal must leave alone.
 const theirTopic = "orders"
 
-func startDevCluster(t *testing.T) *staging {
+func startDevCluster(t *testing.T, properties ...string) *staging {
 	t.Helper()
 	testtier.Long(t)
 	t.Parallel()
@@ -48,6 +50,9 @@ func startDevCluster(t *testing.T) *staging {
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(filepath.Dir(binary), "brokerd"), "dev-cluster", "--data", dir,
 		"--override", "broker.session.timeout.ms=5000") // for a busy machine
+	for _, property := range properties {
+		cmd.Args = append(cmd.Args, "--override", property)
+	}
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, 20*time.Second
 	out, err := cmd.StdoutPipe()
 	if err != nil || cmd.Start() != nil {
@@ -277,11 +282,26 @@ func TestRehearsalIsRefused(t *testing.T) {
 	refuses("the cluster is not healthy", killOne)
 }
 
+// Goal: a topic that an ACL hides from simrun is protected too.
+func TestRehearsalNeedsToSeeAllTopics(t *testing.T) {
+	s := startDevCluster(t,
+		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true")
+	deny := kadm.NewACLs().Deny("User:*").DenyHosts().Topics(theirTopic).ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpAll)
+	if created, err := s.admin.CreateACLs(t.Context(), deny); err != nil || created[0].Err != nil {
+		t.Fatal(err, created)
+	}
+	s.await("the ACL", func(m kadm.Metadata) bool { return len(m.Topics) == 0 })
+	if o := s.run(s.arguments(killOne)...); o.status != 2 || !strings.Contains(o.stderr, "cannot see 1 topic") {
+		t.Error(o)
+	}
+}
+
 // Goal: a command without an effect proves nothing, and neither does a node that comes back by itself.
 func TestRehearsalNeedsAnEffect(t *testing.T) {
 	s := startDevCluster(t)
 	for command, want := range map[string]string{
 		`"true"`: "stayed in service",
+		`cd node-2; kill -STOP "$(cat pid)"; sleep 3; kill -CONT "$(cat pid)"`:          "does the command use the variables of its node?",
 		`cd "node-$NODE_ID"; kill -STOP "$(cat pid)"; sleep 3; kill -CONT "$(cat pid)"`: "was in service again",
 	} {
 		o := s.run(s.arguments(strings.Replace(killOne, "for: 3s", "for: 6s", 1), "--commands", s.commandsWith("kill", command))...)
@@ -334,6 +354,9 @@ func TestRehearsalHealsAfterACommand(t *testing.T) {
 // terminal's does, and comes twice.
 func TestRehearsalIsInterrupted(t *testing.T) {
 	const rounds = 4 // for each cluster
+	for _, ignored := range lists.Filter([]os.Signal{syscall.SIGINT, syscall.SIGHUP}, ossignal.Ignored) {
+		ossignal.Notify(make(chan os.Signal, 1), ignored) // a background job ignores it, and simrun would inherit that
+	}
 	scenario := fmt.Sprintf(rehearsed, "10s", gentleLoad, `
   - { at: 1s, for: 3s, fault: pause, target: { leader_of: orders/0 } }
   - { at: 3s, for: 5s, fault: kill, target: { leader_of: orders/0 } }`)
@@ -349,10 +372,11 @@ func TestRehearsalIsInterrupted(t *testing.T) {
 				send := func() { _ = syscall.Kill(-process.Pid, signal) } // the run may be over
 				once, twice := time.AfterFunc(moment, send), time.AfterFunc(moment+300*time.Millisecond, send)
 				o := wait()
-				once.Stop()
+				wasSent := !once.Stop()
 				twice.Stop()
 				t.Logf("%v at %v: exit status %d", signal, moment.Round(time.Millisecond), o.status)
-				if o.status != -1 && o.status != 128+int(signal) && !strings.Contains(o.stdout, "verdict") {
+				hasStopped := o.status == -1 || strings.Contains(o.stderr, "stopping")
+				if wasSent && !hasStopped || !wasSent && !strings.Contains(o.stdout, "verdict") {
 					t.Fatal(o)
 				}
 				if signal == syscall.SIGKILL {

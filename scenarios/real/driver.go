@@ -420,16 +420,21 @@ func (r *run) runTimeline(endLoad func()) {
 
 // reportProgress says how far the load is, once a second.
 func (r *run) reportProgress(loaded <-chan struct{}) {
-	show := r.options.Status
-	if show == nil {
-		show = r.options.Progress
-	}
 	for !wait.AtMost(context.WithoutCancel(r.ctx), time.Second, loaded) {
 		if now := r.journal.Now().Round(time.Second); now < 0 {
-			show("consumers are joining; the load begins in " + quantity.SecondsText(-now.Seconds()))
+			r.showStatus("consumers are joining; the load begins in " + quantity.SecondsText(-now.Seconds()))
 		} else if r.virtual == nil {
-			show(fmt.Sprintf("%s of %s · %d acked",
+			r.showStatus(fmt.Sprintf("%s of %s · %d acked",
 				quantity.LengthText(now), quantity.LengthText(r.scenario.Duration), r.journal.AckedRecords()))
 		}
 	}
+}
+
+// showStatus shows a text that the next one outdates.
+func (r *run) showStatus(text string) {
+	if r.options.Status != nil {
+		r.options.Status(text)
+		return
+	}
+	r.options.Progress(text)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/windtunnel/windtunnel/internal/check/liveness"
@@ -75,8 +76,12 @@ func (r *run) settle(stopConsumers func()) (failures []string) {
 
 // awaitRecoveries returns when each state of after_heal has been reached, or its time is up.
 func (r *run) awaitRecoveries() {
-	for began := r.journal.Now(); r.journal.AwaitsRecovery(); began = r.journal.Now() {
-		r.options.Progress("waiting for the states of expect.after_heal")
+	for {
+		began, missing := r.journal.Now(), r.journal.AwaitedRecoveries()
+		if len(missing) == 0 {
+			return
+		}
+		r.showStatus("waiting until " + strings.Join(missing, " and ") + " of expect.after_heal has been reached, or its time is up")
 		if !wait.Sleep(r.ctx, recoveriesEvery+4*(r.journal.Now()-began)) { // so that the clients have the journal most of the time
 			return
 		}

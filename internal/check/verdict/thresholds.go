@@ -136,8 +136,10 @@ func (d *decision) threshold(a *spec.Assertion, period history.Period) (t report
 		Metric: a.Metric, Series: a.Series, Stat: a.Stat, Compare: reports.Relation(a.Compare.String())}
 	v := d.measure(a, period)
 	if !v.Known {
+		// If the faults were skipped, that already makes the run inconclusive, and the cluster has missed nothing.
+		lacksFaults := period == history.During && d.FaultsInjected == 0 && len(d.Timeline) > 0
 		t.Measured, t.Why, t.Undecided = nothingMeasured,
-			"there was nothing to measure in the threshold's period, so the threshold proves nothing", d.Partial
+			"there was nothing to measure in the threshold's period, so the threshold proves nothing", d.Partial || lacksFaults
 		return t, false
 	}
 	t.Held, t.Measured, t.Why = a.Compare.Holds(v.Amount, a.Limit), measuredText(a, v.Amount), v.Where

@@ -178,6 +178,9 @@ func TestVerdicts(t *testing.T) {
 		"not started, and broken": {nil, func(s *scripted) { s.run.NotStarted = "no topics"; s.Corrupt(0, history.At(0, 0), 1, "x") }, fail, "invariant_violated"},
 		"interrupted":             {nil, func(s *scripted) { s.run.Partial = true }, undecided, "interrupted"},
 		"stopped":                 {nil, func(s *scripted) { s.run.Partial, s.run.StoppedBy = true, &reason[0] }, undecided, "not_settled"},
+		"a skipped fault leaves nothing to measure": {[]string{fault, during + "produce_latency=p99<1s"}, func(s *scripted) {
+			s.run.FaultsInjected, s.run.Timeline = 0, []reports.Reason{{Kind: reports.EventSkipped}}
+		}, undecided, "too_few_faults event_skipped"},
 		"interrupted after a miss": {[]string{fault, during + "produce_unavailability=max<=5s"}, func(s *scripted) {
 			stall(10, 20)(s)
 			s.run.Partial = true

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -65,10 +66,11 @@ func (a *App) rehearse(all []loaded, f *runFlags) error {
 		real.File, real.Seed, real.Build = one.name, seed, build.ID()
 		real.Replay = fmt.Sprintf("simrun %s%s --seed %s", one.args(), f.deployment.text(), reports.SeedText(seed))
 		terminal.say("simulating the cluster")
-		runErr = a.reportRehearsal(rehearsal.Scenario, real, f)
+		runErr = a.reportRehearsal(rehearsal, real, f)
 	}
-	if healErr != nil && runErr == nil {
-		return errComplained
+	if healErr != nil { // a long report has scrolled the first line away
+		a.complain(cmp.Or(runErr, errComplained))
+		return errors.New("the cluster is NOT healed; run simrun heal" + f.deployment.healText())
 	}
 	return runErr
 }
@@ -178,13 +180,14 @@ func (a *App) reportHealing(err error, f *deploymentFlags) {
 	a.print("HEALING FAILED: %s\n%s\n\n", problem, cure)
 }
 
-func (a *App) reportRehearsal(s *spec.Scenario, real *reports.Result, f *runFlags) error {
+func (a *App) reportRehearsal(r *deployment.Rehearsal, real *reports.Result, f *runFlags) error {
+	s := r.Scenario
 	simulated, err := a.Engine.Run(s, runner.Options{Seed: real.Seed, Progress: func(runner.Progress) bool { return !a.stop.stopped() }})
 	if err != nil {
 		return err
 	}
 	simulated.Result.Build = build.ID()
-	a.printWorlds(simulated.Result, real, "", f)
+	a.printWorlds(simulated.Result, real, r.Note(), f)
 	if f.format != "json" {
 		a.print("\n%s: That is the verdict on the deployment.\n", strings.ToUpper(string(real.Verdict)))
 	}
@@ -192,5 +195,5 @@ func (a *App) reportRehearsal(s *spec.Scenario, real *reports.Result, f *runFlag
 	if f.out == "" {
 		return nil
 	}
-	return a.writeWorlds(&pool.Job{File: real.File, Source: spec.Marshal(s), Seed: real.Seed, Name: s.Name}, simulated, real, "", f)
+	return a.writeWorlds(&pool.Job{File: real.File, Source: spec.Marshal(s), Seed: real.Seed, Name: s.Name}, simulated, real, r.Note(), f)
 }

@@ -78,6 +78,9 @@ func (f *deploymentFlags) access(terminal *operatorTerminal) (values connect.Val
 	if values, err = connect.FromFlags(f.connection, os.Getenv, profiles); err != nil {
 		return nil, a, err
 	}
+	address := values["brokers"]
+	address.Place = "the URL"
+	values["brokers"] = address
 	a = deployment.Access{JournalDir: f.journalDir, Say: terminal.say}
 	if terminal.hasPerson {
 		a.Person = terminal
@@ -154,9 +157,7 @@ It takes the login flags of brokerctl.`,
 			switch {
 			case err != nil:
 				return a.healingError(err, &f)
-			case hasHealed:
-				a.print("The cluster is healed.\n")
-			default:
+			case !hasHealed:
 				a.print("%s has no journal of this cluster, so there is nothing to undo.\n", access.JournalDir)
 			}
 			return nil

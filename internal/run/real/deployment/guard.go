@@ -176,12 +176,13 @@ func (c *Cluster) checkLoss(topics []topic, l loss) error {
 	}
 	if len(offline) > 0 {
 		slices.Sort(offline)
-		return fmt.Errorf("it can take other topics offline, or below their %s: %s", minISRProperty, yamltree.ListNames(offline))
+		return fmt.Errorf("it can take other topics offline, or below their %s: %s; hit fewer nodes, or give those topics more replicas",
+			minISRProperty, yamltree.ListNames(offline))
 	}
 	left := c.where(func(n Node) bool { return n.IsController && !slices.Contains(l.nodes, n.ID) })
 	combined := len(lists.Filter(left, func(n Node) bool { return n.IsBroker }))
 	if voters := len(c.voters()); voters > 0 && 2*(len(left)-l.anyVoters-min(l.anyBrokers, combined)) <= voters {
-		return errors.New("it can leave the controllers without a majority, and then no other topic gets a new leader")
+		return errors.New("it can leave the controllers without a majority, and then no other topic gets a new leader; hit fewer nodes")
 	}
 	return nil
 }

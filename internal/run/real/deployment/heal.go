@@ -47,8 +47,9 @@ func (s *session) heal() error {
 		return &HealingError{err, s.file.path}
 	}
 	s.deleteGroups()
+	s.Say("the cluster is healed")
 	if err := os.Remove(s.file.path); err != nil {
-		s.Say("the cluster is healed, but its journal stays: " + err.Error())
+		s.Say("its journal stays: " + err.Error())
 	}
 	return nil
 }

@@ -96,17 +96,29 @@ func (in *injector) announce(v verb, rack string, nodes []Node) (*fault, error) 
 	if err := in.checkNow(f); err != nil {
 		return nil, err
 	}
+	if isByHand {
+		if err := in.askPerson(f); err != nil {
+			return nil, err
+		}
+	}
 	if err := r.add(f); err != nil {
 		r.abort(err)
 		return nil, err
 	}
-	if isByHand {
-		if err := r.Person.Ask(in.Loading, fmt.Sprintf("Press Enter, and then at once %s %s.", v, f.target())); err != nil {
-			r.abort(err)
-			return nil, err
-		}
-	}
 	return f, nil
+}
+
+// askPerson returns nil when the person is about to inject a fault. After the end of the load the fault would prove nothing.
+func (in *injector) askPerson(f *fault) error {
+	person, left := in.rehearsal.Person, in.Plan.Duration-in.Journal.Now()
+	ctx, cancel := context.WithTimeout(in.Loading, left)
+	defer cancel()
+	question := fmt.Sprintf("Press Enter within %s, and then at once %s %s.", quantity.LengthText(left.Round(time.Second)), f.Verb, f.target())
+	if person.Ask(ctx, question) == nil {
+		return nil
+	}
+	person.Tell(fmt.Sprintf("The load has ended. Do not %s %s.", f.Verb, f.target()))
+	return errors.New("nobody pressed Enter before the end of the load")
 }
 
 func (in *injector) checkNow(f *fault) error {
@@ -172,12 +184,28 @@ func (in *injector) awaitEffect(f *fault, began time.Time) (since time.Time, err
 	})
 	if err != nil {
 		waited := quantity.LengthText(time.Since(began).Round(time.Second))
-		return since, timeline.NoEffect(fmt.Sprintf("in the %s after %s, %v", waited, f.Verb, err))
+		return since, timeline.NoEffect(fmt.Sprintf("in the %s after %s, %v", waited, f.Verb, err) + in.othersOut(began))
+	}
+	if f.Verb == kill {
+		r.noteOpenPorts(lists.Filter(f.Nodes, acceptsConnections))
 	}
 	if since.Sub(in.Journal.Origin()) > in.Plan.Duration {
 		return since, timeline.NoEffect("the cluster showed it only after the end of the load")
 	}
 	return since, nil
+}
+
+// othersOut returns a clause about the nodes that have gone out of service without a fault, or "".
+func (in *injector) othersOut(since time.Time) string {
+	r := in.rehearsal
+	others := r.Cluster.where(func(n Node) bool {
+		_, isOut := r.observer.outSince([]Node{n}, since)
+		return isOut && !r.hasFault(n.ID)
+	})
+	if len(others) == 0 {
+		return ""
+	}
+	return ", but " + listNodes(others) + " did not; does the command use the variables of its node?"
 }
 
 // finish lets a fault last for its length, counted from its effect, and heals it.

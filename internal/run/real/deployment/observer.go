@@ -188,10 +188,10 @@ func (o *observer) notServing(nodes []Node, after time.Time) []Node {
 func (o *observer) whyNotServing(n Node) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if problem := o.nodes[n.ID].problem; problem != nil {
-		return fmt.Sprintf("the last request about node %d failed: %v", n.ID, problem)
+	if n.IsBroker && o.isUnlisted(n.ID) {
+		return fmt.Sprintf("the other brokers do not list node %d, so it is down or cut off", n.ID)
 	}
-	return fmt.Sprintf("node %d has not responded yet, or not every broker lists it", n.ID)
+	return fmt.Sprintf("the last request about node %d failed: %v", n.ID, cmp.Or(o.nodes[n.ID].problem, context.DeadlineExceeded))
 }
 
 func (o *observer) servingBrokers() (ids []int32) {

@@ -188,6 +188,9 @@ func (r *Rehearsal) Plan() []string {
 	if rows = r.eventRows(); len(rows) > 0 {
 		add(rows)
 	}
+	if note := r.Note(); note != "" {
+		lines = append(lines, "", note)
+	}
 	return append(lines, "", "Then simrun heals the cluster, and deletes the topics and groups that begin with "+r.prefix)
 }
 

@@ -52,6 +52,11 @@ type Rehearsal struct {
 
 	guarding sync.Mutex // held from the check of a fault until the journal has the fault
 	guard    guard
+
+	// ownProperties are the names under the scenario's brokers.config, which the cluster's replace.
+	ownProperties []string
+	// openPorts are the nodes that a kill has silenced, but whose ports did not refuse connections. The session's lock protects it.
+	openPorts []Node
 }
 
 // Check returns what no deployment can run of a scenario.
@@ -83,6 +88,9 @@ func Prepare(ctx context.Context, s *spec.Scenario, c Config) (*Rehearsal, error
 		return nil, err
 	}
 	r.Compiled = r.layout.compile(r.Scenario)
+	for _, kv := range lists.Without(s.Cluster.Brokers.Config, c.Imported.Brokers.Config) {
+		r.ownProperties = append(r.ownProperties, kv.Name)
+	}
 	file, err := lockJournal(journalPath(c.JournalDir, cluster.ID))
 	if err != nil {
 		return nil, err
@@ -190,9 +198,27 @@ func (r *Rehearsal) NotePlacement(m *kmsg.MetadataResponse) {
 	r.Scenario = &placed
 }
 
+func (r *Rehearsal) noteOpenPorts(nodes []Node) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.openPorts = lists.AppendNew(r.openPorts, nodes...)
+}
+
+// Note says which of the scenario's settings do not apply, or is "".
+func (r *Rehearsal) Note() string {
+	if len(r.ownProperties) == 0 {
+		return ""
+	}
+	return "The cluster's own values apply, and not the scenario's, for " + strings.Join(r.ownProperties, ", ") + "."
+}
+
 // Describe adds the deployment to a result.
 func (r *Rehearsal) Describe(res *reports.Result) {
 	res.Against = "deployment"
+	if len(r.openPorts) > 0 {
+		res.NotChecked = append(res.NotChecked, "that the command kill has ended the process of "+listNodes(r.openPorts)+
+			": the port did not refuse connections, so a pause would have looked the same.")
+	}
 	for _, n := range r.Compiled.Nodes {
 		role := "broker"
 		if n.Controller {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/check/liveness"
 	"github.com/windtunnel/windtunnel/internal/check/metric"
@@ -71,13 +72,21 @@ func (r *replay) countState(state PartitionState) {
 	}
 }
 
-// AwaitsRecovery reports whether a state of after_heal is missing that may still be reached in time. It replays the whole journal.
-func (j *Journal) AwaitsRecovery() bool {
+// AwaitedRecoveries names the states of after_heal that are missing, if one may still be reached in time. It replays the whole journal.
+func (j *Journal) AwaitedRecoveries() (missing []string) {
 	if len(j.scenario.Expect.AfterHeal) == 0 {
-		return false
+		return nil
 	}
 	r, err := j.replay()
-	return errors.Join(err, r.store.close()) == nil && r.sampler.Awaiting() // Decide reports the error
+	if errors.Join(err, r.store.close()) != nil || !r.sampler.Awaiting() { // Decide reports the error
+		return nil
+	}
+	for _, recovery := range r.sampler.Recoveries {
+		if recovery.Reached == clock.Never {
+			missing = append(missing, recovery.Want.Name)
+		}
+	}
+	return missing
 }
 
 // ProducerAbandoned records that the driver no longer waits for a producer that has still work to do.
