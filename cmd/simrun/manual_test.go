@@ -102,6 +102,7 @@ var manualPages = []manualPage{
 var pagesOfOtherTests = map[string]string{
 	"docs/brokerd/controllers.md":     "TestVotersChange of cmd/brokerd",
 	"docs/cluster/on-kafka.md":        "make against-kafka",
+	"docs/real-clusters/rehearse.md":  "TestRehearsalByHand and its neighbors",
 	"docs/start/gallery.md":           "make site",
 	"docs/start/questions.md":         "it has no example",
 	"docs/start/trust.md":             "it has no example",

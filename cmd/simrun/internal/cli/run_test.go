@@ -91,7 +91,8 @@ func TestBadInput(t *testing.T) {
 		{[]string{"--real", "--kafka-home", "k", file}, "simrun: --kafka-home needs --against kafka"},
 		{[]string{"--real", "--against", "Kafka", "--brokerd", "b", file},
 			"simrun: --brokerd cannot be used with --against kafka, which starts no brokerd; leave out one of the two flags"},
-		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: must be brokerd or kafka; simrun --help lists the flags`},
+		{[]string{"--real", "--against", "redpanda", file}, `simrun: invalid argument "redpanda" for "--against" flag: ` +
+			`must be brokerd or kafka, or a URL such as kafka://host:9092; simrun --help lists the flags`},
 		{[]string{"replay"}, "simrun: replay takes the directory of one report, not 0; to get a report, run simrun with --out DIR"},
 		{[]string{"replay", file}, "simrun: " + file + " is a file; give the directory that a run wrote with --out"},
 	} {
