@@ -107,7 +107,7 @@ func TestNamesAreComparedOnlyAtHome(t *testing.T) {
 func TestOnlyThePlanReadsAScenario(t *testing.T) {
 	// These make, import, change or choose scenarios.
 	above := regexp.MustCompile(`^internal/(scenario/(spec|plan)/|run/real/shorten/|run/simulated/live/settings|search/(hunt|swarm|soak)/|` +
-		`search/explore/cluster_events|dev/(calibrate|campaign/|harness/|published/|scrape/))`)
+		`run/real/deployment/(fit|rehearsal)\.go|search/explore/cluster_events|dev/(calibrate|campaign/|harness/|published/|scrape/))`)
 	// These join the clusters of a run.
 	joins := regexp.MustCompile(`/(crosscluster/tracker|verdict/clusters|simcluster/joint)\.go$`)
 	walkSource(t, func(file string, n ast.Node) string {

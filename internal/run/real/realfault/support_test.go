@@ -19,6 +19,7 @@ func TestTableHasEveryVerb(t *testing.T) {
 	for _, v := range spec.VerbTable() {
 		e := plan.NewEvent(v.Blank())
 		_, hasEffect := effects.Of(&e)
+		hasEffect = hasEffect || new(Outside).Action(&e) != nil
 		isPromised := support.InsteadOf(v.Name, support.Brokerd) == ""
 		if isPromised != (hasEffect || e.Has(spec.TakesDown|spec.NeedsOwnProgram)) {
 			t.Error(v.Name)
