@@ -147,7 +147,8 @@ func (s *Supervisor) doubt(kind reports.ReasonKind, text string) {
 func (s *Supervisor) AwaitRestart(ctx context.Context, e *plan.Event) {
 	ctx, cancel := wait.WithTimeout(ctx, s.readySettings().Timeout)
 	defer cancel()
-	for (s.restarting() || s.targetIsDown(e)) && wait.Sleep(ctx, readyEvery) {
+	// In the other order, a process that starts between the two checks would pass both.
+	for (s.targetIsDown(e) || s.restarting()) && wait.Sleep(ctx, readyEvery) {
 	}
 }
 
