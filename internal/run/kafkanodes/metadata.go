@@ -75,7 +75,7 @@ func (n *nodes) Applied(controller netsim.HostID) int64 {
 
 // noteQuorum follows the response of the quorum's leader to a Fetch. No broker can know of metadata before such a response.
 func (p *jvm) noteQuorum(term int32, highWatermark int64) {
-	if term > p.term {
+	if term >= p.term { // a slow link can delay a Vote of the same term until its sender leads
 		p.term, p.active = term, p
 	}
 	if highWatermark <= p.image.Offset+1 {
