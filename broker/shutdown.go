@@ -40,12 +40,21 @@ func (n *Node) shutdownProgress(c *step.Context) {
 		if !n.stopTimeIsOver(c) {
 			return
 		}
-		n.logs.Shutdown(c)
+		n.closeLogs(c)
 	}
 	if !n.started || n.logs.Stopped() {
 		n.conns.DropAll(c)
 		c.Out.Stopped = true
 	}
+}
+
+// closeLogs begins the last step of a shutdown. Apache Kafka has closed its connections by then, so a record that it has appended
+// gets no response, and a retry can duplicate the record. Without such a record no client can tell the order of the two steps.
+func (n *Node) closeLogs(c *step.Context) {
+	if n.cfg.Broker.Behavior.IsKafka() && n.partitions.HasWaitingProduce() {
+		n.conns.DropAll(c)
+	}
+	n.logs.Shutdown(c)
 }
 
 // stopTimeIsOver starts the scenario's stop time at its first call.

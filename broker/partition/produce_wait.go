@@ -158,6 +158,9 @@ func (m *Manager) produceTimeout(c *step.Context, slot uint32) {
 	}
 }
 
+// HasWaitingProduce reports whether a Produce request has been appended, and has no response yet.
+func (m *Manager) HasWaitingProduce() bool { return len(m.produces.slots) > len(m.produces.free)+1 }
+
 // produceTable holds the requests that wait, by slot, and those to be reused.
 type produceTable struct {
 	slots []*Produce // slots[0] is not used

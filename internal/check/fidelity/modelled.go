@@ -87,6 +87,12 @@ var brokerRules = []Difference{
 		Ours:  "A broker retries after 100 ms, never gives up registering, and waits one session to shut down.",
 	},
 	{
+		ID: "shutdown-order", Evidence: Measured,
+		Kafka: "A broker that shuts down closes its connections before its logs. A record that it has just appended gets no response, " +
+			"so a producer without idempotence duplicates that record.",
+		Ours: "The broker responds until its logs are closed.",
+	},
+	{
 		ID: "controller-pause", Evidence: Read,
 		Kafka: "A pause of the active controller counts against the brokers' sessions.",
 		Ours:  "The controller extends the sessions by its own pause.",

@@ -1,11 +1,12 @@
 # Rule: A clean shutdown checkpoints the high watermark again if followers have advanced it during the shutdown.
 name: committed-while-it-stopped
 description: "A random cluster under random load and random faults."
-seed: 34
+seed: 35
 duration: 44s
 settle: 75s
 
 cluster:
+  behavior: windtunnel # Apache Kafka closes its connections first
   zones: [a, b, c, d, e]
   controllers: { nodes: [a, d, b] }
   brokers:
