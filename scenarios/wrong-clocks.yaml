@@ -1,5 +1,6 @@
-# Kafka does not need correct clocks. Sessions and elections use monotonic time, and timestamps only decide what
-# expires. A drift of half a second per second is far worse than any real machine's.
+# Wrong clocks lose no record. A drift of half a second per second is far worse than any real machine's.
+# On Apache Kafka the outages can be much longer than here: a node whose clock was set back cannot reconnect until the
+# clock has caught up. That is the gap reconnect-clock, which this scenario accepts.
 name: wrong-clocks
 description: Clocks jump, oscillate, run fast and run slow while brokers and the active controller die.
 seed: 1
@@ -64,3 +65,4 @@ expect:
   thresholds:
     produce_latency: ["p99<50ms"]
   minimums: { acked: 15000 }
+  accept_gaps: [reconnect-clock]

@@ -77,6 +77,8 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		killBroker = "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: broker-1 } }]\n"
 		emptyVoter = "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: controller-1 } }, " +
 			"{ at: 2s, fault: disk, lose: true, target: { node: controller-1 } }"
+		clockAndKill = "timeline: [{ at: 1s, fault: clock, bump: %s, target: { node: broker-2 } }, " +
+			"{ at: 2s, for: 5s, fault: kill, target: { node: broker-1 } }]"
 		earliest = "groups: { g: { config: { share.auto.offset.reset: earliest } } }\n"
 	)
 	// These have their own tests.
@@ -106,6 +108,8 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		{consumers: classic, rest: "timeline: [{ at: 1s, operator: reassign, partition: orders/0, to: { nodes: [broker-2] } }]"},
 		{consumers: classic, rest: "timeline: [{ at: 1s, for: 5s, fault: kill, target: { node: broker-1 } }, { at: 2s, operator: reassign, partition: orders/0, to: { nodes: [broker-2] } }]", want: []string{"reassignment-by-election"}},
 		{consumers: modern, rest: "timeline: [{ at: 1s, fault: clock, bump: -1m, target: brokers }]", want: []string{"assignment-clock"}},
+		{consumers: classic, rest: fmt.Sprintf(clockAndKill, "-1m"), want: []string{"reconnect-clock"}},
+		{consumers: classic, rest: fmt.Sprintf(clockAndKill, "1m")},
 		{consumers: classic + ", " + modern, want: []string{"group-migration"}},
 		{consumers: classic, rest: "quotas: [{ client: c, consumer_byte_rate: 1MB }]", want: []string{"fetch-above-quota"}},
 		{consumers: share, rest: killBroker, want: []string{"share-state-retries", "share-start-offset"}},

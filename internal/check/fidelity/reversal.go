@@ -65,6 +65,9 @@ var (
 		}
 		return narrowPass(r, isOutage, func(limit float64) float64 { return min(1, unmeasuredShare*limit) })
 	}}
+	anyLostConnection = Reversal{"always", func(*scenario, *reports.Result) string {
+		return "a node whose clock was set back would be cut off once its connections break"
+	}}
 	narrowThroughput = Reversal{"a limit on throughput holds by less than 14 %", func(_ *scenario, r *reports.Result) string {
 		return narrowPass(r, isThroughput, func(limit float64) float64 { return 0.14 * limit })
 	}}

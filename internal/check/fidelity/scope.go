@@ -3,6 +3,7 @@ package fidelity
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/windtunnel/windtunnel/internal/scenario/clientconfig"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
@@ -51,6 +52,13 @@ var (
 	timeLookups = Scope{"offsets reset by duration, with a fault", func(s *scenario) bool {
 		return anyEvent(s, disturbsNodes) && (anyEvent(s, func(e *event) bool { return e.ByDuration() > 0 }) ||
 			anyConsumer(s, func(c *consumer) bool { return resetsByDuration(c.Config) }))
+	}}
+	clockSetBackAndFaults = Scope{"a node's clock set back by a second or more, with another fault", func(s *scenario) bool {
+		setsBack := func(e *event) bool {
+			keys := spec.As[spec.ClockFault](e.Action)
+			return disturbsNodes(e) && max(-keys.Bump, keys.Strobe) >= time.Second
+		}
+		return anyEvent(s, setsBack) && anyEvent(s, func(e *event) bool { return disturbsNodes(e) && !e.SetsClock() })
 	}}
 	clockFaultsInModernGroups = Scope{"a clock fault with a consumer-protocol or share group", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool {

@@ -50,6 +50,13 @@ var notModelled = []Difference{
 		Ours:  "The leader responds from the records below the high watermark.",
 	},
 	{
+		ID: "reconnect-clock", Evidence: Measured, Scope: &clockSetBackAndFaults, Reverses: &anyLostConnection,
+		Title: "reconnections that wait for a clock",
+		Kafka: "A node measures the pause before a reconnection with its wall clock. After that clock is set back, the node cannot " +
+			"open an earlier connection again until the clock has caught up. A broker then misses its heartbeats, and is fenced.",
+		Ours: "A node measures that pause in monotonic time.",
+	},
+	{
 		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups, Reverses: &narrowReadStalls,
 		Title: "assignments that wait for a clock",
 		Kafka: "After the coordinator's clock is set back, a consumer or share group gets no new assignment until the clock has caught up.",
