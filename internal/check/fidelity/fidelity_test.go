@@ -110,6 +110,10 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		{consumers: modern, rest: "timeline: [{ at: 1s, fault: clock, bump: -1m, target: brokers }]", want: []string{"assignment-clock"}},
 		{consumers: classic, rest: fmt.Sprintf(clockAndKill, "-1m"), want: []string{"reconnect-clock"}},
 		{consumers: classic, rest: fmt.Sprintf(clockAndKill, "1m")},
+		{
+			consumers: classic, rest: "timeline: [{ at: 1s, fault: disk, truncate: 8B, target: { node: broker-1 } }]",
+			want: []string{"truncated-segment"},
+		},
 		{consumers: classic + ", " + modern, want: []string{"group-migration"}},
 		{consumers: classic, rest: "quotas: [{ client: c, consumer_byte_rate: 1MB }]", want: []string{"fetch-above-quota"}},
 		{consumers: share, rest: killBroker, want: []string{"share-state-retries", "share-start-offset"}},

@@ -68,6 +68,9 @@ var (
 	anyLostConnection = Reversal{"always", func(*scenario, *reports.Result) string {
 		return "a node whose clock was set back would be cut off once its connections break"
 	}}
+	anyShortSegment = Reversal{"always", func(*scenario, *reports.Result) string {
+		return "the broker could serve no fetch that includes the truncated segment"
+	}}
 	narrowThroughput = Reversal{"a limit on throughput holds by less than 14 %", func(_ *scenario, r *reports.Result) string {
 		return narrowPass(r, isThroughput, func(limit float64) float64 { return 0.14 * limit })
 	}}

@@ -53,6 +53,9 @@ var (
 		return anyEvent(s, disturbsNodes) && (anyEvent(s, func(e *event) bool { return e.ByDuration() > 0 }) ||
 			anyConsumer(s, func(c *consumer) bool { return resetsByDuration(c.Config) }))
 	}}
+	truncatedSegments = Scope{"a disk fault with `truncate`", func(s *scenario) bool {
+		return anyEvent(s, func(e *event) bool { return spec.As[spec.DiskFault](e.Action).Truncate > 0 })
+	}}
 	clockSetBackAndFaults = Scope{"a node's clock set back by a second or more, with another fault", func(s *scenario) bool {
 		setsBack := func(e *event) bool {
 			keys := spec.As[spec.ClockFault](e.Action)

@@ -57,6 +57,13 @@ var notModelled = []Difference{
 		Ours: "A node measures that pause in monotonic time.",
 	},
 	{
+		ID: "truncated-segment", Evidence: Measured, Scope: &truncatedSegments, Reverses: &anyShortSegment,
+		Title: "fetches that fail at a truncated file",
+		Kafka: "If a segment's file is cut under a running broker, each fetch that includes the segment fails as a whole. " +
+			"So the broker's other partitions in that fetch cannot be read either.",
+		Ours: "The damage affects only its own partition.",
+	},
+	{
 		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups, Reverses: &narrowReadStalls,
 		Title: "assignments that wait for a clock",
 		Kafka: "After the coordinator's clock is set back, a consumer or share group gets no new assignment until the clock has caught up.",
