@@ -105,7 +105,7 @@ func likeTheKernel(t *testing.T, name string) {
 	c := self(name)
 	got := repeatable(t, c).Output
 	direct := exec.Command(c.Args[0])
-	direct.Env = c.Env
+	direct.Env = append(c.Env, "GODEBUG=asyncpreemptoff=1") // on a busy machine the signal of a preemption would interrupt a call
 	want, err := direct.CombinedOutput()
 	if err != nil || len(want) == 0 {
 		t.Fatalf("on the real kernel: %v\n%s", err, want)
