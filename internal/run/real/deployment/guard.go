@@ -65,15 +65,20 @@ func (s *session) checkInSync() error {
 }
 
 // checkHealth fails unless every node serves, every voter follows, and every replica is in sync.
-func (s *session) checkHealth(ctx context.Context) error {
+func (s *session) checkHealth() error {
 	const firstProbes = 10 * probeLimit
 	if err := errors.Join(s.awaitNodes(s.Cluster.Nodes, firstProbes), s.checkInSync()); err != nil {
 		return err
 	}
+	return s.await(firstProbes, s.checkQuorum)
+}
+
+// checkQuorum fails unless every voter follows the active controller. A combined node can serve as a broker before it does.
+func (s *session) checkQuorum() error {
 	if len(s.Cluster.voters()) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), requestLimit)
 	defer cancel()
 	q, err := describeQuorum(ctx, s.admin)
 	if err != nil {

@@ -41,7 +41,7 @@ func (s *session) heal() error {
 	}
 	err = errors.Join(err, s.await(limit, s.deleteTopics))
 	if err == nil && len(s.Faults) > 0 {
-		err = s.await(limit, s.checkInSync)
+		err = s.await(limit, func() error { return errors.Join(s.checkInSync(), s.checkQuorum()) })
 	}
 	if err != nil {
 		return &HealingError{err, s.file.path}

@@ -110,7 +110,7 @@ func (r *Rehearsal) check(ctx context.Context) error {
 	if _, err := os.Stat(r.file.path); err == nil {
 		return errors.New("an earlier run has not healed this cluster; run the command again")
 	}
-	if err := r.checkHealth(ctx); err != nil {
+	if err := r.checkHealth(); err != nil {
 		return fmt.Errorf("the cluster is not healthy, so simrun leaves it alone: %w", err)
 	}
 	return r.checkTimeline(ctx)
