@@ -221,11 +221,21 @@ func (c *Checker) failingProducer(number int32, f *failure) Stuck {
 		s.Client, where, clockText(streak.FirstDue), after, plural.Number(failed), streak.Reason)
 	obstacle := c.Cluster.ProducerObstacle(number, at)
 	if obstacle.Kind == "" || obstacle.Kind == reports.ObstacleOverloaded {
-		obstacle = cmp.Or(rejection(p, streak), batchObstacle(h.ProducerEntry(number), streak), obstacle, c.invalidObstacle(number),
+		obstacle = cmp.Or(recordsObstacle(h.ProducerEntry(number), p, streak), obstacle, c.invalidObstacle(number),
 			c.prematureObstacle(number, streak))
 		mark.If(!streak.Permanent && obstacle.Kind == reports.ObstacleRejected, "rejected-among-other-failures")
 	}
 	return explained(s, obstacle)
+}
+
+// recordsObstacle is that of records which are refused, or which expire unsent. The end of the load flushes the last unfilled batch,
+// and a refusal of that batch alone does not explain a long streak.
+func recordsObstacle(entry *spec.Producer, p *history.ProducerProgress, s *history.Streak) Obstacle {
+	rejected, unfilled := rejection(p, s), batchObstacle(entry, s)
+	if s.Permanent && s.LastDue.Sub(s.PermanentFrom) < failingMin && s.PermanentFrom.Sub(s.FirstDue) >= failingMin {
+		return cmp.Or(unfilled, rejected)
+	}
+	return cmp.Or(rejected, unfilled)
 }
 
 // rejection is the obstacle of records that the leader refuses for good. A fenced producer gets such errors too.
