@@ -14,6 +14,8 @@ import (
 type DiskDrain struct {
 	Brokers []int32 // those whose directory is not empty yet; at least one
 	Disk    int     // the directory's place among those of its broker, counted from 0; shorter paths come first, and then lower ones
+	// IsRetired reports whether an operator has shut a broker down for good. No response tells that from a crash.
+	IsRetired func(broker int32) bool
 
 	moves    *kmsg.AlterReplicaLogDirsRequest // nil: describe the directories next
 	hasMoved bool
@@ -37,6 +39,9 @@ func (d *DiskDrain) Handle(resp kmsg.Response) (bool, error) {
 	d.moves = nil
 	described, isDescription := resp.(*kmsg.DescribeLogDirsResponse)
 	if !isDescription {
+		if d.IsRetired(d.Brokers[0]) {
+			return d.nextBroker(fmt.Sprintf("broker %d had been decommissioned", d.Brokers[0]))
+		}
 		return false, nil
 	}
 	if isDescribed, err := outcome(described.ErrorCode, "describe the log directories"); !isDescribed {
@@ -54,9 +59,14 @@ func (d *DiskDrain) Handle(resp kmsg.Response) (bool, error) {
 	case len(replicasIn(&dirs[d.Disk], false)) > 0:
 		return false, d.planMoves(dirs, name)
 	}
+	return d.nextBroker(name + " had no replica")
+}
+
+// nextBroker ends the work on a broker that has nothing left to move, for a reason.
+func (d *DiskDrain) nextBroker(why string) (isComplete bool, err error) {
 	d.Brokers = d.Brokers[1:]
 	if len(d.Brokers) == 0 && !d.hasMoved {
-		return false, NoEffect(name + " had no replica")
+		return false, NoEffect(why)
 	}
 	return len(d.Brokers) == 0, nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/windtunnel/windtunnel/internal/base/mark"
 	"github.com/windtunnel/windtunnel/internal/run/operator"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
@@ -16,7 +17,11 @@ func init() {
 	}
 	verbs.Define(&spec.ReplaceDisk{}, verb{operate: replaceDisks, details: details})
 	verbs.Define(&spec.DrainDisk{}, verb{details: details, operate: func(in *Injector, f *Fault) {
-		in.runScript(f, &operator.DiskDrain{Brokers: in.nodeIDs(f), Disk: int(f.Event.Target.Disk)})
+		isRetired := func(broker int32) bool {
+			isBroker := func(h netsim.HostID) bool { return in.Hosts[h].NodeID == broker }
+			return mark.If(slices.ContainsFunc(in.Decommissioned, isBroker), "drain-of-a-retired-broker")
+		}
+		in.runScript(f, &operator.DiskDrain{Brokers: in.nodeIDs(f), Disk: int(f.Event.Target.Disk), IsRetired: isRetired})
 	}})
 }
 
