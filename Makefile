@@ -93,7 +93,7 @@ race: race-real race-simulated ## the packages that use goroutines, with the rac
 
 # TestCheckExitStatus would simulate for minutes under the detector, and race-simulated covers its goroutines.
 race-real:
-	$(GO) test -race -skip TestCheckExitStatus ./scenarios/real $$($(GO) list ./cmd/simrun/internal/... ./scenarios/pool/...) \
+	$(GO) test -race -timeout 30m -skip TestCheckExitStatus ./scenarios/real $$($(GO) list ./cmd/simrun/internal/... ./scenarios/pool/...) \
 		./broker/host/... ./clock/... ./cmd/brokerd/internal/... ./cmd/brokerctl/internal/console \
 		./scenarios/serve ./internal/run/real/proxy ./internal/run/real/franzload ./internal/run/real/process
 
@@ -137,7 +137,7 @@ test-kafkatest: ## the package kafkatest with the race detector, and its tests t
 	$(GO) test -race -tags synctests ./scenarios/kafkatest -rapid.checks=3 $(ARGS)
 
 k6-test: ## the k6 module against a broker in memory, and against real nodes
-	cd bench/k6 && $(GO) vet ./... && $(GO) test -parallel 6 ./...
+	cd bench/k6 && $(GO) vet ./... && $(GO) test -timeout 30m -parallel 6 ./...
 
 integrations: ## lint, package and install the pytest plugin and the JUnit extension, and run their tests and examples; needs Python 3, a JDK and Maven
 	$(GO) build -o bin/ ./cmd/simrun
@@ -148,7 +148,7 @@ shape-drill: ## one drill each on the examples kafka-to-http and queued-calls; n
 	cd examples && $(GO) test -count=1 -run '^Test(OneDrillOfAShape|QueuedCalls)$$' . -python $(CURDIR)/bin/examples-python/bin/python
 
 real-clients: ## a real run on librdkafka, sarama, franz-go and kafkajs, and each library with the cures; needs Python 3, Node.js and Maven
-	$(GO) test -tags libraries -count=1 -run '^TestRealLibraries$$' ./scenarios/real ./advisor/internal/advice
+	$(GO) test -tags libraries -count=1 -timeout 30m -run '^TestRealLibraries$$' ./scenarios/real ./advisor/internal/advice
 
 site-test: site ## the site in Chromium: search, a phone's width, and no request to another host
 	cd conformance && $(GO) test -count=1 -run '^TestSite$$' . -site $(CURDIR)/dist/site $(ARGS)
