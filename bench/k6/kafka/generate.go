@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"math/rand/v2"
+	"strconv"
 	"sync"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 	"go.k6.io/k6/js/promises"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
-	"github.com/windtunnel/windtunnel/internal/system/wait"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/linearizability"
 )
 
@@ -112,7 +113,7 @@ func (p *Producer) generate(ctx context.Context, l *load) (*Generated, error) {
 	g.to = p.destination(ctx, l.Topic, g.stream != nil)
 	filler := make([]byte, l.Size, l.Size+keyBytesMax)
 	if l.Compressibility == nil {
-		fillRandom(filler, g.random)
+		loadgen.FillRandom(filler, g.random)
 	}
 	g.values.New = func() any { return new(append(make([]byte, 0, cap(filler)), filler...)) }
 	g.send(ctx, cl)
@@ -121,59 +122,49 @@ func (p *Producer) generate(ctx context.Context, l *load) (*Generated, error) {
 
 func (g *generation) send(ctx context.Context, cl *kgo.Client) {
 	begin := time.Now()
-	reported, leg := begin, 0
+	pacer := loadgen.Pacer{Clock: loadgen.Since(begin)}
+	if g.ramp != nil {
+		pacer.Schedule = g.ramp
+	}
+	var reported time.Duration
 	trial, cancel := g.p.trial(ctx)
-	var sent int64
-	for ; sent < g.N && ctx.Err() == nil; sent++ {
-		now := time.Now()
-		due := now
-		if g.legs != nil {
-			due = begin.Add(g.due(sent, &leg))
-		} else if g.Duration > 0 && now.Sub(begin) >= time.Duration(g.Duration) {
-			break
-		}
-		if due.After(now) {
-			if !sleep(ctx, due.Sub(now)) {
-				break
-			}
-			now = due
-		}
-		if now.Sub(reported) >= reportEvery {
+	for tick := range pacer.Until(ctx, func() time.Duration { return g.endBefore(pacer.Next) }) {
+		if tick.Now-reported >= reportEvery {
 			g.sample()
-			reported = now
+			reported = tick.Now
 			context.AfterFunc(trial, cancel) // the records until now keep theirs
 			trial, cancel = g.p.trial(ctx)
 		}
-		g.produce(trial, cl, due)
+		g.produce(trial, cl, begin.Add(tick.Due))
 	}
 	defer cancel()
 	g.group.Wait()
 	g.sample()
-	if ctx.Err() != nil && g.legs != nil {
-		if overdue := min(g.dueBefore(time.Since(begin)-overdueAfter), g.N) - sent; overdue > 0 {
-			g.p.failUnsent(overdue, g.Topic, errOverdue)
-		}
+	if overdue := min(pacer.Overdue(time.Since(begin)-overdueAfter), g.N-pacer.Next); overdue > 0 {
+		g.p.failUnsent(overdue, g.Topic, errOverdue)
 	}
 }
 
-// sleep reports whether the test still runs.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d < reportEvery {
-		time.Sleep(d)
-		return true
+// endBefore ends the load at once if a record would be one too many.
+func (g *generation) endBefore(record int64) time.Duration {
+	if record >= g.N {
+		return 0
 	}
-	return wait.Sleep(ctx, d)
+	return g.end()
 }
+
+// keyBytesMax is the length of the longest key.
+const keyBytesMax = 24
 
 func (g *generation) produce(trial context.Context, cl *kgo.Client, due time.Time) {
 	buffer := g.values.Get().(*[]byte)
 	value := *buffer
 	r := &kgo.Record{Topic: g.Topic, Partition: anyPartition, Value: value}
 	if g.Keys > 0 {
-		r.Key = g.appendKey(value[len(value):], g.random)
+		r.Key = strconv.AppendInt(append(value[len(value):], "key-"...), g.keys(0, g.random), 10)
 	}
 	if g.Compressibility != nil {
-		fillRandom(value[:int(float64(len(value))*(1-*g.Compressibility))], g.random)
+		loadgen.FillRandom(value[:int(float64(len(value))*(1-*g.Compressibility))], g.random)
 	}
 	var id audit.ID
 	if g.stream != nil {

@@ -1,18 +1,16 @@
 package kafka
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
-	"math/rand/v2"
-	"slices"
-	"strconv"
-	"sync"
 	"time"
 
 	"github.com/grafana/sobek"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 )
 
 const (
@@ -39,15 +37,15 @@ type load struct {
 	Zipf            float64  `json:"zipf"`        // the exponent
 	Compressibility *float64 `json:"compressibility"`
 
-	legs []leg
-	zipf *zipf
+	ramp *loadgen.Ramp // nil without a rate
+	keys loadgen.Keys
 }
 
-// leg is a time in which the rate changes linearly.
-type leg struct {
-	from        time.Duration
-	before      float64 // records that are due earlier
-	rate, slope float64
+// zipfTable is the keys of a Zipf distribution, which take long to work out.
+type zipfTable struct {
+	count    int
+	exponent float64
+	keys     loadgen.Keys
 }
 
 func (p *Producer) load(config sobek.Value) (*load, error) {
@@ -59,11 +57,16 @@ func (p *Producer) load(config sobek.Value) (*load, error) {
 		return nil, err
 	}
 	l.plan()
-	if l.Zipf > 0 {
-		if p.zipf == nil || p.zipf.exponent != l.Zipf || len(p.zipf.upTo) != l.Keys {
-			p.zipf = newZipf(l.Keys, l.Zipf)
+	switch {
+	case l.Zipf > 0:
+		if p.zipf == nil || p.zipf.exponent != l.Zipf || p.zipf.count != l.Keys {
+			p.zipf = &zipfTable{l.Keys, l.Zipf, loadgen.ZipfKeys(int64(l.Keys), l.Zipf)}
 		}
-		l.zipf = p.zipf
+		l.keys = p.zipf.keys
+	case l.HotKeyShare > 0:
+		l.keys = loadgen.HotKeys(int64(l.Keys), int64(math.Round(l.HotKeyShare*1e6)))
+	default:
+		l.keys = loadgen.UniformKeys(int64(l.Keys))
 	}
 	return l, nil
 }
@@ -93,7 +96,7 @@ func (l *load) check() error {
 	return nil
 }
 
-// plan works out the legs of a load with a rate, and how many records it has.
+// plan works out the schedule of a load with a rate, and how many records it has.
 func (l *load) plan() {
 	limited := l.N > 0
 	if !limited {
@@ -102,94 +105,16 @@ func (l *load) plan() {
 	if l.Rate == 0 && len(l.Stages) == 0 {
 		return
 	}
-	next := leg{rate: l.Rate}
+	var stages []loadgen.Stage
 	for _, stage := range l.Stages {
-		seconds := time.Duration(stage.Duration).Seconds()
-		next.slope = (stage.Target - next.rate) / seconds
-		l.legs = append(l.legs, next)
-		next = leg{from: next.from + time.Duration(stage.Duration), before: next.before + (next.rate+stage.Target)/2*seconds, rate: stage.Target}
+		stages = append(stages, loadgen.Stage{Duration: time.Duration(stage.Duration), Target: stage.Target})
 	}
-	l.legs = append(l.legs, next)
-	switch {
-	case l.Duration > 0:
-		l.N = min(l.N, l.dueBefore(time.Duration(l.Duration)))
-	case !limited || next.rate == 0:
-		l.N = min(l.N, l.dueBefore(next.from))
+	l.ramp = loadgen.NewRamp(l.Rate, stages...)
+	if !limited && l.Duration == 0 {
+		l.Duration = duration(l.ramp.Length())
 	}
+	l.N = min(l.N, l.ramp.DueBefore(l.end()))
 }
 
-// dueBefore counts the records of a load with a rate that are due before a time.
-func (l *load) dueBefore(t time.Duration) int64 {
-	g := &l.legs[0]
-	for i := range l.legs {
-		if l.legs[i].from <= t {
-			g = &l.legs[i]
-		}
-	}
-	const rounding = 1e-6
-	seconds := max(0, t-g.from).Seconds()
-	return int64(min(math.Ceil(g.before+(g.rate+g.slope*seconds/2)*seconds-rounding), generateMax))
-}
-
-// due returns when a record of a load with a rate is due. Records are asked for in order.
-func (l *load) due(record int64, current *int) time.Duration {
-	for *current+1 < len(l.legs) && l.legs[*current+1].before <= float64(record) {
-		*current++
-	}
-	g := &l.legs[*current]
-	records := float64(record) - g.before
-	if records <= 0 {
-		return g.from
-	}
-	seconds := 2 * records / (g.rate + math.Sqrt(max(0, g.rate*g.rate+2*g.slope*records)))
-	return g.from + time.Duration(seconds*float64(time.Second))
-}
-
-// keyBytesMax is the length of the longest key.
-const keyBytesMax = 24
-
-// appendKey draws a key.
-func (l *load) appendKey(to []byte, random *rand.Rand) []byte {
-	key := 0
-	switch {
-	case l.zipf != nil:
-		key, _ = slices.BinarySearch(l.zipf.upTo, random.Float64()*l.zipf.upTo[l.Keys-1])
-	case l.HotKeyShare == 0:
-		key = random.IntN(l.Keys)
-	case l.Keys > 1 && random.Float64() >= l.HotKeyShare:
-		key = 1 + random.IntN(l.Keys-1)
-	}
-	return strconv.AppendInt(append(to, "key-"...), int64(key), 10)
-}
-
-// zipf has the weight of all keys up to each.
-type zipf struct {
-	exponent float64
-	upTo     []float64
-}
-
-func newZipf(keys int, exponent float64) *zipf {
-	z := &zipf{exponent, make([]float64, keys)}
-	total := 0.0
-	for i := range z.upTo {
-		total += math.Pow(float64(i+1), -exponent)
-		z.upTo[i] = total
-	}
-	return z
-}
-
-// noise is random bytes. A batch has few values from the same place of it.
-var noise = sync.OnceValue(func() []byte {
-	b := make([]byte, noiseBytes)
-	_, _ = rand.NewChaCha8([32]byte{}).Read(b) // it cannot fail
-	return b
-})
-
-const noiseBytes = 4 << 20
-
-// fillRandom fills a value with noise from a random place on.
-func fillRandom(value []byte, random *rand.Rand) {
-	for len(value) > 0 {
-		value = value[copy(value, noise()[random.IntN(noiseBytes):]):]
-	}
-}
+// end is the time after which no record is due.
+func (l *load) end() time.Duration { return cmp.Or(time.Duration(l.Duration), loadgen.Never) }

@@ -25,7 +25,7 @@ type Producer struct {
 	mu      sync.Mutex
 	pending int
 
-	zipf             *zipf          // of the last generate that had one
+	zipf             *zipfTable     // of the last generate that had one
 	balancer         sobek.Callable // the script's function, or nil
 	settingsReported sync.Once
 }
@@ -123,7 +123,7 @@ func (p *Producer) destination(ctx context.Context, topic string, stamped bool) 
 
 func (d *destination) record(r *kgo.Record, id audit.ID, due time.Time, err error) loadtest.Outcome {
 	latency := time.Since(due)
-	o := loadtest.Outcome{At: due.UnixNano() + int64(latency), Latency: latency, ID: id, Offset: r.Offset, Err: err}
+	o := loadtest.Outcome{At: loadtest.SteadyNanos(due) + int64(latency), Latency: latency, ID: id, Offset: r.Offset, Err: err}
 	switch {
 	case err == nil:
 		d.latencies.Record(latency, o.At)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/windtunnel/windtunnel/internal/system/wait"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 )
 
 // Load is some clients while they run.
@@ -59,8 +59,9 @@ func (l *Load) Consume(receive func(*kgo.Record), options ...kgo.Opt) {
 
 // Repeat calls send at a steady pace until the load ends. After a delay it catches up.
 func (l *Load) Repeat(first time.Time, every time.Duration, send func(due time.Time) error) error {
-	for due := first; wait.Sleep(l.Context, time.Until(due)); due = due.Add(every) {
-		if err := send(due); err != nil {
+	pacer := loadgen.Pacer{Clock: loadgen.Since(first), Schedule: loadgen.NewRamp(1 / every.Seconds())}
+	for tick := range pacer.Until(l.Context, loadgen.At(loadgen.Never)) {
+		if err := send(first.Add(tick.Due)); err != nil {
 			return err
 		}
 	}

@@ -1,49 +1,48 @@
 // Package audit checks that the records which a real cluster has acknowledged to a load generator are in its log at the
 // end, once and in order. A Ledger keeps the acknowledgements of one topic in a temporary file. Its Check reads the topic
-// and passes both to the streaming checker.
+// and passes both to the streaming checker. It also checks that each partition's history is linearizable.
 //
-// Each load generator checks only its own records, so the results of several add up.
+// Each load generator checks only its own records, by its own clock, so the results of several add up.
 package audit
 
 import (
-	"encoding/binary"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/linearizability"
 )
 
-// A generated value begins with a mark and the time of its intended send. If it has StampBytes, its generator and its ID follow.
+// The least bytes of a generated value that has its due time, and of one that also has an ID.
 const (
-	TimeBytes  = 16
-	StampBytes = 32
-	stampMark  = 0x57696e6454756e6e
+	TimeBytes  = loadgen.ShortStampBytes
+	StampBytes = loadgen.StampBytes
 )
+
+// shortMark stands in the place of the ID in a value that is too short for a whole stamp, and tells it from a script's own values.
+const shortMark ID = 0x57696e6454756e6e
 
 // ID identifies a generated record by its stream, which sends in order, and its number there. 0 is none.
 type ID = linearizability.BatchID
 
-// Stamp writes as much of the stamp as fits into a value of at least TimeBytes.
+// Stamp writes as much of the stamp as fits into a value of at least TimeBytes. Its clock is Unix time.
 func Stamp(value []byte, due time.Time, generator uint64, id ID) {
-	binary.BigEndian.PutUint64(value, stampMark)
-	binary.BigEndian.PutUint64(value[8:], uint64(due.UnixNano()))
-	if len(value) >= StampBytes {
-		binary.BigEndian.PutUint64(value[16:], generator)
-		binary.BigEndian.PutUint64(value[24:], uint64(id))
+	if len(value) < StampBytes {
+		id = shortMark
 	}
+	loadgen.Stamp{Due: time.Duration(due.UnixNano()), ID: id, Source: generator}.Write(value)
 }
 
 // Due returns the intended send of a generated value.
 func Due(value []byte) (unixNanos int64, stamped bool) {
-	if len(value) < TimeBytes || binary.BigEndian.Uint64(value) != stampMark {
-		return 0, false
-	}
-	return int64(binary.BigEndian.Uint64(value[8:])), true
+	stamp, isWhole := loadgen.PeekStamp(value)
+	return int64(stamp.Due), isWhole || stamp.ID == shortMark
 }
 
-// IDOf returns 0 unless the generator has made the value.
+// IDOf returns 0 unless the generator has made the value, and the value has not changed since.
 func IDOf(value []byte, generator uint64) ID {
-	if len(value) < StampBytes || binary.BigEndian.Uint64(value[16:]) != generator {
+	stamp, err := loadgen.ReadStamp(value)
+	if err != nil || stamp.Source != generator {
 		return 0
 	}
-	return ID(binary.BigEndian.Uint64(value[24:]))
+	return stamp.ID
 }

@@ -3,52 +3,35 @@ package load
 import (
 	"encoding/binary"
 	"fmt"
-	"hash/crc32"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/windtunnel/windtunnel/internal/run/real/journal"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	lin "github.com/windtunnel/windtunnel/linearizability"
 )
 
-// A value, or a tombstone's header, says which record it is: its id, when it was due, where it belongs,
-// and a checksum over all of the value but the sum.
-const payloadBytesMin = 32
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
+// newPayload returns a value, or a tombstone's header. Its stamp also says in which partition the record belongs.
 func newPayload(size int, id lin.BatchID, intended time.Duration, p lin.Partition) []byte {
-	b := make([]byte, max(size, payloadBytesMin))
-	be := binary.BigEndian
-	be.PutUint64(b, uint64(id))
-	be.PutUint64(b[8:], uint64(intended))
-	be.PutUint32(b[16:], uint32(p.Topic))
-	be.PutUint32(b[20:], uint32(p.Index))
-	for i := payloadBytesMin; i < len(b); i++ {
+	b := make([]byte, max(size, loadgen.StampBytes))
+	for i := loadgen.StampBytes; i < len(b); i++ {
 		b[i] = byte(uint64(id)>>(i%8*8)) ^ byte(i*131)
 	}
-	be.PutUint32(b[24:], sum(b))
+	loadgen.Stamp{Due: intended, ID: id, Source: uint64(p.Topic)<<32 | uint64(uint32(p.Index))}.Write(b)
 	return b
-}
-
-func sum(b []byte) uint32 {
-	return crc32.Update(crc32.Checksum(b[:24], castagnoli), castagnoli, b[28:])
 }
 
 // readPayload takes a value apart; an error says how it differs from what was sent.
 func readPayload(b []byte, at lin.Partition) (id lin.BatchID, intended time.Duration, err error) {
-	if len(b) < payloadBytesMin {
-		return 0, 0, fmt.Errorf("a value of %d bytes", len(b))
+	stamp, err := loadgen.ReadStamp(b)
+	if err != nil {
+		return 0, 0, err
 	}
-	be := binary.BigEndian
-	if got, want := sum(b), be.Uint32(b[24:]); got != want {
-		return 0, 0, fmt.Errorf("the value has checksum %08x instead of %08x", got, want)
-	}
-	if p := (lin.Partition{Topic: int32(be.Uint32(b[16:])), Index: int32(be.Uint32(b[20:]))}); p != at {
+	if p := (lin.Partition{Topic: int32(stamp.Source >> 32), Index: int32(stamp.Source)}); p != at {
 		return 0, 0, fmt.Errorf("the value was sent to partition %d of topic %d", p.Index, p.Topic)
 	}
-	return lin.BatchID(be.Uint64(b)), time.Duration(be.Uint64(b[8:])), nil
+	return stamp.ID, stamp.Due, nil
 }
 
 // payloadHeader carries the payload of a record without a value.
@@ -68,7 +51,7 @@ func encode(size int, i *journal.Record) *kgo.Record {
 		r.Key = encodeKey(i.Key)
 	}
 	if i.Tombstone {
-		r.Headers = []kgo.RecordHeader{{Key: payloadHeader, Value: newPayload(payloadBytesMin, i.ID, i.Intended, i.Partition)}}
+		r.Headers = []kgo.RecordHeader{{Key: payloadHeader, Value: newPayload(loadgen.StampBytes, i.ID, i.Intended, i.Partition)}}
 		return r
 	}
 	r.Value = newPayload(size, i.ID, i.Intended, i.Partition)

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/system/wait"
 )
@@ -27,18 +28,14 @@ type producer struct {
 // program starts, which so finds a topic that is not empty, as a new deployment does.
 func (p *producer) sendsFirst() bool { return p.group.StartAt == 0 && p.index == 0 }
 
-// rateAt is the group's rate at a moment of the load, in records a second.
-func (p *producer) rateAt(t time.Duration) float64 {
-	rate := float64(p.group.Rate().Count) / p.group.Rate().Per.Seconds()
+// schedule is that of all producers of the entry together.
+func (p *producer) schedule() *loadgen.Ramp {
+	perSecond := func(r spec.Rate) float64 { return float64(r.Count) / max(r.Per, 1).Seconds() }
+	var stages []loadgen.Stage
 	for _, stage := range p.group.Stages() {
-		target := float64(stage.Target.Count) / stage.Target.Per.Seconds()
-		if t < stage.Duration {
-			return rate + (target-rate)*float64(t)/float64(stage.Duration)
-		}
-		t -= stage.Duration
-		rate = target
+		stages = append(stages, loadgen.Stage{Duration: stage.Duration, Target: perSecond(stage.Target)})
 	}
-	return rate
+	return loadgen.NewRamp(perSecond(p.group.Rate()), stages...)
 }
 
 // run sends until the load is over and waits for the fate of all.
@@ -108,23 +105,21 @@ func (p *producer) load(ctx context.Context, from, since, to time.Duration) {
 
 // open sends each record when it is due, whatever became of those before.
 func (p *producer) open(ctx context.Context, from, since, to time.Duration) {
-	count := float64(p.group.Count)
-	due := from + time.Duration(float64(p.index)/max(p.rateAt(0), 1e-9)*float64(time.Second))
-	for due < to && ctx.Err() == nil {
-		if due >= since {
-			if !p.idle(ctx, due) {
-				return
-			}
-			p.send(ctx, due)
-		}
-		rate := p.rateAt(due - from)
-		if rate <= 0 {
-			due += time.Millisecond
-			continue
-		}
-		due += time.Duration(count / rate * float64(time.Second))
+	pacer := loadgen.Pacer{Clock: producerClock{p}, Start: from, Schedule: p.schedule(), Next: int64(p.index), Senders: p.group.Count}
+	pacer.Skip(since)
+	for tick := range pacer.Until(ctx, loadgen.At(to)) {
+		p.send(ctx, tick.Due)
 	}
 }
+
+// producerClock is the journal's clock for a producer, which ends its transaction on time while it waits.
+type producerClock struct{ *producer }
+
+// Now implements loadgen.Clock.
+func (c producerClock) Now() time.Duration { return c.Journal.Now() }
+
+// Await implements loadgen.Clock.
+func (c producerClock) Await(ctx context.Context, t time.Duration) bool { return c.idle(ctx, t) }
 
 // closed keeps so many records in flight, each followed by a pause.
 func (p *producer) closed(ctx context.Context, to time.Duration) {

@@ -3,15 +3,14 @@ package load
 import (
 	"context"
 	"errors"
-	"math"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/run/real/journal"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/internal/scenario/clientconfig"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/system/wait"
@@ -29,7 +28,7 @@ type Sender struct {
 	grown      int64 // and at the end of the scenario
 	sent       int64
 	random     *rand.Rand
-	zipf       []float64 // cumulative shares
+	keys       loadgen.Keys
 	shares     simclient.Shares
 	templates  *recordTemplates // nil: the values are payloads
 	scheduler  *wait.Scheduler
@@ -38,15 +37,25 @@ type Sender struct {
 
 func (w *Workload) newSender(group *spec.Producer, number int) *Sender {
 	topic := w.Plan.Topic(group.Topic)
-	s := &Sender{
+	return &Sender{
 		scheduler: w.tasks, journal: w.Journal, group: group, number: number, random: rand.New(rand.NewPCG(w.Seed, uint64(number+1))),
-		topic: w.Topic(topic.Name), partitions: topic.Partitions, grown: w.Plan.PartitionsAtEnd(topic),
+		topic: w.Topic(topic.Name), partitions: topic.Partitions, grown: w.Plan.PartitionsAtEnd(topic), keys: keysOf(&group.Keys),
 		templates: w.newTemplates(group), shares: simclient.NewShares(group.PartitionBounds(), w.Seed+uint64(number)),
 	}
-	if group.Keys.Distribution == "zipf" {
-		s.zipf = zipf(group.Keys.Cardinality, float64(group.Keys.Exponent)/100)
+}
+
+func keysOf(k *spec.Keys) loadgen.Keys {
+	switch k.Distribution {
+	case "none":
+		return loadgen.NoKeys
+	case "sequential":
+		return loadgen.SequentialKeys(k.Cardinality)
+	case "hot":
+		return loadgen.HotKeys(k.Cardinality, int64(k.Share))
+	case "zipf":
+		return loadgen.ZipfKeys(k.Cardinality, float64(k.Exponent)/100)
 	}
-	return s
+	return loadgen.UniformKeys(k.Cardinality)
 }
 
 // NewCopySender returns the producer of a consumer with copy_to. It is numbered behind those of the scenario.
@@ -126,16 +135,6 @@ func (s *Sender) Wait() { s.pending.Wait(s.scheduler) }
 // draw returns true with a probability.
 func (s *Sender) draw(share spec.PPM) bool { return s.random.Int64N(1_000_000) < int64(share) }
 
-// zipf returns the cumulative shares of keys whose weight falls with their rank.
-func zipf(cardinality int64, exponent float64) []float64 {
-	out, total := make([]float64, cardinality), 0.0
-	for i := range out {
-		total += math.Pow(float64(i+1), -exponent)
-		out[i] = total
-	}
-	return out
-}
-
 // next chooses the next record's key, -1 for none, and where it goes.
 func (s *Sender) next(client Producer) (index int32, key int64) {
 	for s.partitions < s.grown {
@@ -144,23 +143,7 @@ func (s *Sender) next(client Producer) (index int32, key int64) {
 		}
 		s.partitions++
 	}
-	k := &s.group.Keys
-	switch k.Distribution {
-	case "none":
-		key = -1
-	case "sequential":
-		key = s.sent % k.Cardinality
-	case "hot":
-		if s.random.Int64N(1_000_000) >= int64(k.Share) {
-			key = 1 + s.random.Int64N(max(1, k.Cardinality-1))
-		}
-	case "zipf":
-		at := s.random.Float64() * s.zipf[len(s.zipf)-1]
-		i, _ := slices.BinarySearch(s.zipf, at)
-		key = int64(i)
-	default:
-		key = s.random.Int64N(k.Cardinality)
-	}
+	key = s.keys(s.sent, s.random)
 	switch {
 	case s.shares.Given():
 		index, own := s.shares.Next(simclient.Key(key))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/internal/check/registry"
 	"github.com/windtunnel/windtunnel/internal/run/real/journal"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/internal/scenario/template"
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -72,7 +73,7 @@ func (s *Sender) fill(r *journal.Record) *kgo.Record {
 		r.Partition.Index = s.partitionOf(out.Key)
 	}
 	out.Partition = r.Partition.Index
-	id := fmt.Appendf(nil, "%x/%d", newPayload(payloadBytesMin, r.ID, r.Intended, r.Partition), r.Key)
+	id := fmt.Appendf(nil, "%x/%d", newPayload(loadgen.StampBytes, r.ID, r.Intended, r.Partition), r.Key)
 	out.Headers = append(out.Headers, kgo.RecordHeader{Key: spec.RecordIDHeader, Value: id})
 	return out
 }
