@@ -29,6 +29,7 @@ func TestLoadTestParts(t *testing.T) {
 		whole.equals("latency.e2e.whole.count", 400)
 		whole.holds("claims.made", true)
 		whole.holds("thresholds.held", true)
+		whole.is("linearizability.status", "not_checked") // these releases did not record the order in time
 
 		loss := filepath.Join(dir, "loss")
 		lossy := printedResult(t, exitStatus["fail"], simrun, "merge", loss, "--out", t.TempDir())

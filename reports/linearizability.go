@@ -46,7 +46,7 @@ type PartitionCheck struct {
 	Partition string      `json:"partition"`
 	Status    CheckStatus `json:"status"`
 	Why       string      `json:"why"`
-	// Kind, which is that of a finding, and Blame are set for CheckViolated.
+	// Kind, which is that of a finding, and Blame are set for CheckViolated. A load test cannot tell what is to blame.
 	Kind  string `json:"kind,omitempty"`
 	Blame Blame  `json:"blame,omitempty"`
 }
@@ -97,7 +97,8 @@ func (r *Result) linearizabilityPhrase() string {
 // blameClause says so if no partition's violation is a bug.
 func (l *Linearizability) blameClause() string {
 	violated := slices.DeleteFunc(slices.Clone(l.Others), func(check PartitionCheck) bool { return check.Status != CheckViolated })
-	if len(violated) == 0 || slices.ContainsFunc(violated, func(check PartitionCheck) bool { return check.Blame == BlameBug }) {
+	mayBeBug := func(check PartitionCheck) bool { return check.Blame == BlameBug || check.Blame == "" }
+	if len(violated) == 0 || slices.ContainsFunc(violated, mayBeBug) {
 		return ""
 	}
 	return "; " + violated[0].Blame.clause()
@@ -108,6 +109,8 @@ func (r *Result) linearizabilityScope() string {
 	switch status := r.linearizability().Status; {
 	case r.Program != nil && status != CheckNotRun:
 		return " (built-in load only)"
+	case r.LoadTest != nil && r.LoadTest.Generators > 1 && status == CheckPassed:
+		return " by each process's clock"
 	case len(r.Mirrors)+len(r.Failovers) > 0 && status == CheckPassed:
 		return " within each cluster"
 	}
@@ -117,7 +120,7 @@ func (r *Result) linearizabilityScope() string {
 // pictureClause says where porcupine's picture of a violation is, or how to get one.
 func (r *Result) pictureClause() string {
 	l := r.linearizability()
-	if l.Status != CheckViolated {
+	if l.Status != CheckViolated || r.LoadTest != nil { // a load test draws no picture
 		return ""
 	}
 	if a := r.firstPictured(); a != nil {

@@ -41,7 +41,7 @@ func (s CheckStatus) mark() mark {
 func (r *Result) linearizabilityRows() []checkRow {
 	rows := []checkRow{r.conclusionRow()}
 	if l := r.linearizability(); l.Status != CheckNotRun {
-		rows = slices.Concat(rows, l.partitionRows(), l.exemptRows(), l.porcupineRows())
+		rows = slices.Concat(rows, l.partitionRows(), l.exemptRows(), r.porcupineRows())
 	}
 	return rows
 }
@@ -73,7 +73,7 @@ func (l *Linearizability) partitionRows() (rows []checkRow) {
 	}
 	for _, kind := range kinds {
 		text := kind.Why
-		if kind.Status == CheckViolated {
+		if kind.Blame != "" {
 			text += "; " + kind.Blame.clause()
 		}
 		rows = append(rows, checkRow{kind.Status.mark(), firstOf(names[kind], checkNamesMax, ", "), text + "."})
@@ -98,8 +98,12 @@ func (l *Linearizability) exemptRows() (rows []checkRow) {
 }
 
 // porcupineRows has one row for each of porcupine's conclusions, the gravest first, and one for what porcupine did not receive.
-func (l *Linearizability) porcupineRows() (rows []checkRow) {
-	const name, flag = "porcupine", " --porcupine checks the whole history of every partition."
+func (r *Result) porcupineRows() (rows []checkRow) {
+	const name = "porcupine"
+	l, flag := r.linearizability(), " --porcupine checks the whole history of every partition."
+	if r.LoadTest != nil { // its tool has no such flag
+		flag = ""
+	}
 	for _, status := range []CheckStatus{CheckViolated, CheckUndecided, CheckPassed, CheckNotApplicable} {
 		checks := l.porcupineWith(status)
 		if len(checks) == 0 {
@@ -159,7 +163,7 @@ func (r *Result) linearizabilityCases(blank junit.Case) []junit.Case {
 	conclusion, porcupine := blank, blank
 	conclusion.Name, porcupine.Name = "linearizability", "linearizability by porcupine"
 	r.concludeCase(&conclusion, append([]checkRow{r.conclusionRow()}, l.exemptRows()...))
-	r.concludeCase(&porcupine, l.porcupineRows())
+	r.concludeCase(&porcupine, r.porcupineRows())
 	return []junit.Case{conclusion, porcupine}
 }
 

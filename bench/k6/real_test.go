@@ -161,6 +161,9 @@ func TestUncleanElectionLosesRecords(t *testing.T) {
 	if n := r.Records; n.Acked != 1207 || n.Lost != 307 || n.Unverified != 0 || r.Elections == 0 || !strings.Contains(out, "count=307") {
 		t.Errorf("want 307 of 1207 lost, and an election:\n%s\n%s", out, reports.Text(r, false))
 	}
+	if l := r.Linearizability; l.Status != reports.CheckViolated {
+		t.Errorf("a history with lost records is %+v", l)
+	}
 }
 
 // A scenario's script runs in two processes, whose merged report compares with the simulation's.
@@ -185,6 +188,9 @@ func TestScenarioInTwoSegments(t *testing.T) {
 	r := readReport(t, staging)
 	if n := r.Records; n.Acked != 1600 || n.Delivered != 1600 || r.Latency.Produce.Whole.Count != 1600 || r.LoadTest.Generators != 2 {
 		t.Errorf("want 1,600 records of two processes:\n%s", reports.Text(r, false))
+	}
+	if l := r.Linearizability; l.Status != reports.CheckPassed || l.Records != 1600 || len(l.Porcupine) != l.Partitions {
+		t.Errorf("want a linearizable history, also by porcupine: %+v", l)
 	}
 	wantStatus(t, 0, exec.Command(simrun, "testdata/staging.yaml", "--out", simulated))
 	if out := wantStatus(t, 0, exec.Command(simrun, "compare", simulated, staging)); !strings.Contains(out, "acked a") {

@@ -21,6 +21,8 @@ const (
 	MetricLost       = loadtest.MetricLost
 	MetricReordered  = loadtest.MetricReordered
 	MetricDuplicated = loadtest.MetricDuplicated
+
+	MetricNotLinearizable = loadtest.MetricNotLinearizable
 )
 
 // ErrNoLoadTest means that none of the paths holds the report of a load test.

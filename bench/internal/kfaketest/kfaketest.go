@@ -45,10 +45,11 @@ func (c *Cluster) Must(err error) {
 	}
 }
 
-// Store appends a value to a partition of Topic, and returns the record with its offset.
+// Store appends a value to a partition of Topic, and returns the record as a consumer would get it.
 func (c *Cluster) Store(partition int32, value []byte) *kgo.Record {
 	c.t.Helper()
 	record := &kgo.Record{Topic: Topic, Partition: partition, Value: value}
 	c.Must(c.Client.ProduceSync(c.t.Context(), record).FirstErr())
+	record.LeaderEpoch = c.PartitionInfo(Topic, partition).Epoch
 	return record
 }

@@ -122,6 +122,7 @@ func segment(generator uint64, name string, latency time.Duration, lost int64) S
 	p.Records = reports.Records{Offered: 100, Acked: 100, Delivered: 100, Deliveries: 100}
 	p.Seconds = []Second{{Unix: 1000, Acked: 100, Lag: 60, Produce: b.Pack()}, {Unix: 1001}}
 	p.Checks = []Check{{Result: audit.Result{Topic: "t", Partitions: map[int32]audit.Counts{0: {Acked: 100, Lost: lost}}}}}
+	p.Checks[0].Histories = map[int32]audit.History{0: {}}
 	from := int64(generator-1) * 90
 	p.Progress = []Progress{{Group: "g", Partition: "t-0", Position: from + 100, End: 200, Delivered: Stretches{{from, from + 100}}}}
 	p.Thresholds = []Threshold{

@@ -20,7 +20,8 @@ import (
 // FilePart is the file in a report's directory that has the Part.
 const FilePart = reports.FileLoad
 
-const partVersion = 1
+// partVersion 2 has the histories. An earlier simrun must refuse such a part, because it would pass a history that is not linearizable.
+const partVersion = 2
 
 // Part is all that one load generator has measured, or several together.
 type Part struct {
@@ -109,6 +110,14 @@ type Progress struct {
 type Check struct {
 	audit.Result
 	Idempotent bool `json:"idempotent"`
+	TopicKey
+}
+
+// TopicKey tells apart the topics that have one name.
+type TopicKey struct {
+	Cluster string `json:"cluster,omitempty"`
+	// Incarnation counts the topics of that name that the generator has deleted before.
+	Incarnation int `json:"incarnation,omitempty"`
 }
 
 // Histogram is stored in HdrHistogram's compressed V2 format.
@@ -244,8 +253,8 @@ func decodePart(text []byte) (*Part, error) {
 	if err := json.Unmarshal(text, &p); err != nil {
 		return nil, err
 	}
-	if p.Version != partVersion {
-		return nil, fmt.Errorf("it has version %d, and this program reads version %d", p.Version, partVersion)
+	if p.Version < 1 || p.Version > partVersion {
+		return nil, fmt.Errorf("it has version %d, and this program reads versions 1 to %d", p.Version, partVersion)
 	}
 	var check Buckets
 	var errs []error

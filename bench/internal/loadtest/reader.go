@@ -99,6 +99,7 @@ func (d *Reader) Delivered(records []*kgo.Record, now time.Time, samples *Series
 	d.deliveries += int64(len(records))
 	d.deliveredAt = now
 	var fresh int64
+	steady := SteadyNanos(now)
 	for _, record := range records {
 		latency := time.Duration(at - dueOf(record))
 		r.endToEnd.record(latency)
@@ -109,7 +110,7 @@ func (d *Reader) Delivered(records []*kgo.Record, now time.Time, samples *Series
 		fresh += p.delivered.add(Stretch{record.Offset, record.Offset + 1})
 		p.position, p.epoch = record.Offset+1, max(p.epoch, record.LeaderEpoch)
 		if t.ledger != nil && !t.finished {
-			t.ledger.Delivered(record)
+			t.ledger.Delivered(record, steady)
 		}
 	}
 	r.secondAt(at).Delivered += fresh

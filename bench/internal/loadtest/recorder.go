@@ -40,6 +40,7 @@ type Recorder struct {
 	second            int64 // the open one, in Unix time
 	topics            []*Topic
 	watchers          map[string]*Watcher // by cluster
+	incarnations      map[[2]string]int   // by cluster and topic
 }
 
 // latencies are those of one kind.
@@ -61,7 +62,7 @@ func (l *latencies) record(latency time.Duration) {
 
 // NewRecorder returns one that Finish must end.
 func NewRecorder(o Options) *Recorder {
-	r := &Recorder{options: o, generator: rand.Uint64(), watchers: map[string]*Watcher{}}
+	r := &Recorder{options: o, generator: rand.Uint64(), watchers: map[string]*Watcher{}, incarnations: map[[2]string]int{}}
 	r.part = NewPart(r.generator)
 	r.produce.whole, r.endToEnd.whole = r.part.Produce.Histogram, r.part.EndToEnd.Histogram
 	return r
@@ -88,7 +89,8 @@ type Topic struct {
 	recorder   *Recorder
 	name       string
 	cluster    Cluster
-	ledger     *audit.Ledger // nil before the first send, and without checks
+	key        TopicKey
+	ledger     *audit.Ledger // nil without checks
 	partitions []*topicPartition
 	unrouted   StallMeter // of records that got no partition
 	readers    []*Reader
@@ -119,7 +121,12 @@ func (r *Recorder) topic(c Cluster, name string) *Topic {
 	}
 	r.watchers[c.ID].Watch(name)
 	r.part.Running.cover(time.Now().UnixNano(), 0)
-	t := &Topic{recorder: r, name: name, cluster: c, idempotent: true}
+	t := &Topic{recorder: r, name: name, cluster: c, key: TopicKey{Cluster: c.ID}, idempotent: true}
+	t.key.Incarnation = r.incarnations[[2]string{c.ID, name}]
+	r.incarnations[[2]string{c.ID, name}]++
+	if r.options.Check {
+		t.ledger = audit.NewLedger(name, r.generator, &r.spool)
+	}
 	r.topics = append(r.topics, t)
 	return t
 }
@@ -136,9 +143,6 @@ func (r *Recorder) Sending(c Cluster, name string, s Sender) *Topic {
 	defer r.mu.Unlock()
 	t := r.topic(c, name)
 	t.idempotent = t.idempotent && s.Idempotent
-	if r.options.Check && t.ledger == nil {
-		t.ledger = audit.NewLedger(name, r.generator, &r.spool)
-	}
 	if t.ledger != nil && !s.Stamped {
 		t.ledger.ExpectUnstamped()
 	}
@@ -147,12 +151,18 @@ func (r *Recorder) Sending(c Cluster, name string, s Sender) *Topic {
 
 // Outcome is what became of a record that was sent.
 type Outcome struct {
-	At      int64 // in Unix nanoseconds
+	At      int64 // as SteadyNanos returns it
 	Latency time.Duration
 	ID      audit.ID
 	Offset  int64 // negative if the response has none
 	Err     error
 }
+
+var processStart = time.Now()
+
+// SteadyNanos returns a time in Unix nanoseconds, as if the wall clock had not been set since the process began. A clock that is
+// set back would make a later request look like an earlier one.
+func SteadyNanos(t time.Time) int64 { return processStart.UnixNano() + int64(t.Sub(processStart)) }
 
 // ErrTestEnded is the outcome of a record that was in flight when the test ended.
 var ErrTestEnded = errors.New("the test has ended")
@@ -180,7 +190,7 @@ func (t *Topic) Produced(record *kgo.Record, o Outcome) {
 	p.produce.Served(due, o.At)
 	p.ackedTo, p.lastAckedEnd = max(p.ackedTo, o.Offset+1), o.Offset+1
 	if t.ledger != nil && !t.finished {
-		t.ledger.Acked(record, o.ID, o.Offset)
+		t.ledger.Acked(record, audit.Ack{ID: o.ID, Offset: o.Offset, Sent: due, At: o.At})
 	}
 }
 
@@ -336,7 +346,7 @@ func (t *Topic) finish(ctx context.Context, w *Watcher) {
 	var checks []Check
 	if t.ledger != nil {
 		reading := audit.Reading{Connection: t.cluster.Connection, TopicID: w.TopicID(t.name), Patience: r.options.Patience, Progress: r.options.Progress}
-		checks = append(checks, Check{Result: t.ledger.Check(ctx, reading), Idempotent: t.idempotent})
+		checks = append(checks, Check{Result: t.ledger.Check(ctx, reading), Idempotent: t.idempotent, TopicKey: t.key})
 	}
 	if len(t.readers) > 0 {
 		w.RefreshOffsets(ctx)

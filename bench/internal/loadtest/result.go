@@ -31,6 +31,9 @@ const (
 	MetricReordered  = "kafka_records_reordered"
 	MetricUnverified = "kafka_records_unverified"
 
+	// MetricNotLinearizable counts the partitions with a violation that no count of records shows.
+	MetricNotLinearizable = "kafka_nonlinearizable_partitions"
+
 	MetricScriptErrors    = "kafka_script_errors"
 	MetricIdleConsumers   = "kafka_idle_consumers"
 	MetricUnjudgedOutages = "kafka_unjudged_outages"
@@ -40,6 +43,7 @@ const (
 func (p *Part) Result() *reports.Result {
 	r := p.Measurements()
 	p.addChecks(r)
+	p.addLinearizability(r)
 	return p.Decide(r)
 }
 
@@ -54,8 +58,7 @@ func (p *Part) Measurements() *reports.Result {
 		Tool: p.Tool, Generators: len(p.Generators), Segment: p.Segment,
 		AckedPerSecond: p.Sending.rate(p.Records.Acked), DeliveredPerSecond: p.Receiving.rate(p.Records.Delivered),
 	}
-	// The final read compares the log with the acknowledgements, but not with their order in time.
-	r.Linearizability = &reports.Linearizability{Status: reports.CheckNotRun, Why: "a load test does not record the order of requests in time"}
+	r.Linearizability = &reports.Linearizability{Status: reports.CheckNotRun, Why: p.Tool + " does not record the order of requests in time"}
 	r.Latency = reports.Latency{Produce: phasesOf(p.Produce.Histogram), E2E: phasesOf(p.EndToEnd.Histogram)}
 	unread := p.Unread()
 	for _, group := range slices.Sorted(maps.Keys(unread)) {
@@ -311,6 +314,7 @@ func addThreshold(r *reports.Result, t Threshold) {
 		r.Reasons = append(r.Reasons, reports.Reason{Kind: reports.CheckerUndecided, Text: out.Name + " proves nothing: " + out.Why})
 	case t.Failed && slices.Contains(undecidedMetrics, name):
 		out.Undecided = true
+	case name == MetricNotLinearizable && r.HasReason(reports.NotLinearizable):
 	case t.Failed && (name != MetricLost || !r.HasReason(reports.RecordsLost)):
 		r.Reasons = append(r.Reasons, reports.Reason{
 			Kind: reports.ThresholdMissed, Subject: out.Name, Phase: out.Phase, Text: out.Name + ": measured " + out.Measured,

@@ -117,6 +117,11 @@ func joinThresholds(all []Threshold, whole *Part) Threshold {
 		t.Failed = !limit.Holds(t.Value)
 		return t
 	}
+	if t.Metric == MetricNotLinearizable {
+		t.Value = float64(whole.NotLinearizable())
+		t.Failed = !limit.Holds(t.Value)
+		return t
+	}
 	measured := slices.DeleteFunc(slices.Clone(all), func(one Threshold) bool { return one.Empty })
 	if len(measured) == 0 {
 		return t

@@ -23,7 +23,7 @@ type kafkaMetrics struct {
 	readSeconds, lag, offset, endToEnd                    *metrics.Metric
 	lost, duplicated, reordered, unverified               *metrics.Metric
 	scriptErrors, idleConsumers, unjudgedOutages          *metrics.Metric
-	redelivered, unread                                   *metrics.Metric
+	redelivered, unread, notLinearizable                  *metrics.Metric
 	produceStall, fetchStall, consumerLag                 *metrics.Metric
 }
 
@@ -52,6 +52,7 @@ func registerMetrics(vu modules.VU) (*kafkaMetrics, error) {
 		{&m.duplicated, loadtest.MetricDuplicated, metrics.Counter, metrics.Default},
 		{&m.reordered, loadtest.MetricReordered, metrics.Counter, metrics.Default},
 		{&m.unverified, loadtest.MetricUnverified, metrics.Counter, metrics.Default},
+		{&m.notLinearizable, loadtest.MetricNotLinearizable, metrics.Counter, metrics.Default},
 		{&m.scriptErrors, loadtest.MetricScriptErrors, metrics.Counter, metrics.Default},
 		{&m.idleConsumers, loadtest.MetricIdleConsumers, metrics.Counter, metrics.Default},
 		{&m.unjudgedOutages, loadtest.MetricUnjudgedOutages, metrics.Counter, metrics.Default},

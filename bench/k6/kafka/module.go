@@ -74,7 +74,7 @@ func (i *instance) Exports() modules.Exports {
 		// first one, load that was never offered passes as success.
 		"DEFAULT_THRESHOLDS": map[string][]string{
 			"dropped_iterations": {"count==0"}, "kafka_writer_error_count": {"count==0"}, "kafka_reader_error_count": {"count==0"},
-			loadtest.MetricLost: {"count==0"}, loadtest.MetricUnverified: {"count==0"},
+			loadtest.MetricLost: {"count==0"}, loadtest.MetricUnverified: {"count==0"}, loadtest.MetricNotLinearizable: {"count==0"},
 			loadtest.MetricScriptErrors: {"count==0"}, loadtest.MetricIdleConsumers: {"count==0"},
 			loadtest.MetricDuplicated + "{idempotent:true}": {"count==0"}, loadtest.MetricReordered + "{idempotent:true}": {"count==0"},
 		},

@@ -94,7 +94,7 @@ const exitsWithZero = "k6 exits with 0 all the same, since no threshold has fail
 func (r *run) warn(result *reports.Result, exit error) {
 	for _, reason := range result.Reasons {
 		switch reason.Kind {
-		case reports.RecordsLost, reports.GuaranteeViolated, reports.NotFullyRead, reports.CheckerUndecided:
+		case reports.RecordsLost, reports.GuaranteeViolated, reports.NotLinearizable, reports.NotFullyRead, reports.CheckerUndecided:
 			r.logger.Warn(reason.Text)
 		}
 	}
@@ -133,8 +133,10 @@ func scriptName(args []string) string {
 
 // thresholds returns all that k6 has evaluated, by the names of their metrics.
 func (r *run) thresholds(part *loadtest.Part) (all []loadtest.Threshold) {
+	m := r.metrics
+	ofChecks := []*metrics.Metric{m.lost, m.duplicated, m.reordered, m.unverified, m.notLinearizable}
 	for _, parent := range r.registry.All() {
-		if !part.Checked && slices.Contains([]*metrics.Metric{r.metrics.lost, r.metrics.duplicated, r.metrics.reordered, r.metrics.unverified}, parent) {
+		if !part.Checked && slices.Contains(ofChecks, parent) {
 			continue
 		}
 		for _, t := range parent.Thresholds.Thresholds {

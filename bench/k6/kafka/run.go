@@ -312,9 +312,15 @@ func (r *run) sendChecks(t *test) {
 	m := r.metrics
 	for _, check := range r.part.Checks {
 		total := check.Total()
+		if total.Acked == 0 { // the test has only read the topic
+			continue
+		}
 		r.sendValues(t.tags.With("topic", check.Topic).With("idempotent", strconv.FormatBool(check.Idempotent)),
 			value{m.lost, float64(total.Lost)}, value{m.duplicated, float64(total.Duplicated)},
 			value{m.reordered, float64(total.Reordered)}, value{m.unverified, float64(total.Unverified)})
+	}
+	if r.part.Checked {
+		r.sendValues(t.tags, value{m.notLinearizable, float64(r.part.NotLinearizable())})
 	}
 	if r.part.Records.Deliveries > 0 {
 		r.sendValues(t.tags, value{m.redelivered, float64(r.part.Records.Redelivered)})

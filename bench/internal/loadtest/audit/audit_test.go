@@ -44,7 +44,7 @@ func (w *world) produce(records int) {
 	for range records {
 		value, id := w.stamped(1, generator)
 		r := w.store(value)
-		w.ledger.Acked(r, id, r.Offset)
+		w.ledger.Acked(r, Ack{ID: id, Offset: r.Offset})
 	}
 }
 
@@ -52,7 +52,7 @@ func (w *world) truncate(to int) { w.log, w.epoch = w.log[:to], w.epoch+1 }
 
 func (w *world) consume(from int) {
 	for _, r := range w.log[from:] {
-		w.ledger.Delivered(r)
+		w.ledger.Delivered(r, 0)
 	}
 }
 
@@ -76,7 +76,7 @@ func TestCountsAreThoseOfTheLists(t *testing.T) {
 		withOffsets := rapid.Bool().Draw(t, "offsets")
 		ack := func(r *kgo.Record, id ID) {
 			acked[id] = true
-			w.ledger.Acked(r, id, map[bool]int64{true: r.Offset, false: -1}[withOffsets])
+			w.ledger.Acked(r, Ack{ID: id, Offset: map[bool]int64{true: r.Offset, false: -1}[withOffsets]})
 		}
 		for range rapid.IntRange(1, 600).Draw(t, "steps") {
 			stream := rapid.Uint32Range(1, 2).Draw(t, "stream")
@@ -136,7 +136,7 @@ func TestIncompleteLogs(t *testing.T) {
 		w.ledger.ExpectUnstamped()
 		for range records {
 			r := w.store([]byte("the same value"))
-			w.ledger.Acked(r, 0, r.Offset)
+			w.ledger.Acked(r, Ack{Offset: r.Offset})
 		}
 	}
 	for name, c := range map[string]struct {

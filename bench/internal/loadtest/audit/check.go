@@ -44,6 +44,8 @@ type Result struct {
 	Topic      string           `json:"topic"`
 	Partitions map[int32]Counts `json:"partitions"`
 	Why        string           `json:"why,omitempty"` // records are unverified
+	// Histories has each partition that the generator has written or read. It is empty in a result of an earlier release.
+	Histories map[int32]History `json:"histories,omitempty"`
 }
 
 // Total sums up the partitions.
@@ -54,28 +56,37 @@ func (r *Result) Total() (total Counts) {
 	return total
 }
 
-// Check reads the topic and compares it with the acknowledgements. The ledger is spent afterwards.
+// Check reads the topic and compares it with the acknowledgements and the deliveries. The ledger is spent afterwards.
 func (l *Ledger) Check(ctx context.Context, r Reading) Result {
 	if len(l.written()) == 0 {
-		return Result{Topic: l.topic}
+		return l.compare(nil)
 	}
 	return l.compare(l.read(ctx, r))
 }
 
 func (l *Ledger) compare(readErr error) Result {
-	result := Result{Topic: l.topic, Partitions: map[int32]Counts{}}
+	result := Result{Topic: l.topic, Partitions: map[int32]Counts{}, Histories: map[int32]History{}}
 	for number, p := range l.written() {
 		c := &partitionCheck{partition: p, spool: l.spool, failed: l.failed, counts: Counts{Acked: p.acked(), Unidentified: p.unverifiable}}
 		if err := c.run(); err != nil {
 			c.counts = Counts{Acked: p.acked(), Unverified: p.acked()}
-			readErr = fmt.Errorf("the temporary file failed (set TMPDIR to a disk with free space): %w", err)
+			readErr = tempFileError(err)
 		}
 		if c.counts.Unverified > 0 {
 			result.Why = cmp.Or(c.overflow, readErr, errors.New("they are not replicated")).Error()
 		}
 		result.Partitions[number] = c.counts
 	}
+	for number, p := range l.partitions {
+		if p != nil {
+			result.Histories[int32(number)] = p.checkHistory(l.spool)
+		}
+	}
 	return result
+}
+
+func tempFileError(err error) error {
+	return fmt.Errorf("the temporary file failed (set TMPDIR to a disk with free space): %w", err)
 }
 
 // partitionCheck is the comparison for one partition.

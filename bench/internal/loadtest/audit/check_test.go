@@ -13,7 +13,7 @@ func (w *world) write(values ...string) {
 	w.ledger.ExpectUnstamped()
 	for _, value := range values {
 		r := w.store([]byte(value))
-		w.ledger.Acked(r, 0, r.Offset)
+		w.ledger.Acked(r, Ack{Offset: r.Offset})
 	}
 }
 
@@ -21,7 +21,7 @@ func (w *world) write(values ...string) {
 func (w *world) produceWithoutAcks(records int) {
 	for range records {
 		value, id := w.stamped(1, generator)
-		w.ledger.Acked(w.store(value), id, noOffset)
+		w.ledger.Acked(w.store(value), Ack{ID: id, Offset: noOffset})
 	}
 }
 
@@ -45,7 +45,7 @@ var missingRecords = map[string]struct {
 		return w.check(1, 2, nil)
 	}, Counts{Acked: 4, Removed: 1, LossOnly: 1, Unverified: 2}},
 	"a script's record with acks=0": {func(w *world) Counts {
-		w.ledger.Acked(&kgo.Record{}, 0, noOffset)
+		w.ledger.Acked(&kgo.Record{}, Ack{Offset: noOffset})
 		return w.check(0, 0, nil)
 	}, Counts{Acked: 1, Unidentified: 1}},
 	"a loss at the first offset that retention has kept": {func(w *world) Counts {
@@ -63,8 +63,8 @@ var missingRecords = map[string]struct {
 	"a redelivery is no duplicate and no truncation": {func(w *world) Counts {
 		w.produce(5)
 		w.consume(0)
-		w.ledger.Delivered(w.log[4])
-		w.ledger.Delivered(w.log[1])
+		w.ledger.Delivered(w.log[4], 0)
+		w.ledger.Delivered(w.log[1], 0)
 		return w.check(5, 5, nil)
 	}, Counts{Acked: 5}},
 	"acks=0, retention, and a later loss": {func(w *world) Counts {
@@ -114,7 +114,7 @@ func TestLongLog(t *testing.T) {
 	_, first := w.stamped(1, generator)
 	p := w.ledger.partition(0)
 	for offset := range int64(records) {
-		w.ledger.Acked(&kgo.Record{}, first+ID(offset), offset)
+		w.ledger.Acked(&kgo.Record{}, Ack{ID: first + ID(offset), Offset: offset})
 	}
 	p.stored = p.generated
 	p.bounds = bounds{readTo: records, target: records, logEnd: records, settled: true}

@@ -33,6 +33,9 @@ type partition struct {
 	deliveredTo    int64
 	deliveredEpoch int32
 	truncations    []truncation
+	redelivered    chain // the deliveries below deliveredTo, such as those to a second group
+
+	writes, reads operationList
 
 	stored chain // what the final read has found
 	bounds
@@ -59,13 +62,23 @@ func (l *Ledger) partition(number int32) *partition {
 	return l.partitions[number]
 }
 
-// Acked records an acknowledgement. The offset is negative if it had none.
-func (l *Ledger) Acked(r *kgo.Record, id ID, offset int64) {
-	p := l.partition(r.Partition)
+// Ack is the acknowledgement of a record.
+type Ack struct {
+	ID     ID
+	Offset int64 // negative if the response had none
+	// Sent is no later than the record's first request, and At is no earlier than the response. All times of a ledger are nanoseconds
+	// on one clock that is never set.
+	Sent, At int64
+}
+
+// Acked records an acknowledgement.
+func (l *Ledger) Acked(r *kgo.Record, ack Ack) {
+	p, id, offset := l.partition(r.Partition), ack.ID, ack.Offset
 	if offset < 0 {
 		offset, p.withoutOffset = noOffset, true
 	} else {
 		p.lowest, p.highest = min(p.lowest, offset), max(p.highest, offset)
+		p.writes.add(l.spool, operation{offset: offset, count: 1, sent: ack.Sent, returned: ack.At})
 	}
 	switch {
 	case id != 0:
@@ -85,11 +98,13 @@ func (l *Ledger) Failed(id ID) {
 	}
 }
 
-// Delivered records that a consumer has received a record.
-func (l *Ledger) Delivered(r *kgo.Record) {
+// Delivered records that a consumer has received a record by some time.
+func (l *Ledger) Delivered(r *kgo.Record, at int64) {
 	p := l.partition(r.Partition)
+	p.reads.add(l.spool, operation{offset: r.Offset, count: 1, sent: at, returned: at})
 	if r.Offset < p.deliveredTo {
 		if r.LeaderEpoch <= p.deliveredEpoch {
+			p.redelivered.add(l.spool, l.runOf(r))
 			return
 		}
 		p.truncations = append(p.truncations, truncation{p.delivered.records, r.Offset})
@@ -99,7 +114,7 @@ func (l *Ledger) Delivered(r *kgo.Record) {
 }
 
 func (l *Ledger) runOf(r *kgo.Record) run {
-	one := run{offset: r.Offset, count: 1, id: IDOf(r.Value, l.generator)}
+	one := run{offset: r.Offset, count: 1, id: IDOf(r.Value, l.generator), epoch: r.LeaderEpoch}
 	if l.hashes {
 		one.hash = hashOf(r)
 	}

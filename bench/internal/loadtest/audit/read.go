@@ -168,10 +168,10 @@ func (f *finalRead) findEnds(ctx context.Context) error {
 // place decides which offsets are read.
 func (p *partition) place(logStart, watermark int64) {
 	p.readFrom, p.target = logStart, watermark
-	needed := p.highest + 1
+	needed := max(p.highest+1, p.deliveredTo)
 	if !p.withoutOffset {
 		p.readFrom = max(logStart, min(p.lowest, watermark)-copySlack)
-		p.target = min(watermark, p.highest+copySlack)
+		p.target = min(watermark, max(p.highest+copySlack, p.deliveredTo))
 	} else if p.logEnd != unknownEnd {
 		needed = p.logEnd
 	}

@@ -29,14 +29,14 @@ func (w *brokerWorld) send(records int) {
 	for range records {
 		value, id := w.stamped(1, generator)
 		r := w.Store(1, value)
-		w.ledger.Acked(r, id, r.Offset)
+		w.ledger.Acked(r, Ack{ID: id, Offset: r.Offset})
 	}
 }
 
 // ackOnly acknowledges a record that the broker does not deliver.
 func (w *brokerWorld) ackOnly(offset int64) []byte {
 	value, id := w.stamped(1, generator)
-	w.ledger.Acked(&kgo.Record{Partition: 1, Value: value}, id, offset)
+	w.ledger.Acked(&kgo.Record{Partition: 1, Value: value}, Ack{ID: id, Offset: offset})
 	return value
 }
 
@@ -68,12 +68,12 @@ var finalReads = map[string]struct {
 	}, Counts{Acked: 6, Lost: 1}, ""},
 	"an emptied partition": {func(w *brokerWorld) {
 		value, id := w.stamped(2, generator)
-		w.ledger.Acked(&kgo.Record{Partition: 0, Value: value}, id, 0)
+		w.ledger.Acked(&kgo.Record{Partition: 0, Value: value}, Ack{ID: id, Offset: 0})
 	}, Counts{Acked: 4, Lost: 1}, ""},
 	"copies before and after all acknowledged offsets": {func(w *brokerWorld) {
 		value, id := w.stamped(2, generator)
 		w.Store(0, value)
-		w.ledger.Acked(w.Store(0, value), id, 1)
+		w.ledger.Acked(w.Store(0, value), Ack{ID: id, Offset: 1})
 		w.Store(0, value)
 	}, Counts{Acked: 4, Duplicated: 2}, ""},
 	"acks=0": {func(w *brokerWorld) {

@@ -21,7 +21,7 @@ type Spool struct {
 const (
 	blockBytes       = 2048
 	blockHeaderBytes = 10
-	runBytesMax      = 4 * binary.MaxVarintLen64
+	entryBytesMax    = 5 * binary.MaxVarintLen64
 )
 
 // Close removes the file.
@@ -42,7 +42,7 @@ func (s *Spool) reserve() int64 {
 	return s.end - blockBytes
 }
 
-func (s *Spool) write(c *chain) {
+func (s *Spool) write(c *blockList) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if c.blocks == 0 {
@@ -68,11 +68,57 @@ func (s *Spool) read(block []byte, at int64) bool {
 	return s.err == nil
 }
 
+// blockList is entries of a few numbers each in a spool. Only its last block is in memory.
+type blockList struct {
+	open        []byte
+	blocks      int
+	first, next int64
+}
+
+func (c *blockList) append(s *Spool, entry ...int64) {
+	if c.open == nil {
+		c.open = make([]byte, blockHeaderBytes)
+	}
+	for _, number := range entry {
+		c.open = binary.AppendVarint(c.open, number)
+	}
+	if len(c.open) > blockBytes-entryBytesMax {
+		s.write(c)
+	}
+}
+
+// each calls decode once for each entry, which must take all of the entry's numbers. It returns false if decode does, or if the
+// spool has failed.
+func (c *blockList) each(s *Spool, decode func(next func() int64) bool) bool {
+	decodeBlock := func(b []byte) bool {
+		next := func() int64 {
+			value, n := binary.Varint(b)
+			b = b[n:]
+			return value
+		}
+		for len(b) > 0 {
+			if !decode(next) {
+				return false
+			}
+		}
+		return true
+	}
+	block, at := make([]byte, blockBytes), c.first
+	for range c.blocks {
+		if !s.read(block, at) || !decodeBlock(block[blockHeaderBytes:binary.BigEndian.Uint16(block[8:])]) {
+			return false
+		}
+		at = int64(binary.BigEndian.Uint64(block))
+	}
+	return c.open == nil || decodeBlock(c.open[blockHeaderBytes:])
+}
+
 // run is records at consecutive offsets. If they have IDs, those are consecutive too. One with a hash is a single record.
 type run struct {
 	offset, count int64 // the offset is noOffset for an acknowledgement without one
 	id            ID
 	hash          uint64
+	epoch         int32 // of the leader that wrote the records; 0 in an acknowledgement, which does not name it
 }
 
 const noOffset = -1
@@ -81,7 +127,7 @@ func (r *run) end() int64 { return r.offset + r.count }
 
 // record returns one of the records.
 func (r *run) record(i int64) run {
-	one := run{offset: r.offset, count: 1, id: r.id, hash: r.hash}
+	one := run{offset: r.offset, count: 1, id: r.id, hash: r.hash, epoch: r.epoch}
 	if r.offset != noOffset {
 		one.offset += i
 	}
@@ -91,14 +137,12 @@ func (r *run) record(i int64) run {
 	return one
 }
 
-// chain is a list of runs in a spool. Only its last block is in memory.
+// chain is a list of runs in a spool.
 type chain struct {
-	last        run // not encoded yet
-	previous    run // the last one that is
-	open        []byte
-	blocks      int
-	first, next int64
-	records     int64
+	blockList
+	last     run // not encoded yet
+	previous run // the last one that is
+	records  int64
 }
 
 func (c *chain) add(s *Spool, record run) {
@@ -114,45 +158,20 @@ func (c *chain) add(s *Spool, record run) {
 }
 
 func (c *chain) encodeLast(s *Spool) {
-	if c.open == nil {
-		c.open = make([]byte, blockHeaderBytes)
-	}
-	c.open = binary.AppendVarint(c.open, c.last.offset-c.previous.offset)
-	c.open = binary.AppendVarint(c.open, c.last.count)
-	c.open = binary.AppendVarint(c.open, int64(c.last.id-c.previous.id))
-	c.open = binary.AppendVarint(c.open, int64(c.last.hash))
+	r := &c.last
+	c.append(s, r.offset-c.previous.offset, r.count, int64(r.id-c.previous.id), int64(r.hash), int64(r.epoch))
 	c.previous = c.last
-	if len(c.open) > blockBytes-runBytesMax {
-		s.write(c)
-	}
 }
 
 // runs ends early if the spool has failed.
 func (c *chain) runs(s *Spool) iter.Seq[run] {
 	return func(yield func(run) bool) {
 		var r run
-		decode := func(b []byte) bool {
-			next := func() int64 {
-				value, n := binary.Varint(b)
-				b = b[n:]
-				return value
-			}
-			for len(b) > 0 {
-				r = run{offset: r.offset + next(), count: next(), id: r.id + ID(next()), hash: uint64(next())}
-				if !yield(r) {
-					return false
-				}
-			}
-			return true
-		}
-		block, at := make([]byte, blockBytes), c.first
-		for range c.blocks {
-			if !s.read(block, at) || !decode(block[blockHeaderBytes:binary.BigEndian.Uint16(block[8:])]) {
-				return
-			}
-			at = int64(binary.BigEndian.Uint64(block))
-		}
-		if (c.open == nil || decode(c.open[blockHeaderBytes:])) && c.last.count > 0 {
+		isWhole := c.each(s, func(next func() int64) bool {
+			r = run{offset: r.offset + next(), count: next(), id: r.id + ID(next()), hash: uint64(next()), epoch: int32(next())}
+			return yield(r)
+		})
+		if isWhole && c.last.count > 0 {
 			yield(c.last)
 		}
 	}

@@ -59,6 +59,10 @@ func (out *script) addThresholds(s *spec.Scenario) {
 	if !out.AllowsLoss {
 		out.Always[results.MetricLost] = append(out.Always[results.MetricLost], "count==0")
 	}
+	if out.AllowsLoss || slices.ContainsFunc(out.Always[results.MetricLost], func(limit string) bool { return limit != "count==0" }) {
+		// The election that loses records also takes back what consumers have received.
+		out.Always[results.MetricNotLinearizable] = []string{"count>=0"}
+	}
 	if len(out.Consumers) > 0 && !slices.ContainsFunc(out.Consumers, func(c consumer) bool { return c.StopAt > 0 }) {
 		out.Always["kafka_records_unread"] = []string{"value==0"}
 	}
