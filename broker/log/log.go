@@ -271,6 +271,7 @@ func (l *Log) Append(c *step.Context, b *edge.Buffer, from, to int, leaderEpoch 
 	own := apart(c, b.Slice(from, to))
 	l.place(c, own, &h)
 	own.Buffer.Release()
+	l.ops[len(l.ops)-1].closed = l.syncsEachAppend()
 	l.pump(c)
 	return info, nil
 }

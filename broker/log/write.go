@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/meta"
 	"github.com/windtunnel/windtunnel/broker/step"
 )
 
@@ -23,6 +24,7 @@ type orderedOp struct {
 	bytes   int64
 	slices  []edge.Slice // of a write; the memory stays with the slot
 	sync    bool
+	closed  bool // the write takes no further batch
 	moveEnd bool // EndOffset may rise to next with this result
 }
 
@@ -51,9 +53,18 @@ func (l *Log) queueBatch(s *segment, batch edge.Slice, next int64) {
 	w.next = next
 }
 
+// syncsEachAppend reports whether each of a leader's appends needs a sync of its own. With flush.messages=1, Kafka syncs while it holds
+// the log's lock, so the producers of a partition share no sync. Its group and share coordinators combine their writes before they append.
+func (l *Log) syncsEachAppend() bool {
+	if l.cfg.FlushMessages != 1 || !l.m.cfg.Behavior.IsKafka() {
+		return false
+	}
+	return l.partition.Topic != meta.OffsetsTopic && l.partition.Topic != meta.ShareStateTopic
+}
+
 // full says whether a write has no room for another n bytes, or none of that segment.
 func (w *orderedOp) full(s *segment, n int64) bool {
-	return w.segment != s || w.bytes+n > writeBytesMax || len(w.slices) == writeSlicesMax
+	return w.closed || w.segment != s || w.bytes+n > writeBytesMax || len(w.slices) == writeSlicesMax
 }
 
 // newOp takes a slot behind all others for an operation on a segment. Slots whose

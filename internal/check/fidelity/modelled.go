@@ -22,6 +22,11 @@ var brokerRules = []Difference{
 		Ours:  "Each log has a timer for `flush.ms`.",
 	},
 	{
+		ID: "sync-per-append", Evidence: Measured,
+		Kafka: "With `flush.messages=1`, a leader syncs each producer's batch by itself, so the time of a sync limits a partition's batches.",
+		Ours:  "One sync covers all appends that have waited for it.",
+	},
+	{
 		ID: ProducerSnapshot, Evidence: Measured,
 		Kafka: "A producer snapshot keeps only the last batch of each producer. A leader that has restarted rejects the retry of an earlier batch, and the producer writes it again in a new epoch.",
 		Ours:  "A snapshot keeps five batches.",

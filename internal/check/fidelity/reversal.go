@@ -71,6 +71,9 @@ var (
 	anyShortSegment = Reversal{"always", func(*scenario, *reports.Result) string {
 		return "the broker could serve no fetch that includes the truncated segment"
 	}}
+	anyBusyLog = Reversal{"always", func(*scenario, *reports.Result) string {
+		return "a partition with flush.messages=1 could take its batches too slowly, so that its producers fall behind"
+	}}
 	narrowThroughput = Reversal{"a limit on throughput holds by less than 14 %", func(_ *scenario, r *reports.Result) string {
 		return narrowPass(r, isThroughput, func(limit float64) float64 { return 0.14 * limit })
 	}}

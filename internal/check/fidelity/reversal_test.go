@@ -70,6 +70,37 @@ func TestDoubts(t *testing.T) {
 	}
 }
 
+// Goal: a run is in doubt where Kafka's syncs could hold its producers back. With these disks, Kafka 4.4 took 145 batches a second in
+// virtual time, and its producers did not recover from an outage at 96 batches a second.
+func TestIndexSyncs(t *testing.T) {
+	const text = `
+name: syncs
+duration: 60s
+cluster: { zones: [a], controllers: 1, brokers: { count: 3 }, disks: { write_latency: 1ms, flush: %s } }
+topics:
+  orders: { partitions: %d, replication.factor: 1 }
+workload:
+  producers: [{ name: p, count: 3, topic: orders, executor: constant-arrival-rate, rate: %d/s, message_size: 32B, batch_records: %d }]
+`
+	for _, c := range []struct {
+		flush                          string
+		partitions, rate, batchRecords int
+		isInDoubt                      bool
+	}{
+		{"before_ack", 1, 96, 1, true},
+		{"before_ack", 1, 48, 1, false},
+		{"before_ack", 2, 96, 1, false},
+		{"before_ack", 1, 96, 0, false},
+		{"os", 1, 96, 1, false},
+	} {
+		s := scenariotest.Parse(t, fmt.Sprintf(text, c.flush, c.partitions, c.rate, c.batchRecords))
+		doubts := Doubts(plan.Compile(s).Only(), &reports.Result{})
+		if isInDoubt := len(doubts) == 1 && strings.Contains(doubts[0].Text, "index-syncs"); isInDoubt != c.isInDoubt {
+			t.Errorf("%+v: got %v", c, doubts)
+		}
+	}
+}
+
 // Goal: a throughput is in doubt just above its lower limit, and a stall just below its upper limit.
 func TestNarrowPasses(t *testing.T) {
 	for value, isNarrow := range map[float64]bool{113: true, 115: false} {

@@ -56,6 +56,10 @@ var (
 	truncatedSegments = Scope{"a disk fault with `truncate`", func(s *scenario) bool {
 		return anyEvent(s, func(e *event) bool { return spec.As[spec.DiskFault](e.Action).Truncate > 0 })
 	}}
+	busySyncedLogs = Scope{"`flush.messages=1`, where Kafka's syncs of full batches would take half of a partition's time",
+		func(s *scenario) bool {
+			return slices.ContainsFunc(s.FullSize.Topics, func(t spec.Topic) bool { return isBusyWithSyncs(s.FullSize, &t) })
+		}}
 	clockSetBackAndFaults = Scope{"a node's clock set back by a second or more, with another fault", func(s *scenario) bool {
 		setsBack := func(e *event) bool {
 			keys := spec.As[spec.ClockFault](e.Action)
@@ -107,6 +111,34 @@ func anyEvent(s *scenario, holds func(*event) bool) bool {
 
 func anyConsumer(s *scenario, holds func(*consumer) bool) bool {
 	return slices.ContainsFunc(s.Workload.Consumers, func(c consumer) bool { return holds(&c) })
+}
+
+// isBusyWithSyncs reports whether Kafka's syncs could limit the writes to a topic. It assumes full batches, because a producer that
+// must wait fills its batches. A partition that is busy half of the time needs as long to catch up as its outage has lasted.
+func isBusyWithSyncs(s *scenario, t *spec.Topic) bool {
+	const (
+		syncsPerAppend = 5 // the segment, and an msync and an fsync of each of its two indexes
+		busyShare      = 0.5
+	)
+	if t.Settings.FlushMessages != 1 {
+		return false
+	}
+	syncTime := max(s.Disks.SyncLatency, s.Disks.WriteLatency) // a sync with nothing to write takes write_latency
+	appendTime := s.Disks.WriteLatency + syncsPerAppend*syncTime
+	return fullBatchesPerSecond(s, t)/float64(t.Partitions)*appendTime.Seconds() >= busyShare
+}
+
+// fullBatchesPerSecond is the highest rate of a topic's producers, in full batches. It omits the producers that have no rate.
+func fullBatchesPerSecond(s *scenario, t *spec.Topic) (batches float64) {
+	for i := range s.Workload.Producers {
+		p := &s.Workload.Producers[i]
+		hasRate := plan.Executes[*spec.ConstantRate](p) || plan.Executes[*spec.RampingRate](p)
+		if hasRate && p.Writes(t.Name) {
+			records := p.Load.OffersMost(time.Second) / float64(len(p.TopicNames()))
+			batches += records / float64(p.RecordsPerBatch())
+		}
+	}
+	return batches
 }
 
 func hasShareGroup(s *scenario) bool {

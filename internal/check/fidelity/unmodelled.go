@@ -64,6 +64,12 @@ var notModelled = []Difference{
 		Ours: "The damage affects only its own partition.",
 	},
 	{
+		ID: "index-syncs", Evidence: Measured, Scope: &busySyncedLogs, Reverses: &anyBusyLog,
+		Title: "the syncs of a log's indexes",
+		Kafka: "With `flush.messages=1`, each append also syncs the log's indexes. In Kafka 4.4 that makes at least five syncs in a row.",
+		Ours:  "An append syncs only the segment, so a partition takes several times as many batches a second.",
+	},
+	{
 		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups, Reverses: &narrowReadStalls,
 		Title: "assignments that wait for a clock",
 		Kafka: "After the coordinator's clock is set back, a consumer or share group gets no new assignment until the clock has caught up.",
@@ -146,8 +152,7 @@ var outsideScenarios = []Difference{
 	{
 		ID: "thread-of-a-connection", Evidence: Read, Scope: &noScenario,
 		Kafka: "With `flush.messages=1`, an I/O thread syncs each append of a request by itself, and handles nothing else meanwhile.",
-		Ours: "A sync occupies no thread, and covers all appends that have waited for it; " +
-			"see [the limits of the model](../reference/machine-model.md#limits-of-the-model).",
+		Ours:  "A sync occupies no thread; see [the limits of the model](../reference/machine-model.md#limits-of-the-model).",
 	},
 	{
 		ID: "compaction-headers", Evidence: Read, Scope: &noScenario,

@@ -236,8 +236,8 @@ const (
 	batchHeaderBytes = 61
 )
 
-// recordsPerBatch is how many records a full batch holds.
-func (p *Producer) recordsPerBatch() int64 {
+// RecordsPerBatch is how many records a full batch holds.
+func (p *Producer) RecordsPerBatch() int64 {
 	if p.BatchRecords > 0 {
 		return p.BatchRecords
 	}
@@ -247,12 +247,12 @@ func (p *Producer) recordsPerBatch() int64 {
 // scaleBatches divides the batches, and with them the bytes in flight, whose time in a saturated
 // queue then stays the same. Records and batch headers cannot be divided, which it makes up for.
 func (n Scale) scaleBatches(p *Producer) {
-	c, full := &p.Settings, p.recordsPerBatch()
+	c, full := &p.Settings, p.RecordsPerBatch()
 	divide(&c.BatchSizeBytes, n, 1)
 	divide(&p.BatchRecords, n, 1)
 	divide(&c.BatchRecordsMax, n, 1)
 	divide(&c.BufferRecords, n, 1)
-	model := p.recordsPerBatch()
+	model := p.RecordsPerBatch()
 	if p.executor().keepsTiming {
 		return
 	}
@@ -361,7 +361,7 @@ func (n Scale) assertion(a Assertion) (Assertion, bool) {
 
 // SplitsRecords reports whether a model's batches would have to be smaller than a record.
 func (s *Scenario) SplitsRecords(n Scale) bool {
-	return slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return 2*p.recordsPerBatch() < int64(n) })
+	return slices.ContainsFunc(s.Workload.Producers, func(p Producer) bool { return 2*p.RecordsPerBatch() < int64(n) })
 }
 
 // Divisible reports whether the scenario's scale is one that a file may have.

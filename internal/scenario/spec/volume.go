@@ -50,7 +50,7 @@ func (s *Scenario) storedThroughput(p *Producer) Throughput {
 		offered.Bytes *= 1 - p.Compressibility.float()
 	}
 	lingered := offered.Records / float64(p.Count) * (time.Duration(p.Settings.LingerMillis) * time.Millisecond).Seconds()
-	perBatch := min(1+lingered, float64(p.recordsPerBatch()))
+	perBatch := min(1+lingered, float64(p.RecordsPerBatch()))
 	offered.Bytes += offered.Records * (recordHeaderBytes + batchHeaderBytes/perBatch)
 	return offered
 }
