@@ -1,6 +1,6 @@
 # The benchmarks of make bench B=NAME. The Makefile at the root includes this file.
 
-BENCHMARKS := runs scale recording release growth memory check capacity size import console kafkatest virtual serve k6 packages peers kafka cluster
+BENCHMARKS := runs scale recording release growth memory check capacity size import console kafkatest virtual serve k6 packages peers kafka cluster generator
 .PHONY: $(addprefix bench/,list $(BENCHMARKS))
 
 bench/list:
@@ -68,7 +68,14 @@ bench/peers: build ## brokerd against kfake and NATS JetStream on this machine, 
 bench/kafka: build ## brokerd against Apache Kafka on this machine, interleaved; needs a JDK and Maven
 	PEERS=kafka OUT=results/bench-kafka bench/peers/compare.sh
 
-bench/cluster: build ## three nodes of brokerd and of Apache Kafka, replicated, and a restart with 10,000 partitions; needs Linux, a JDK and Maven
-	cd bench/peers && $(GO) build -o ../../bin/bench-cluster ./cluster
+.PHONY: bin/bench-cluster
+bin/bench-cluster: build
+	cd bench/peers && $(GO) build -o ../../$@ ./cluster
 	mvn -q -B -f conformance/jvm/pom.xml dependency:build-classpath -Dmdep.outputFile=$(CURDIR)/bin/kafka.classpath
+
+bench/cluster: bin/bench-cluster ## three nodes of brokerd and of Apache Kafka, replicated, and a restart with 10,000 partitions; needs Linux, a JDK and Maven
 	bin/bench-cluster --kafka-classpath bin/kafka.classpath $(ARGS)
+
+bench/generator: bin/bench-cluster $(RELEASE_DIR)/brokerd ## bench beside that of commit RELEASE and beside Kafka's performance tools, and its memory; needs the same
+	bin/bench-cluster --kafka-classpath bin/kafka.classpath --generator bench=bin/bench --generator $(RELEASE)=$(RELEASE_DIR)/bench \
+		--repeats 3 --duration 4s $(ARGS)

@@ -66,6 +66,7 @@ func (c *Campaign) Do(ctx context.Context) ([]*Result, error) {
 // run does one run, tells of it and keeps what it has measured.
 func (c *Campaign) run(ctx context.Context, run *Run) (*Result, error) {
 	run.Report = func(p *Period) { PrintPeriod(c.Progress, run, p) }
+	run.progress = func(text string) { _, _ = fmt.Fprintln(c.Progress, text) }
 	r, err := run.Do(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%s on %s, run %d: %w", run.Workload.Name, run.Target.Name(), run.Repeat, err)
@@ -117,7 +118,8 @@ func (c *Campaign) write(r *Result) error {
 		return fmt.Errorf("encode the result: %w", err)
 	}
 	files := []output.Content{{Name: base + ".json", Data: append(text, '\n')}}
-	for name, h := range r.Histograms() {
+	for i, h := range r.total.all() {
+		name := latencyNames[i]
 		log, err := histogramLog(h, r)
 		if err != nil {
 			return fmt.Errorf("encode the histogram %s: %w", name, err)
@@ -136,11 +138,8 @@ func (c *Campaign) writeTable(results []*Result) error {
 
 // histogramLog returns HdrHistogram's V2 log with one interval: the run. Its
 // values are nanoseconds, which HistogramLogProcessor assumes.
-func histogramLog(micros *hdrhistogram.Histogram, r *Result) ([]byte, error) {
-	h := hdrhistogram.New(1, 2*latencyMicrosMax*1000, significantDigit)
-	eachLatency(micros, func(latency time.Duration, count int64) {
-		_ = h.RecordValues(int64(latency), count) // within the bounds, it cannot fail
-	})
+func histogramLog(nanos *hdrhistogram.Histogram, r *Result) ([]byte, error) {
+	h := nanos.Clone()
 	var b bytes.Buffer
 	w := hdrhistogram.NewHistogramLogWriter(&b)
 	h.SetStartTimeMs(r.Begin.UnixMilli())

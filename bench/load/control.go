@@ -5,6 +5,8 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
+
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 )
 
 const (
@@ -14,8 +16,6 @@ const (
 	searchStartRate = 10_000
 	// backlogNegligible is the number of messages by which consumers may trail and still keep up.
 	backlogNegligible = 1000
-	// endUnknown is the end of a run whose backlog has not been drained yet.
-	endUnknown = time.Duration(math.MaxInt64 / 2)
 )
 
 // rateSearch looks for the highest rate that producers and consumers both sustain (producerRate: 0).
@@ -36,6 +36,20 @@ func (s *rateSearch) adjust(achieved float64, backlog int64) {
 		rate *= 2
 	}
 	s.rate.Store(int64(max(math.Ceil(rate), 10)))
+}
+
+// searchSchedule is one producer's part of the rate that is being tried. It gives up on what could not be sent in time.
+type searchSchedule struct {
+	search *rateSearch
+	pacer  *loadgen.Pacer
+	due    time.Duration
+}
+
+// Due implements loadgen.Schedule for a caller that asks once for each record.
+func (s *searchSchedule) Due(int64) time.Duration {
+	interval := time.Duration(s.pacer.Senders * int64(time.Second) / s.search.rate.Load())
+	s.due = max(s.due+interval, s.pacer.Clock.Now()-s.pacer.Start-periodLength/10)
+	return s.due
 }
 
 // backlogTest pauses the consumers after the warm-up until a backlog has built up, then lets them drain it.

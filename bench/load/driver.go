@@ -34,7 +34,7 @@ type clientSettings struct {
 	producer, consumer []kgo.Opt
 	ignored            []string
 
-	idempotenceOff           bool
+	idempotenceOff, noAcks   bool
 	inFlight                 int
 	batchBytes, requestBytes int
 	commitAfterPoll          bool
@@ -97,7 +97,7 @@ func (s *clientSettings) table() map[string]func(string) error {
 	return map[string]func(string) error{
 		"acks": choice([]string{"all", "-1", "1", "0"}, func(i int) {
 			producer(kgo.RequiredAcks([]kgo.Acks{kgo.AllISRAcks(), kgo.AllISRAcks(), kgo.LeaderAck(), kgo.NoAck()}[i]))
-			s.idempotenceOff = s.idempotenceOff || i > 1
+			s.idempotenceOff, s.noAcks = s.idempotenceOff || i > 1, i == 3
 		}),
 		"compression.type": choice([]string{"none", "gzip", "snappy", "lz4", "zstd"}, func(i int) {
 			producer(kgo.ProducerBatchCompression([]kgo.CompressionCodec{kgo.NoCompression(), kgo.GzipCompression(),

@@ -14,7 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/internal/kafka/connect"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 )
 
 const (
@@ -40,8 +42,7 @@ type Kafka struct {
 	topicConfig       []kmsg.CreateTopicsRequestTopicConfig
 	common            []kgo.Opt
 	clients           *clientSettings
-	messageBytes      int            // of the workload that runs
-	observer          *kafkaObserver // of the run; nil outside one
+	messageBytes      int // of the workload that runs
 }
 
 var _ Target = (*Kafka)(nil)
@@ -236,11 +237,20 @@ type kafkaProducer struct {
 	client *kgo.Client
 	topic  string
 	done   func(*kgo.Record, error)
-	pool   sync.Pool
 }
 
 // Produce implements Target.
 func (k *Kafka) Produce(topic string, acked func(payload []byte, err error)) (Producer, error) {
+	return k.produce(topic, func(r *kgo.Record, err error) { acked(r.Value, err) })
+}
+
+func (k *Kafka) cluster() loadtest.Cluster { return loadtest.Cluster{Connection: k.common} }
+
+func (k *Kafka) sender() loadtest.Sender {
+	return loadtest.Sender{Idempotent: !k.clients.idempotenceOff, Stamped: k.messageBytes >= loadgen.StampBytes}
+}
+
+func (k *Kafka) produce(topic string, done func(*kgo.Record, error)) (recordProducer, error) {
 	configured, err := k.clients.producerOptions(k.messageBytes)
 	if err != nil {
 		return nil, err
@@ -251,24 +261,21 @@ func (k *Kafka) Produce(topic string, acked func(payload []byte, err error)) (Pr
 	if err != nil {
 		return nil, err
 	}
-	p := &kafkaProducer{client: cl, topic: topic}
-	stalls := k.observer.newClient(topic, false)
-	p.done = func(r *kgo.Record, err error) {
-		stalls.note(r, err)
-		acked(r.Value, err)
-		*r = kgo.Record{}
-		p.pool.Put(r)
+	p := &kafkaProducer{client: cl, topic: topic, done: done}
+	if k.clients.noAcks {
+		p.done = func(r *kgo.Record, err error) {
+			r.Offset = -1
+			done(r, err)
+		}
 	}
 	return p, nil
 }
 
 // Send implements Producer.
-func (p *kafkaProducer) Send(key, payload []byte) {
-	r, _ := p.pool.Get().(*kgo.Record)
-	if r == nil {
-		r = new(kgo.Record)
-	}
-	r.Topic, r.Key, r.Value = p.topic, key, payload
+func (p *kafkaProducer) Send(key, payload []byte) { p.send(&kgo.Record{Key: key, Value: payload}) }
+
+func (p *kafkaProducer) send(r *kgo.Record) {
+	r.Topic = p.topic
 	p.client.Produce(context.Background(), r, p.done)
 }
 
@@ -287,12 +294,20 @@ type kafkaConsumer struct {
 
 // Consume implements Target. A topic of the run's own is read from its start, so
 // that a consumer that joins late misses nothing.
-func (k *Kafka) Consume(_ context.Context, topic, subscription string, received func(payload []byte)) (Consumer, error) {
+func (k *Kafka) Consume(ctx context.Context, topic, subscription string, received func(payload []byte)) (Consumer, error) {
+	return k.consume(ctx, topic, subscription, func(records []*kgo.Record) {
+		for _, r := range records {
+			received(r.Value)
+		}
+	})
+}
+
+func (k *Kafka) consume(_ context.Context, topic, subscription string, received func([]*kgo.Record)) (Consumer, error) {
 	c := &kafkaConsumer{assigned: make(chan struct{})}
 	// Called after every rebalance, also with nothing new.
 	once := sync.OnceFunc(func() { close(c.assigned) })
 	opts := k.with(kgo.ConsumeTopics(topic), kgo.ConsumerGroup(topic+"-"+subscription),
-		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
+		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.WithPools(&recordPool),
 		kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { once() }))
 	if k.clients.commitAfterPoll {
 		opts = append(opts, kgo.DisableAutoCommit())
@@ -304,15 +319,14 @@ func (k *Kafka) Consume(_ context.Context, topic, subscription string, received 
 	ctx, stop := context.WithCancel(context.Background())
 	c.client, c.stop = cl, stop
 	polled := make(chan struct{}, 1)
-	stalls := k.observer.newClient(topic, true)
 	c.running.Go(func() {
 		defer close(polled)
 		for ctx.Err() == nil {
 			cl.PollFetches(ctx).EachPartition(func(p kgo.FetchTopicPartition) {
 				if len(p.Records) > 0 {
-					stalls.note(p.Records[0], nil)
+					received(p.Records)
 				}
-				p.EachRecord(func(r *kgo.Record) { received(r.Value) })
+				p.EachRecord((*kgo.Record).Recycle)
 			})
 			select {
 			case polled <- struct{}{}:
@@ -325,6 +339,22 @@ func (k *Kafka) Consume(_ context.Context, topic, subscription string, received 
 	}
 	return c, nil
 }
+
+// recordPool spares the garbage collector the records of each fetched batch, which take more memory than small messages do.
+var recordPool recordSlices
+
+type recordSlices struct{ sync.Pool }
+
+// GetRecords implements kgo.PoolRecords.
+func (p *recordSlices) GetRecords(count int) []kgo.Record {
+	if used, _ := p.Get().(*[]kgo.Record); used != nil && cap(*used) >= count {
+		return (*used)[:0]
+	}
+	return make([]kgo.Record, 0, count)
+}
+
+// PutRecords implements kgo.PoolRecords.
+func (p *recordSlices) PutRecords(records []kgo.Record) { p.Put(&records) }
 
 // commitEach commits after every poll without holding up the next, as the
 // OpenMessaging Benchmark's driver does with auto-commit off.

@@ -26,17 +26,19 @@ import (
 
 // memory is a system that acknowledges and delivers after a fixed time.
 type memory struct {
-	latency time.Duration
-	block   time.Duration         // each Send takes this long
-	stall   [2]time.Duration      // from when to when nothing is acknowledged, since begin
-	lose    func(n int) bool      // the n-th message is acknowledged and not delivered
-	fail    func(n int) (is bool) // the n-th message is refused
-	repeat  func(n int) bool      // the n-th message is delivered twice
-	mu      sync.Mutex
-	begin   time.Time
-	readers []func([]byte)
-	group   sync.WaitGroup
-	n       int
+	latency  time.Duration
+	block    time.Duration         // each Send takes this long
+	stall    [2]time.Duration      // from when to when nothing is acknowledged, since begin
+	lose     func(n int) bool      // the n-th message is acknowledged and not delivered
+	fail     func(n int) (is bool) // the n-th message is refused
+	repeat   func(n int) bool      // the n-th message is delivered twice
+	change   func(n int) bool      // the n-th message is delivered with another last byte
+	failLate func(n int) bool      // the n-th message is delivered, and its producer is told that it failed
+	mu       sync.Mutex
+	begin    time.Time
+	readers  []func([]byte)
+	group    sync.WaitGroup
+	n        int
 }
 
 func (m *memory) Name() string                                 { return "memory" }
@@ -76,6 +78,9 @@ func (p *memoryProducer) Send(_, payload []byte) {
 			p.acked(payload, errors.New("refused"))
 			return
 		}
+		if p.change != nil && p.change(n) {
+			payload[len(payload)-1]++
+		}
 		if p.lose == nil || !p.lose(n) {
 			for _, received := range p.readers {
 				received(payload)
@@ -83,6 +88,10 @@ func (p *memoryProducer) Send(_, payload []byte) {
 					received(payload)
 				}
 			}
+		}
+		if p.failLate != nil && p.failLate(n) {
+			p.acked(payload, errors.New("timed out"))
+			return
 		}
 		p.acked(payload, nil)
 	})
@@ -293,7 +302,7 @@ func TestBadInput(t *testing.T) {
 		{"messageSise: 100\n", `unknown field "messageSise"`},
 		{"messageSize: 8\ntestDurationMinutes: 1\n", "messageSize: 8 is not in 16..16777216"},
 		{"messageSize: 100\n", "testDurationMinutes: must be more than 0"},
-		{"messageSize: 100\ntestDurationMinutes: 1\nkeyDistributor: ZIPF\n", `keyDistributor: "ZIPF" is not one of NO_KEY`},
+		{"messageSize: 100\ntestDurationMinutes: 1\nkeyDistributor: ZIPF\n", `keyDistributor: "ZIPF" is not one of KEY_ROUND_ROBIN, NO_KEY`},
 		{"messageSize: 100\ntestDurationMinutes: 1\nconsumerBacklogSizeGB: 1\n", "consumerBacklogSizeGB: a backlog needs consumers, and a producerRate above 0"},
 	} {
 		file := filepath.Join(t.TempDir(), "w.yaml")

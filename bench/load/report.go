@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -16,78 +14,64 @@ func (r *Result) report(limits []latencyLimit) *reports.Result {
 	for _, limit := range limits {
 		part.Thresholds = append(part.Thresholds, limit.judge(r))
 	}
-	out := part.Measurements()
-	out.Records.Lost, out.Records.Redelivered = r.Missing, r.Duplicates
-	l := out.LoadTest
-	l.Generators = 1
+	var out *reports.Result
+	if part.Checked {
+		out = part.Findings()
+	} else {
+		out = r.receiptsOnly(part)
+	}
+	out.Records.Lost, out.Records.Redelivered = max(out.Records.Lost, r.Missing), r.Duplicates
 	if r.Seconds > 0 {
-		l.AckedPerSecond, l.DeliveredPerSecond = r.PublishRate(), r.ConsumeRate()
+		out.LoadTest.AckedPerSecond, out.LoadTest.DeliveredPerSecond = r.PublishRate(), r.ConsumeRate()
 	}
-	l.Unchecked = append(l.Unchecked, reports.UncheckedDuplicated, reports.UncheckedReordered)
-	if r.observed == nil {
-		l.Unchecked = append(l.Unchecked, reports.UncheckedStalls)
-	}
+	out.Groups = nil
 	for i := range r.Workload.subscriptions() {
 		out.Groups = append(out.Groups, reports.Group{Group: subscriptionName(i)})
 	}
-	if len(out.Groups) == 0 {
-		l.Unchecked = append(l.Unchecked, reports.UncheckedLost)
-		out.NotChecked = append(out.NotChecked, "whether records were lost: the workload has no consumer.")
-	} else {
-		out.Claims = []reports.Claim{{Name: "no_lost_acks", Made: true, Held: r.Missing == 0, Why: "every subscription must receive every acknowledged record"}}
-		out.NotChecked = append(out.NotChecked, "the order of records, and the log at the end. k6 checks both.")
-	}
-	if r.Missing > 0 {
+	switch {
+	case r.Missing > 0 && !out.HasReason(reports.RecordsLost):
 		out.Reasons = append(out.Reasons, reports.Reason{Kind: reports.RecordsLost, Text: r.remark()})
-	} else if !r.OK() {
+	case r.Failed > 0 || r.Unsent > 0:
 		out.Reasons = append(out.Reasons, reports.Reason{Kind: reports.ThresholdMissed, Text: r.remark()})
 	}
 	return part.Decide(out)
 }
 
-func (r *Result) part() *loadtest.Part {
-	part := loadtest.NewPart()
-	if r.observed != nil {
-		part.Stalls, part.States = r.observed.Stalls, r.observed.States
+// receiptsOnly is the report of a run whose logs were not checked.
+func (r *Result) receiptsOnly(part *loadtest.Part) *reports.Result {
+	out := part.Measurements()
+	l := out.LoadTest
+	l.Unchecked = append(l.Unchecked, reports.UncheckedDuplicated, reports.UncheckedReordered)
+	if r.Workload.subscriptions() == 0 {
+		l.Unchecked = append(l.Unchecked, reports.UncheckedLost)
+		out.Linearizability.Why = "the workload has no consumer"
+		out.NotChecked = append(out.NotChecked, "whether records were lost: the workload has no consumer.")
+		return out
 	}
-	part.Tool, part.Name, part.Target = loadtest.ToolBench, r.Workload.Name, r.Target
+	const why = "every subscription must receive every acknowledged record"
+	out.Claims = []reports.Claim{{Name: "no_lost_acks", Made: true, Held: r.Missing == 0, Why: why}}
+	out.Linearizability.Why = "the target tells no offsets"
+	out.NotChecked = append(out.NotChecked, "the order of records, and the log at the end: the target tells no offsets.")
+	return out
+}
+
+// part is what was recorded, with the counts of the receipts and with the seconds after the warm-up.
+func (r *Result) part() *loadtest.Part {
+	part := *r.recorded
 	part.Records = reports.Records{
 		Offered: r.Acked + r.Failed + r.Unsent, Acked: r.Acked, Unknown: r.Failed, Failed: r.Unsent,
 		Delivered: r.Received, Deliveries: r.Received + r.Duplicates,
 	}
-	if part.ProduceErrors = r.Failed; r.Failed > 0 {
-		part.Errors[r.FirstError] = r.Failed
-	}
+	part.Seconds = nil
 	for i, p := range r.Periods {
-		isWhole := i == 0 || p.At-r.Periods[i-1].At > periodLength/2
-		if !p.Warmup && isWhole {
+		if isWhole := i == 0 || p.length > periodLength/2; !p.Warmup && isWhole {
 			part.Seconds = append(part.Seconds, loadtest.Second{
 				Unix: r.Begin.Round(time.Second).Unix() + int64(i), Acked: p.Acked, Delivered: p.Received, Errors: p.Failed, Lag: p.Backlog,
-				Produce: p.packed.publish, EndToEnd: p.packed.endToEnd,
+				Produce: p.latencies[0], EndToEnd: p.latencies[2],
 			})
 		}
-	}
-	for nanos, micros := range map[loadtest.Histogram]*hdrhistogram.Histogram{part.Produce: r.total.publish, part.EndToEnd: r.total.endToEnd} {
-		eachLatency(micros, func(latency time.Duration, count int64) {
-			_ = nanos.RecordValues(int64(latency), count) // its range is the larger one
-		})
 	}
 	return &part
 }
 
 func subscriptionName(i int) string { return fmt.Sprintf("subscription-%d", i) }
-
-// pack keeps a period's latencies, which are in microseconds, in few bytes.
-func pack(micros *hdrhistogram.Histogram) loadtest.Packed {
-	var b loadtest.Buckets
-	eachLatency(micros, b.Record)
-	return b.Pack()
-}
-
-func eachLatency(micros *hdrhistogram.Histogram, visit func(latency time.Duration, count int64)) {
-	for _, bar := range micros.Distribution() {
-		if bar.Count > 0 {
-			visit(time.Duration(bar.From+bar.To)*time.Microsecond/2, bar.Count)
-		}
-	}
-}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -17,9 +18,10 @@ func measured(name string, rate float64) *Result {
 	r := &Result{
 		Workload: &Workload{Name: name, SubscriptionsPerTopic: 1, ConsumerPerSubscription: 1}, Target: "x|y", Repeat: 1, Begin: time.Unix(1000, 0),
 		Seconds: 1000 / rate, Acked: 1000, Received: 1000, published: 1000, consumed: 1000, total: newLatencies(),
-		Periods: []Period{{At: time.Second, Acked: 1000, Received: 1000, packed: &packedLatencies{}}},
+		Periods: []Period{{At: time.Second, Acked: 1000, Received: 1000, latencies: new([3]loadtest.Packed)}},
 	}
-	_ = r.total.publish.RecordValues(5000, 1000)
+	r.adopt(new(loadtest.NewPart(1)))
+	_ = r.total.publish.RecordValues(5e6, 1000)
 	return r
 }
 

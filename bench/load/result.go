@@ -3,6 +3,7 @@ package load
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -32,8 +33,8 @@ type Result struct {
 	FirstError string // what the first failed message was told
 	published  int64  // acknowledged in the time that was measured
 	consumed   int64
-	samples    []sample
-	observed   *loadtest.Part // the stalls and states of a Kafka target
+	recorded   *loadtest.Part
+	findings   []string // of the check of a Kafka target's logs
 }
 
 // Period is one second of a run.
@@ -41,16 +42,28 @@ type Period struct {
 	At                      time.Duration // its end, since the load began
 	Acked, Failed, Received int64
 	Backlog                 int64 // acknowledged and not yet received
-	latencies               latencies
 	Warmup                  bool
-	packed                  *packedLatencies // a pointer keeps the type comparable
+	measured                bool
+	length                  time.Duration
+	latencies               *[3]loadtest.Packed // in the order of latencies.all; a pointer keeps the type comparable
 }
 
-type packedLatencies struct{ publish, endToEnd loadtest.Packed }
-
 // OK tells whether the run may be compared with others: no message was lost, none
-// refused, and all that were due were sent.
-func (r *Result) OK() bool { return r.Missing == 0 && r.Failed == 0 && r.Unsent == 0 && r.Acked > 0 }
+// refused, all that were due were sent, and the check of the logs has passed.
+func (r *Result) OK() bool {
+	return r.Missing == 0 && r.Failed == 0 && r.Unsent == 0 && r.Acked > 0 && len(r.findings) == 0
+}
+
+// adopt completes the result with what the recorder has measured and checked.
+func (r *Result) adopt(part *loadtest.Part) {
+	part.Tool, part.Name, part.Target = loadtest.ToolBench, r.Workload.Name, r.Target
+	r.recorded, r.total.publish, r.total.endToEnd = part, part.Produce.Histogram, part.EndToEnd.Histogram
+	if part.Checked {
+		for _, reason := range part.Result().Reasons {
+			r.findings = append(r.findings, document.Clean(strings.TrimSuffix(reason.Text, ".")))
+		}
+	}
+}
 
 func (r *Result) title() string {
 	return document.Clean(fmt.Sprintf("%s on %s, run %d", r.Workload.Name, r.Target, r.Repeat))
@@ -69,7 +82,11 @@ func (r *Result) EndToEndMillis(quantile float64) float64 { return millis(r.tota
 
 // Histograms are the latencies of the whole run in microseconds, by name.
 func (r *Result) Histograms() map[string]*hdrhistogram.Histogram {
-	return map[string]*hdrhistogram.Histogram{"publish": r.total.publish, "publish-delay": r.total.delay, "end-to-end": r.total.endToEnd}
+	all := map[string]*hdrhistogram.Histogram{}
+	for i, h := range r.total.all() {
+		all[latencyNames[i]] = inMicros(h)
+	}
+	return all
 }
 
 // quantiles are those of the OpenMessaging Benchmark, with their names there.
@@ -80,7 +97,7 @@ var quantiles = []struct {
 
 // MarshalJSON implements json.Marshaler.
 func (r *Result) MarshalJSON() ([]byte, error) {
-	w := r.Workload
+	w, samples := r.Workload, samplesOf(r.Periods)
 	out := map[string]any{
 		"workload": w.Name, "driver": r.Target, "messageSize": w.MessageSize, "topics": w.Topics,
 		"partitions": w.PartitionsPerTopic, "producersPerTopic": w.ProducersPerTopic, "consumersPerTopic": w.ConsumerPerSubscription,
@@ -90,8 +107,8 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 	}
 	series := func(name string, of func(*sample) float64) {
 		values := []float64{}
-		for i := range r.samples {
-			values = append(values, of(&r.samples[i]))
+		for i := range samples {
+			values = append(values, of(&samples[i]))
 		}
 		out[name] = values
 	}
@@ -101,11 +118,11 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 	series("backlog", func(s *sample) float64 { return float64(s.backlog) })
 	for i, m := range []struct {
 		name, aggregated string
-		unit             float64 // in microseconds: that benchmark has the delay in µs, the others in ms
+		unit             float64 // in nanoseconds: that benchmark has the delay in µs, the others in ms
 	}{
-		{"publishLatency", "aggregatedPublishLatency", 1000},
-		{"publishDelayLatency", "aggregatedPublishDelayLatency", 1},
-		{"endToEndLatency", "aggregatedEndToEndLatency", 1000},
+		{"publishLatency", "aggregatedPublishLatency", 1e6},
+		{"publishDelayLatency", "aggregatedPublishDelayLatency", 1e3},
+		{"endToEndLatency", "aggregatedEndToEndLatency", 1e6},
 	} {
 		total := r.total.all()[i]
 		series(m.name+"Avg", func(s *sample) float64 { return s.latencies[i].mean / m.unit })

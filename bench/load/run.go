@@ -7,16 +7,22 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 )
 
 const (
 	// drainStallSeconds is how long the consumers may receive nothing, after the
 	// last message was acknowledged, before what is missing counts as missing.
 	drainStallSeconds = 10
-	// catchUpMax is how far a producer may be behind at the end and still send what
-	// is due: one that was only just woken has not failed to take the load.
-	catchUpMax   = 500 * time.Millisecond
-	periodLength = time.Second
+	// checkPatience is how long the final check waits for a cluster that makes no progress.
+	checkPatience = time.Minute
+	// longCheckRecords is how many records may take the final check some seconds.
+	longCheckRecords = 10_000_000
+	periodLength     = time.Second
 )
 
 // Run loads one target with a workload, once.
@@ -26,34 +32,35 @@ type Run struct {
 	Repeat   int
 	// Report is told of every second as it passes; nil is silence.
 	Report func(*Period)
+
+	progress func(text string) // of the final check; may be nil
 }
 
 // running is a run in progress.
 type running struct {
 	*Run
-	result                  Result
-	origin                  time.Time
-	window                  atomic.Pointer[window] // nil before the load begins
-	topics                  []string
-	producers               []*generator
-	consumers               []Consumer
-	publishes, delays, ends recorders
-	filler                  *payloads
-	search                  rateSearch
-	backlog                 backlogTest
-	samples                 sampler
-	duplicates              atomic.Int64
-	lastAck                 time.Duration // end of the last period with an acknowledgement, since the load began
-	acked                   atomic.Int64
-	failed                  atomic.Int64
-	received                atomic.Int64
-	firstErr                atomic.Pointer[error]
-	payloads                sync.Pool
-	last                    time.Duration // end of the last period, since the load began
+	result   Result
+	system   system
+	recorder *loadtest.Recorder
+	clock    loadgen.Since
+	origin   time.Duration          // when the clock began, in Unix time
+	window   atomic.Pointer[window] // nil before the load begins
+
+	topics    []string
+	senders   []*sender
+	consumers []Consumer
+	fillers   [][]byte
+	search    rateSearch
+	backlog   backlogTest
+
+	received, duplicates atomic.Int64
+	firstErr             atomic.Pointer[error]
+	lastAck              time.Duration // end of the last period with an acknowledgement, since the load began
+	last                 time.Duration // end of the last period, since the load began
 }
 
 // window is when messages are sent, and which of them are measured: those that
-// are due between warmup and end. All count from the origin.
+// are due between warmup and end. All are times of the run's clock.
 type window struct{ start, warmup, end time.Duration }
 
 // measures tells whether a message that was due then belongs to the result.
@@ -64,14 +71,13 @@ func (w *window) measures(intended time.Duration) bool {
 // Do carries the run out. An error says that it could not be; a system that lost
 // or refused messages is a result that is not OK.
 func (r *Run) Do(ctx context.Context) (result *Result, err error) {
-	g := &running{Run: r, result: Result{Workload: r.Workload, Target: r.Target.Name(), Repeat: r.Repeat, total: newLatencies()}}
-	g.payloads.New = func() any { b := make([]byte, r.Workload.MessageSize); return &b }
-	g.filler, g.samples.latencies = newPayloads(r.Workload), newLatencies()
+	g := &running{Run: r, system: systemOf(r.Target, r.Workload), fillers: newFillers(r.Workload)}
+	g.result = Result{Workload: r.Workload, Target: r.Target.Name(), Repeat: r.Repeat, total: latencies{delay: loadtest.NewHistogram()}}
+	if err := r.Workload.checkKeys(); err != nil {
+		return nil, err
+	}
 	g.search.rate.Store(searchStartRate)
 	g.backlog.configure(r.Workload)
-	if k, ok := r.Target.(*Kafka); ok {
-		k.messageBytes = r.Workload.MessageSize
-	}
 	name := time.Now().UnixNano()
 	for i := range r.Workload.Topics {
 		g.topics = append(g.topics, fmt.Sprintf("bench-%d-%d", name, i))
@@ -83,37 +89,60 @@ func (r *Run) Do(ctx context.Context) (result *Result, err error) {
 		// The topics are removed even when the run was interrupted.
 		err = errors.Join(err, r.Target.Remove(context.WithoutCancel(ctx), g.topics))
 	}()
-	if k, ok := r.Target.(*Kafka); ok {
-		k.observer = observe(k, g)
-		defer func() { g.result.observed, k.observer = k.observer.stop(), nil }()
+	g.recorder = loadtest.NewRecorder(loadtest.Options{
+		Check:     g.system.cluster().Connection != nil && r.Workload.subscriptions() > 0,
+		OwnTopics: true, Patience: checkPatience, Progress: r.progress,
+	})
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	if err = g.measure(ctx); err != nil {
+		giveUp() // the recorder then checks nothing
 	}
-	defer g.close()
-	if err := g.connect(ctx); err != nil {
-		return nil, err
+	if r.progress != nil && g.result.Acked >= longCheckRecords {
+		r.progress(fmt.Sprintf("checking %d records", g.result.Acked))
 	}
-	if err := g.load(ctx); err != nil {
+	part := g.recorder.Finish(ctx)
+	if err != nil {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("interrupted: %w", err)
 	}
-	if err := g.drain(ctx); err != nil {
-		return nil, err
-	}
-	if e := g.firstErr.Load(); e != nil && g.acked.Load() == 0 {
-		return nil, fmt.Errorf("%s acknowledged nothing: %w", r.Target.Name(), *e)
-	}
+	g.result.adopt(part)
 	return &g.result, nil
+}
+
+// measure is the time in which the clients run.
+func (g *running) measure(ctx context.Context) error {
+	defer g.close()
+	if err := g.connect(ctx); err != nil {
+		return err
+	}
+	if err := g.load(ctx); err != nil {
+		return err
+	}
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("interrupted: %w", err)
+	}
+	if err := g.drain(ctx); err != nil {
+		return err
+	}
+	if e := g.firstErr.Load(); e != nil && g.result.Acked == 0 {
+		return fmt.Errorf("%s acknowledged nothing: %w", g.Target.Name(), *e)
+	}
+	return nil
 }
 
 // connect starts the consumers, then the producers, which do not yet send.
 func (g *running) connect(ctx context.Context) error {
 	w := g.Workload
-	g.origin = time.Now()
+	now := time.Now()
+	g.clock, g.origin = loadgen.Since(now), time.Duration(loadtest.SteadyNanos(now))
 	for _, topic := range g.topics {
 		for s := range w.SubscriptionsPerTopic {
 			for range w.ConsumerPerSubscription {
-				c, err := g.Target.Consume(ctx, topic, subscriptionName(s), g.receiver(s))
+				reader := g.recorder.Reading(g.system.cluster(), topic, loadtest.Subscription{Group: subscriptionName(s)})
+				c, err := g.system.consume(ctx, topic, subscriptionName(s), g.receiver(s, reader))
 				if err != nil {
 					return fmt.Errorf("consume %s from %s: %w", topic, g.Target.Name(), err)
 				}
@@ -121,12 +150,13 @@ func (g *running) connect(ctx context.Context) error {
 			}
 		}
 		for range w.ProducersPerTopic {
-			p := newGenerator(g, len(g.producers))
+			s := &sender{of: g, number: len(g.senders), topic: g.recorder.Sending(g.system.cluster(), topic, g.system.sender())}
+			s.receipts.received = make([]numberSet, w.subscriptions())
 			var err error
-			if p.producer, err = g.Target.Produce(topic, p.fate); err != nil {
+			if s.producer, err = g.system.produce(topic, s.note); err != nil {
 				return fmt.Errorf("produce to %s of %s: %w", topic, g.Target.Name(), err)
 			}
-			g.producers = append(g.producers, p)
+			g.senders = append(g.senders, s)
 		}
 	}
 	for _, c := range g.consumers {
@@ -138,7 +168,7 @@ func (g *running) connect(ctx context.Context) error {
 }
 
 func (g *running) close() {
-	for _, p := range g.producers {
+	for _, p := range g.senders {
 		p.producer.Close()
 	}
 	for _, c := range g.consumers {
@@ -146,27 +176,45 @@ func (g *running) close() {
 	}
 }
 
-// now is the time since the run's origin.
-func (g *running) now() time.Duration { return time.Since(g.origin) }
-
-func (g *running) receiver(subscription int) func(payload []byte) {
-	end := g.ends.of(len(g.consumers))
-	return func(payload []byte) {
+// receiver returns what takes the records of a consumer. A record that has changed counts as not received.
+func (g *running) receiver(subscription int, reader *loadtest.Reader) func([]*kgo.Record) {
+	return func(records []*kgo.Record) {
 		g.backlog.wait()
-		intended, id, ok := stamps(payload)
-		w := g.window.Load() // once it is set, g.producers is complete
-		if !ok || w == nil || id.producer >= len(g.producers) || id.sequence >= g.producers[id.producer].sent.Load() {
+		if g.window.Load() == nil { // once it is set, g.senders is complete
 			return
 		}
-		if !g.producers[id.producer].receipts.receive(subscription, id.sequence) {
-			g.duplicates.Add(1)
-			return
+		now := time.Unix(0, int64(g.origin+g.clock.Now()))
+		var received, duplicates int64
+		for _, r := range records {
+			stamp, isOurs := g.stampOf(r.Value)
+			switch {
+			case !isOurs:
+				continue
+			case g.senders[stamp.ID.Producer()].receipts.receive(subscription, numberOf(stamp.ID)):
+				received++
+			default:
+				duplicates++
+			}
+			r.Timestamp = time.Unix(0, int64(stamp.Due)) // the recorder knows no short stamp
 		}
-		g.received.Add(1)
-		if w.measures(intended) {
-			end.record(g.now() - intended)
-		}
+		reader.Delivered(records, now, nil)
+		g.duplicates.Add(duplicates)
+		g.received.Add(received)
 	}
+}
+
+// stampOf reports whether a payload is as this run has sent it.
+func (g *running) stampOf(payload []byte) (stamp loadgen.Stamp, isOurs bool) {
+	isOurs = len(payload) == g.Workload.MessageSize
+	if len(payload) < loadgen.StampBytes {
+		stamp, _ = loadgen.PeekStamp(payload)
+	} else {
+		var err error
+		stamp, err = loadgen.ReadStamp(payload)
+		isOurs = isOurs && err == nil && stamp.Source == g.recorder.Generator()
+	}
+	sender, number := int(stamp.ID.Producer()), numberOf(stamp.ID)
+	return stamp, isOurs && sender < len(g.senders) && number >= 0 && number < g.senders[sender].sent.Load()
 }
 
 // load sends until the end, and collects a period every second.
@@ -174,15 +222,16 @@ func (g *running) load(ctx context.Context) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer g.backlog.resume()
-	start := g.now()
-	w := &window{start: start, warmup: start + g.Workload.warmup(), end: endUnknown}
+	start := g.clock.Now()
+	w := &window{start: start, warmup: start + g.Workload.warmup(), end: loadgen.Never}
 	if g.backlog.phase == backlogDone {
 		w.end = w.warmup + g.Workload.duration()
 	}
 	g.window.Store(w)
+	g.recorder.Measure(int64(g.origin+w.start), int64(g.origin+w.warmup))
 	g.result.Begin = time.Now()
 	var group sync.WaitGroup
-	for _, p := range g.producers {
+	for _, p := range g.senders {
 		group.Go(func() { p.run(ctx) })
 	}
 	stopped := make(chan struct{})
@@ -195,54 +244,66 @@ func (g *running) load(ctx context.Context) (err error) {
 		case <-stopped:
 			running = false
 		}
-		p, length := g.period(g.window.Load())
+		p := g.period(g.window.Load(), !running)
 		if running && err == nil {
-			if err = g.control(&p, length); err != nil {
+			if err = g.control(&p); err != nil {
 				cancel()
 			}
 		}
 	}
-	for _, p := range g.producers {
+	for _, p := range g.senders {
 		g.result.Unsent += p.unsent
 	}
-	g.result.samples = g.samples.finish()
 	return err
 }
 
 // period closes a second.
-func (g *running) period(w *window) (p Period, length time.Duration) {
-	now, began := g.now(), w.start+g.last
+func (g *running) period(w *window, isLast bool) Period {
+	now, began, r := g.clock.Now(), w.start+g.last, &g.result
 	g.last = now - w.start
-	p = Period{At: g.last, latencies: g.latencies(), Warmup: began < w.warmup}
-	r := &g.result
-	acked, failed, received := g.acked.Load(), g.failed.Load(), g.received.Load()
-	p.Acked, p.Failed, p.Received = acked-r.Acked, failed-r.Failed, received-r.Received
-	p.Backlog = max(0, acked*int64(g.Workload.subscriptions())-received)
-	r.Acked, r.Failed, r.Received = acked, failed, received
-	if !p.Warmup && began < w.end {
+	p := Period{At: g.last, Warmup: began < w.warmup, length: now - began}
+	p.measured = !p.Warmup && began < w.end
+	acked, failed, received := r.Acked, r.Failed, r.Received
+	delays := g.count()
+	p.Acked, p.Failed, p.Received = r.Acked-acked, r.Failed-failed, r.Received-received
+	p.Backlog = max(0, r.Acked*int64(g.Workload.subscriptions())-r.Received)
+	if isLast {
+		now += periodLength // the second that has begun belongs to it too
+	}
+	publish, endToEnd := g.recorder.TakeSeconds(int64(g.origin + now))
+	p.latencies = &[3]loadtest.Packed{publish, delays, endToEnd}
+	delays.RecordIn(r.total.delay)
+	if p.measured {
 		r.published += p.Acked
 		r.consumed += p.Received
-		r.Seconds += (now - began).Seconds()
-		g.samples.add(&p, now-began)
+		r.Seconds += p.length.Seconds()
 	}
-	r.total.merge(&p.latencies)
 	if g.Report != nil {
 		g.Report(&p)
 	}
-	p.packed = &packedLatencies{pack(p.latencies.publish), pack(p.latencies.endToEnd)}
-	p.latencies = latencies{} // too large to keep for every second
 	r.Periods = append(r.Periods, p)
-	return p, now - began
+	return p
+}
+
+// count brings the result's counts up to date, and returns the delays of the sends since the last call.
+func (g *running) count() loadtest.Packed {
+	var delays loadtest.Buckets
+	for _, s := range g.senders {
+		s.flush(&delays)
+	}
+	r, records := &g.result, g.recorder.Records()
+	r.Acked, r.Failed, r.Received, r.Duplicates = records.Acked, records.Unknown, g.received.Load(), g.duplicates.Load()
+	return delays.Pack()
 }
 
 // control adjusts a rate that is searched for, and moves a backlog test on.
-func (g *running) control(p *Period, length time.Duration) error {
-	if g.Workload.ProducerRate == 0 && length > periodLength/2 {
+func (g *running) control(p *Period) error {
+	if g.Workload.ProducerRate == 0 && p.length > periodLength/2 {
 		done, backlog := p.Acked, p.Backlog
 		if n := int64(g.Workload.subscriptions()); n > 0 {
 			done, backlog = min(done, p.Received/n), backlog/n
 		}
-		g.search.adjust(float64(done)/length.Seconds(), backlog)
+		g.search.adjust(float64(done)/p.length.Seconds(), backlog)
 	}
 	if p.Acked > 0 {
 		g.lastAck = p.At
@@ -256,26 +317,17 @@ func (g *running) control(p *Period, length time.Duration) error {
 	drained, err := g.backlog.advance(p.Backlog)
 	if drained { // testDurationMinutes counts from here, as in the OpenMessaging Benchmark
 		w := *g.window.Load()
-		w.end = g.now() + g.Workload.duration()
+		w.end = g.clock.Now() + g.Workload.duration()
 		g.window.Store(&w)
 	}
 	return err
 }
 
-// latencies takes what has been recorded since it was last asked.
-func (g *running) latencies() latencies {
-	l := newLatencies()
-	g.publishes.take(l.publish)
-	g.delays.take(l.delay)
-	g.ends.take(l.endToEnd)
-	return l
-}
-
 // missing counts the acknowledged messages that a subscription has not received. No send may be in flight.
 func (g *running) missing() int64 {
-	count := g.acked.Load() * int64(g.Workload.subscriptions())
-	for _, p := range g.producers {
-		count -= p.receipts.ackedAndReceived()
+	count := g.result.Acked*int64(g.Workload.subscriptions()) - g.result.Received
+	for _, s := range g.senders {
+		count += s.receipts.ofFailed()
 	}
 	return count
 }
@@ -283,7 +335,7 @@ func (g *running) missing() int64 {
 // drain waits for the fate of every message and for every acknowledged one to be
 // received.
 func (g *running) drain(ctx context.Context) error {
-	for _, p := range g.producers {
+	for _, p := range g.senders {
 		flush, cancel := context.WithTimeout(ctx, (deliverySeconds+drainStallSeconds)*time.Second)
 		err := p.producer.Flush(flush)
 		cancel()
@@ -293,14 +345,13 @@ func (g *running) drain(ctx context.Context) error {
 	}
 	ticker := time.NewTicker(20 * time.Millisecond)
 	defer ticker.Stop()
-	last, lastAt := int64(-1), g.now()
+	last, lastAt := int64(-1), g.clock.Now()
 	for {
-		received := g.received.Load()
-		if received >= g.acked.Load()*int64(g.Workload.subscriptions()) && g.missing() <= 0 || g.now()-lastAt > drainStallSeconds*time.Second {
+		if g.count(); g.missing() <= 0 || g.clock.Now()-lastAt > drainStallSeconds*time.Second {
 			break
 		}
-		if received != last {
-			last, lastAt = received, g.now()
+		if g.result.Received != last {
+			last, lastAt = g.result.Received, g.clock.Now()
 		}
 		select {
 		case <-ticker.C:
@@ -308,89 +359,9 @@ func (g *running) drain(ctx context.Context) error {
 			return fmt.Errorf("interrupted: %w", ctx.Err())
 		}
 	}
-	r := &g.result
-	r.Acked, r.Failed, r.Received = g.acked.Load(), g.failed.Load(), g.received.Load()
-	r.Missing, r.Duplicates = max(0, g.missing()), g.duplicates.Load()
+	g.result.Missing = max(0, g.missing())
 	if e := g.firstErr.Load(); e != nil {
-		r.FirstError = (*e).Error()
+		g.result.FirstError = (*e).Error()
 	}
-	tail := g.latencies()
-	r.total.merge(&tail)
 	return nil
-}
-
-// generator sends the messages of one producer when they are due.
-type generator struct {
-	of             *running
-	producer       Producer
-	number         int
-	publish, delay *recorder
-	payloads       payloads
-	keys           *keys
-	sent           atomic.Int64
-	receipts       receipts
-	unsent         int64
-}
-
-func newGenerator(g *running, number int) *generator {
-	p := &generator{of: g, number: number, publish: g.publishes.of(number), delay: g.delays.of(number),
-		payloads: *g.filler, keys: newKeys(g.Workload.KeyDistributor, number)}
-	p.receipts.received = make([]bitset, g.Workload.subscriptions())
-	return p
-}
-
-// run sends until the end. At a fixed rate, message i of a producer is due i
-// intervals after the start, whatever became of those before it.
-func (p *generator) run(ctx context.Context) {
-	g, rate := p.of, int64(p.of.Workload.ProducerRate)
-	producers := int64(len(g.producers))
-	intended := g.now()
-	for i := int64(0); ctx.Err() == nil; i++ {
-		w, now := g.window.Load(), g.now()
-		switch {
-		case rate >= rateUnlimited:
-			intended = now
-		case rate == 0: // a search gives up on what it could not send in time
-			intended = max(intended+time.Duration(producers*int64(time.Second)/g.search.rate.Load()), now-periodLength/10)
-		default: // the producers take turns, so that together they are evenly spaced
-			n := i*producers + int64(p.number)
-			intended = w.start + time.Duration(n/rate)*time.Second + time.Duration(n%rate*int64(time.Second)/rate)
-			if intended < w.end && now >= w.end+catchUpMax {
-				p.unsent = max(0, int64((w.end-w.start).Seconds()*float64(rate))/producers-i)
-				return
-			}
-		}
-		if intended >= w.end {
-			return
-		}
-		if intended > now {
-			time.Sleep(intended - now)
-			now = g.now()
-		}
-		if w.measures(intended) {
-			p.delay.record(now - intended)
-		}
-		payload := *g.payloads.Get().(*[]byte)
-		p.payloads.fill(payload)
-		stamp(payload, intended, messageID{p.number, i})
-		p.sent.Store(i + 1)
-		p.producer.Send(p.keys.key(), payload)
-	}
-}
-
-// fate is called with the outcome of each message.
-func (p *generator) fate(payload []byte, err error) {
-	g := p.of
-	intended, id, _ := stamps(payload)
-	if err != nil {
-		p.receipts.fail(id.sequence)
-		g.failed.Add(1)
-		g.firstErr.CompareAndSwap(nil, &err)
-	} else {
-		g.acked.Add(1)
-		if g.window.Load().measures(intended) {
-			p.publish.record(g.now() - intended)
-		}
-	}
-	g.payloads.Put(&payload)
 }

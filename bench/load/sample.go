@@ -1,6 +1,7 @@
 package load
 
 import (
+	"slices"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -8,17 +9,17 @@ import (
 	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
-// samplePeriod is the distance between two values of a series that the OpenMessaging Benchmark's charts assume.
-const samplePeriod = 10 * time.Second
+// periodsPerSample gives the 10 s between two values of a series that the OpenMessaging Benchmark's charts assume.
+const periodsPerSample = 10
 
-// sample sums up the periods of one samplePeriod.
+// sample sums up some periods.
 type sample struct {
 	seconds                          float64
 	acked, failed, received, backlog int64
 	latencies                        [3]summary // in the order of latencies.all
 }
 
-// summary is a histogram's mean and its values at the quantiles, in microseconds.
+// summary is a histogram's mean and its values at the quantiles, in nanoseconds.
 type summary struct {
 	mean float64
 	at   []float64
@@ -32,37 +33,26 @@ func summarize(h *hdrhistogram.Histogram) summary {
 	return s
 }
 
-// sampler collects measured periods into samples.
-type sampler struct {
-	done      []sample
-	open      sample
-	latencies latencies
-}
-
-func (s *sampler) add(p *Period, length time.Duration) {
-	s.open.seconds += length.Seconds()
-	s.open.acked += p.Acked
-	s.open.failed += p.Failed
-	s.open.received += p.Received
-	s.open.backlog = p.Backlog
-	s.latencies.merge(&p.latencies)
-	if s.open.seconds > (samplePeriod - periodLength/2).Seconds() {
-		s.close()
+// samplesOf sums up the measured periods. It keeps a last, shorter sample unless that is too short to mean anything.
+func samplesOf(periods []Period) (samples []sample) {
+	measured, histograms := slices.DeleteFunc(slices.Clone(periods), func(p Period) bool { return !p.measured }), newLatencies()
+	for some := range slices.Chunk(measured, periodsPerSample) {
+		var s sample
+		var length time.Duration
+		for _, p := range some {
+			length += p.length
+			s.acked, s.failed, s.received, s.backlog = s.acked+p.Acked, s.failed+p.Failed, s.received+p.Received, p.Backlog
+			for i, h := range histograms.all() {
+				p.latencies[i].RecordIn(h)
+			}
+		}
+		for i, h := range histograms.all() {
+			s.latencies[i] = summarize(h)
+			h.Reset()
+		}
+		if s.seconds = length.Seconds(); length >= periodLength || len(samples) == 0 {
+			samples = append(samples, s)
+		}
 	}
-}
-
-func (s *sampler) close() {
-	for i, h := range s.latencies.all() {
-		s.open.latencies[i] = summarize(h)
-		h.Reset()
-	}
-	s.done, s.open = append(s.done, s.open), sample{}
-}
-
-// finish keeps a last, shorter sample unless it is too short to mean anything.
-func (s *sampler) finish() []sample {
-	if s.open.seconds >= periodLength.Seconds() || len(s.done) == 0 && s.open.seconds > 0 {
-		s.close()
-	}
-	return s.done
+	return samples
 }

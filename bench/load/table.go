@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/reports/document"
 )
 
@@ -16,10 +17,14 @@ func PrintPeriod(w io.Writer, r *Run, p *Period) {
 	if p.Warmup {
 		phase = " (warm-up)"
 	}
+	publish := loadtest.NewHistogram()
+	if p.latencies != nil {
+		p.latencies[0].RecordIn(publish)
+	}
 	megabytes := float64(p.Acked) * float64(r.Workload.MessageSize) / (1 << 20)
 	_, _ = fmt.Fprintf(w, "%s %.0fs: %d records sent, %.1f records/sec (%.2f MB/sec), %.2f ms avg latency, %.2f ms max latency, %d behind%s\n",
 		document.Clean(r.Target.Name()), p.At.Seconds(), p.Acked, float64(p.Acked), megabytes,
-		p.latencies.publish.Mean()/1000, float64(p.latencies.publish.Max())/1000, p.Backlog, phase)
+		publish.Mean()/1e6, millis(publish, 100), p.Backlog, phase)
 }
 
 // PrintTotal writes a whole run in the same way.
@@ -27,7 +32,7 @@ func PrintTotal(w io.Writer, r *Result) {
 	megabytes := r.PublishRate() * float64(r.Workload.MessageSize) / (1 << 20)
 	_, _ = fmt.Fprintf(w, "%s run %d: %d records sent, %.1f records/sec (%.2f MB/sec), %.2f ms avg latency, %.2f ms max latency, "+
 		"%.2f ms 50th, %.2f ms 95th, %.2f ms 99th, %.2f ms 99.9th.\n",
-		document.Clean(r.Target), r.Repeat, r.Acked, r.PublishRate(), megabytes, r.total.publish.Mean()/1000, float64(r.total.publish.Max())/1000,
+		document.Clean(r.Target), r.Repeat, r.Acked, r.PublishRate(), megabytes, r.total.publish.Mean()/1e6, r.PublishMillis(100),
 		r.PublishMillis(50), r.PublishMillis(95), r.PublishMillis(99), r.PublishMillis(99.9))
 	_, _ = fmt.Fprintf(w, "%s run %d: %d received, %.1f records/sec, end to end %.2f ms 50th, %.2f ms 99th, %.2f ms 99.9th. %s\n",
 		document.Clean(r.Target), r.Repeat, r.Received, r.ConsumeRate(),
@@ -49,6 +54,7 @@ func (r *Result) remark() string {
 			parts = append(parts, fmt.Sprintf("%d %s", p.n, p.text))
 		}
 	}
+	parts = append(parts, r.findings...)
 	if len(parts) == 0 && r.Workload.subscriptions() == 0 {
 		return "No consumer checked the records."
 	}

@@ -3,6 +3,7 @@ package load
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/windtunnel/windtunnel/bench/workloads"
+	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
 	"github.com/windtunnel/windtunnel/internal/text/textfile"
 	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 )
@@ -38,16 +40,13 @@ type Workload struct {
 
 const (
 	// messageSizeMin holds the intended time of the send and the message's id.
-	messageSizeMin = payloadHeaderBytes
+	messageSizeMin = loadgen.ShortStampBytes
 	messageSizeMax = 16 << 20
 	topicsMax      = 1_000_000
-	producersMax   = 1 << producerBits
+	producersMax   = 1 << 23
 	backlogGBMax   = 1 << 20
 	clientsMax     = 10_000
 )
-
-// keyDistributors are the ways in which keys are chosen.
-var keyDistributors = []string{"NO_KEY", "KEY_ROUND_ROBIN", "RANDOM_NANO"}
 
 // ReadWorkload reads a workload file. An error names the file, the line and
 // what would be right.
@@ -97,8 +96,12 @@ func (w *Workload) check() error {
 	case w.RandomBytesRatio < 0 || w.RandomBytesRatio > 1:
 		return fmt.Errorf("randomBytesRatio: %v is not in 0..1", w.RandomBytesRatio)
 	}
-	if !slices.Contains(keyDistributors, w.KeyDistributor) {
-		return fmt.Errorf("keyDistributor: %q is not one of %s", w.KeyDistributor, strings.Join(keyDistributors, ", "))
+	return w.checkKeys()
+}
+
+func (w *Workload) checkKeys() error {
+	if w.KeyDistributor != "" && keyDistributors[w.KeyDistributor] == nil {
+		return fmt.Errorf("keyDistributor: %q is not one of %s", w.KeyDistributor, strings.Join(sortedKeys(keyDistributors), ", "))
 	}
 	return nil
 }
@@ -112,6 +115,8 @@ func (w *Workload) duration() time.Duration { return minutes(w.TestDurationMinut
 func (w *Workload) warmup() time.Duration   { return minutes(w.WarmupDurationMinutes) }
 
 func minutes(m float64) time.Duration { return time.Duration(m * float64(time.Minute)) }
+
+func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 // Driver is an OpenMessaging Benchmark driver file for Kafka: what its topics
 // and clients are configured with, in Kafka's own property names.

@@ -6,6 +6,8 @@ import (
 	"math/bits"
 	"time"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"github.com/windtunnel/windtunnel/internal/check/percentile"
 )
 
@@ -60,6 +62,12 @@ func (b *Buckets) merge(other *Buckets) {
 	}
 }
 
+// MoveTo adds the latencies to others, and forgets them.
+func (b *Buckets) MoveTo(other *Buckets) {
+	other.merge(b)
+	b.reset()
+}
+
 func (b *Buckets) reset() { b.counts, b.total = b.counts[:0], 0 }
 
 // bucketAt returns the bucket of a quantile from 0 to 1.
@@ -111,6 +119,15 @@ func (p Packed) addTo(b *Buckets) error {
 		b.add(bucket, int64(count))
 	}
 	return nil
+}
+
+// RecordIn adds the latencies to a histogram of NewHistogram.
+func (p Packed) RecordIn(h *hdrhistogram.Histogram) {
+	for bucket, count := range unpack(p).counts {
+		if count > 0 {
+			_ = h.RecordValues(int64(min(middleOf(bucket), latencyMax)), count) // it is within the bounds
+		}
+	}
 }
 
 // unpack returns the sum of histograms that ReadPart has accepted, or Pack has made.

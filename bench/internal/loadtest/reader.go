@@ -52,13 +52,17 @@ func (r *Recorder) Reading(c Cluster, topic string, s Subscription) *Reader {
 	t := r.topic(c, topic)
 	if s.Group != "" {
 		s.Consumer = 0
-		r.watchers[c.ID].WatchGroup(s.Group)
 	}
 	if i := slices.IndexFunc(t.readers, func(o *Reader) bool { return o.Group == s.Group && o.Consumer == s.Consumer }); i >= 0 {
 		return t.readers[i]
 	}
 	t.cluster.Connection = c.Connection // a producer's login may not be allowed to read
-	r.watchers[c.ID].WatchOffsets(topic)
+	if !r.options.OwnTopics {
+		r.watchers[c.ID].WatchOffsets(topic)
+		if s.Group != "" {
+			r.watchers[c.ID].WatchGroup(s.Group)
+		}
+	}
 	reader := &Reader{Subscription: s, topic: t, began: time.Now().UnixNano(), partitions: map[int32]*readPartition{}}
 	t.readers = append(t.readers, reader)
 	return reader
@@ -87,13 +91,15 @@ func (d *Reader) Assign(partitions []int32, change int) {
 	}
 }
 
-// Delivered records some records of one partition, and passes the latency of each on to a series.
+// Delivered records some records of one partition, and passes the latency of each on to a series, which may be nil.
 func (d *Reader) Delivered(records []*kgo.Record, now time.Time, samples *Series) {
 	t, r, at := d.topic, d.topic.recorder, now.UnixNano()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := d.partition(records[0].Partition)
-	p.fetch.Served(t.availableAt(records[0], at), at)
+	if since := t.availableAt(records[0], at); since >= r.measuredFrom {
+		p.fetch.Served(since, at)
+	}
 	p.waiting = 0
 	p.stuck = false
 	d.deliveries += int64(len(records))
@@ -101,9 +107,12 @@ func (d *Reader) Delivered(records []*kgo.Record, now time.Time, samples *Series
 	var fresh int64
 	steady := SteadyNanos(now)
 	for _, record := range records {
-		latency := time.Duration(at - dueOf(record))
-		r.endToEnd.record(latency)
-		samples.Record(latency, at)
+		if due := dueOf(record); due >= r.measuredFrom || r.measuredFrom == 0 {
+			r.endToEnd.record(time.Duration(at - due))
+			if samples != nil {
+				samples.Record(time.Duration(at-due), at)
+			}
+		}
 		if record.Offset < p.position && record.LeaderEpoch > p.epoch { // the log was truncated, and these are other records
 			p.delivered.cut(record.Offset)
 		}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -24,6 +25,9 @@ type Options struct {
 	Check    bool          // it verifies the acknowledged records of each topic at its end
 	Patience time.Duration // how long that waits for a cluster that makes no progress
 	Progress func(text string)
+	// OwnTopics is set if the process has created the topics, and is their only client. The cluster is then not asked for the lag,
+	// the final read begins where the consumers have stopped, and Finish checks nothing once its context has ended.
+	OwnTopics bool
 }
 
 // Recorder collects what the clients of one process see. It is safe for concurrent use.
@@ -38,6 +42,8 @@ type Recorder struct {
 	shared            bool // other processes run the same test
 	produce, endToEnd latencies
 	second            int64 // the open one, in Unix time
+	secondsFrom       int64 // the nanosecond within a second of the wall clock at which each second begins
+	measuredFrom      int64 // a record that is due earlier counts for no latency and no stall
 	topics            []*Topic
 	watchers          map[string]*Watcher // by cluster
 	incarnations      map[[2]string]int   // by cluster and topic
@@ -78,7 +84,7 @@ func (r *Recorder) Share() {
 	r.shared = true
 }
 
-// Cluster is a cluster's id, and the options with which a client connects to it.
+// Cluster is a cluster's id, and the options with which a client connects to it. Without options, it is asked nothing.
 type Cluster struct {
 	ID         string
 	Connection []kgo.Opt
@@ -112,6 +118,9 @@ func (t *Topic) partition(number int32) *topicPartition {
 	return t.partitions[number]
 }
 
+// ownTopicsWatchedMax keeps the requests for metadata from becoming part of the load.
+const ownTopicsWatchedMax = 100
+
 func (r *Recorder) topic(c Cluster, name string) *Topic {
 	if i := slices.IndexFunc(r.topics, func(t *Topic) bool { return t.name == name && t.cluster.ID == c.ID }); i >= 0 {
 		return r.topics[i]
@@ -119,7 +128,9 @@ func (r *Recorder) topic(c Cluster, name string) *Topic {
 	if r.watchers[c.ID] == nil {
 		r.watchers[c.ID] = NewWatcher(c.Connection)
 	}
-	r.watchers[c.ID].Watch(name)
+	if !r.options.OwnTopics || len(r.topics) < ownTopicsWatchedMax {
+		r.watchers[c.ID].Watch(name)
+	}
 	r.part.Running.cover(time.Now().UnixNano(), 0)
 	t := &Topic{recorder: r, name: name, cluster: c, key: TopicKey{Cluster: c.ID}, idempotent: true}
 	t.key.Incarnation = r.incarnations[[2]string{c.ID, name}]
@@ -169,9 +180,22 @@ var ErrTestEnded = errors.New("the test has ended")
 
 // Produced records the outcome of a record.
 func (t *Topic) Produced(record *kgo.Record, o Outcome) {
+	t.recorder.mu.Lock()
+	defer t.recorder.mu.Unlock()
+	t.produced(record, o)
+}
+
+// ProducedAll records many outcomes, and locks the recorder only once.
+func (t *Topic) ProducedAll(outcomes iter.Seq2[*kgo.Record, Outcome]) {
+	t.recorder.mu.Lock()
+	defer t.recorder.mu.Unlock()
+	for record, o := range outcomes {
+		t.produced(record, o)
+	}
+}
+
+func (t *Topic) produced(record *kgo.Record, o Outcome) {
 	r := t.recorder
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	due := o.At - int64(o.Latency)
 	second := r.secondAt(o.At)
 	r.part.Records.Offered++
@@ -182,12 +206,14 @@ func (t *Topic) Produced(record *kgo.Record, o Outcome) {
 	}
 	r.part.Records.Acked++
 	second.Acked++
-	r.produce.record(o.Latency)
 	p := t.partition(record.Partition)
 	if o.At-max(due, p.produce.served) >= int64(stallMin) {
 		p.resumedAt = o.At
 	}
-	p.produce.Served(due, o.At)
+	if due >= r.measuredFrom {
+		r.produce.record(o.Latency)
+		p.produce.Served(due, o.At)
+	}
 	p.ackedTo, p.lastAckedEnd = max(p.ackedTo, o.Offset+1), o.Offset+1
 	if t.ledger != nil && !t.finished {
 		t.ledger.Acked(record, audit.Ack{ID: o.ID, Offset: o.Offset, Sent: due, At: o.At})
@@ -210,7 +236,9 @@ func (t *Topic) failed(record *kgo.Record, o Outcome, second *Second) {
 	if record.Partition >= 0 && record.Partition < partitionsMax {
 		stalled = &t.partition(record.Partition).produce
 	}
-	stalled.Failed(o.At-int64(o.Latency), o.At)
+	if due := o.At - int64(o.Latency); due >= r.measuredFrom {
+		stalled.Failed(due, o.At)
+	}
 }
 
 // partitionsMax bounds the partition that a failed record may name.
@@ -245,7 +273,7 @@ func (r *Recorder) ConsumerFailed(err error) {
 
 // secondAt returns the open second, which never goes back.
 func (r *Recorder) secondAt(unixNanos int64) *Second {
-	if unix := unixNanos / int64(time.Second); unix > r.second {
+	if unix := (unixNanos - r.secondsFrom) / int64(time.Second); unix > r.second {
 		r.closeSecond()
 		r.second = unix
 		r.part.Seconds = append(r.part.Seconds, Second{Unix: unix})
@@ -344,8 +372,9 @@ const checksAtOnce = 4
 func (t *Topic) finish(ctx context.Context, w *Watcher) {
 	r := t.recorder
 	var checks []Check
-	if t.ledger != nil {
+	if isAbandoned := r.options.OwnTopics && ctx.Err() != nil; t.ledger != nil && !isAbandoned {
 		reading := audit.Reading{Connection: t.cluster.Connection, TopicID: w.TopicID(t.name), Patience: r.options.Patience, Progress: r.options.Progress}
+		reading.AfterDeliveries = r.options.OwnTopics
 		checks = append(checks, Check{Result: t.ledger.Check(ctx, reading), Idempotent: t.idempotent, TopicKey: t.key})
 	}
 	if len(t.readers) > 0 {

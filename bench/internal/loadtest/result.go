@@ -40,11 +40,14 @@ const (
 )
 
 // Result returns the report of a part, with its verdict.
-func (p *Part) Result() *reports.Result {
+func (p *Part) Result() *reports.Result { return p.Decide(p.Findings()) }
+
+// Findings returns the report without its thresholds, and without a verdict.
+func (p *Part) Findings() *reports.Result {
 	r := p.Measurements()
 	p.addChecks(r)
 	p.addLinearizability(r)
-	return p.Decide(r)
+	return r
 }
 
 // Measurements returns the report without the checks of records, and without a verdict.
@@ -144,11 +147,12 @@ func (p *Part) addCheckedRecords(r *reports.Result) {
 		r.NotChecked = append(r.NotChecked, records(total.Removed)+" that retention or compaction removed before a consumer or the final read got there.")
 	}
 	if total.Unidentified > 0 {
-		r.NotChecked = append(r.NotChecked, records(total.Unidentified)+" that were sent with acks=0 and carry no id; generate() gives records of 32 bytes one.")
+		r.NotChecked = append(r.NotChecked, records(total.Unidentified)+
+			" that were sent with acks=0 and carry no id; generated records of 32 bytes have one.")
 	}
 	if total.LossOnly > 0 {
 		r.NotChecked = append(r.NotChecked, "duplicates and order of "+records(total.LossOnly)+
-			", which were checked for loss only. That takes generate(), 32 bytes and a topic without compaction.")
+			", which were checked for loss only. That takes generated records, 32 bytes and a topic without compaction.")
 	}
 	if total.LossOnly > 0 && total.LossOnly+total.Lost+r.Records.Unverified == total.Acked {
 		r.LoadTest.Unchecked = append(r.LoadTest.Unchecked, reports.UncheckedDuplicated, reports.UncheckedReordered)
@@ -156,8 +160,11 @@ func (p *Part) addCheckedRecords(r *reports.Result) {
 	}
 	for _, c := range p.Checks {
 		if unverified := c.Total().Unverified; unverified > 0 {
-			r.Reasons = append(r.Reasons, reports.Reason{Kind: reports.NotFullyRead, Text: fmt.Sprintf(
-				"%s of %s could not be verified: %s. KAFKA_CHECK=false turns the check off.", records(unverified), c.Topic, c.Why)})
+			text := fmt.Sprintf("%s of %s could not be verified: %s.", records(unverified), c.Topic, c.Why)
+			if p.Tool != ToolBench {
+				text += " KAFKA_CHECK=false turns the check off."
+			}
+			r.Reasons = append(r.Reasons, reports.Reason{Kind: reports.NotFullyRead, Text: text})
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // Watcher polls a cluster for the leaders and ISRs of some topics, and for the offsets that lag is computed from. It
 // keeps what it last learned while the cluster does not respond.
 type Watcher struct {
-	client  *kgo.Client // nil if the options are invalid, which the test's own clients report
+	client  *kgo.Client // nil without options, and if they are invalid, which the test's own clients report
 	stop    context.CancelFunc
 	polling sync.WaitGroup
 
@@ -62,6 +62,9 @@ const (
 func NewWatcher(connection []kgo.Opt) *Watcher {
 	ctx, stop := context.WithCancel(context.Background())
 	w := &Watcher{stop: stop, topics: map[string]*watchedTopic{}, committed: map[string]kadm.OffsetResponses{}, states: newStates()}
+	if connection == nil {
+		return w
+	}
 	client, err := kgo.NewClient(slices.Concat(connection, []kgo.Opt{kgo.MetadataMinAge(metadataEvery)})...)
 	if err == nil {
 		w.client = client

@@ -23,7 +23,7 @@ import (
 
 // options are the command's flags.
 type options struct {
-	brokerds                           []string
+	brokerds, generators               []string
 	classpathFile                      string
 	only                               []string
 	repeats, partitions, backlogMiB    int
@@ -41,6 +41,7 @@ func main() {
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&o.brokerds, "brokerd", []string{"brokerd=bin/brokerd"}, "a build to measure, as `name=program`; may be repeated")
+	f.StringArrayVar(&o.generators, "generator", nil, "compare load generators instead: a build of bench, as `name=program`; may be repeated")
 	f.StringVar(&o.classpathFile, "kafka-classpath", "", "a `file` with Apache Kafka's class path; without it Kafka is left out")
 	f.StringSliceVar(&o.only, "only", workloadNames(), "the workloads to run")
 	f.IntVar(&o.repeats, "repeats", 2, "runs of each workload on each system")
@@ -78,6 +79,9 @@ func (o *options) run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if err := touchMemory(filepath.Join(dir, "memory"), o.touchGiB); err != nil {
 		return err
+	}
+	if len(o.generators) > 0 {
+		return o.compareGenerators(ctx, systems, dir)
 	}
 	if err := o.compareLoads(ctx, systems, dir); err != nil {
 		return err

@@ -206,6 +206,9 @@ type stream struct {
 var onlyPartition linearizability.Partition
 
 func (c *partitionCheck) checkGenerated() {
+	if c.hasExactlyItsAcks(c.spool) {
+		return
+	}
 	f := &feeder{partitionCheck: c, acks: newCursor(c.generated.runs(c.spool)), streams: map[uint32]*stream{}}
 	defer f.acks.stop()
 	f.checker = linearizability.NewChecker(linearizability.Config{HotRuns: hotRecords, HotRunsTotal: hotRecords, PendingMax: 2 * pendingMax})

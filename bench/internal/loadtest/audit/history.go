@@ -100,22 +100,50 @@ func (p *partition) compareWithLog(s *Spool) (*Violation, error) {
 	if len(p.truncations) > 0 {
 		return phantomRead(p.truncations[0].from), nil
 	}
-	sorted := extsort.New(func(a, b observation) int { return cmp.Compare(a.offset, b.offset) }, extsort.Options{})
-	defer sorted.Close()
+	var first *Violation
 	for _, c := range []*chain{&p.generated, &p.delivered, &p.redelivered} {
+		v, err := p.compareChain(s, c)
+		if err != nil {
+			return nil, err
+		}
+		if v != nil && (first == nil || v.Offset < first.Offset) {
+			first = v
+		}
+	}
+	return first, nil
+}
+
+// compareChain sorts a chain only if it must, because that takes longer than all other steps of the check.
+func (p *partition) compareChain(s *Spool, c *chain) (*Violation, error) {
+	observations := func(yield func(observation) bool) {
 		for r := range c.runs(s) {
 			for i := int64(0); i < r.count && r.offset != noOffset; i += observationMax {
 				o := observation{r.record(i), c != &p.generated}
-				o.count = min(r.count-i, observationMax)
-				sorted.Add(o)
+				if o.count = min(r.count-i, observationMax); !yield(o) {
+					return
+				}
 			}
 		}
 	}
+	if !c.goesBack {
+		return p.firstContradiction(s, observations), nil
+	}
+	sorted := extsort.New(func(a, b observation) int { return cmp.Compare(a.offset, b.offset) }, extsort.Options{})
+	defer sorted.Close()
+	for o := range observations {
+		sorted.Add(o)
+	}
+	return p.firstContradiction(s, sorted.Sorted()), sorted.Err()
+}
+
+// firstContradiction takes observations in the order of their offsets.
+func (p *partition) firstContradiction(s *Spool, observations iter.Seq[observation]) *Violation {
 	pull, stop := iter.Pull(p.log(s))
 	defer stop()
 	var window []run
-	next, more := pull()
-	for o := range sorted.Sorted() {
+	var next run
+	more := true // next begins as an empty run, so the log is not read without an observation
+	for o := range observations {
 		for ; more && next.offset < o.end(); next, more = pull() {
 			if next.end() > o.offset {
 				window = append(window, next)
@@ -125,10 +153,10 @@ func (p *partition) compareWithLog(s *Spool) (*Violation, error) {
 			window = window[1:]
 		}
 		if offset, differs := o.firstDifference(window, p.logEnd); differs {
-			return o.violation(offset), sorted.Err()
+			return o.violation(offset)
 		}
 	}
-	return nil, sorted.Err()
+	return nil
 }
 
 func (o *observation) firstDifference(log []run, logEnd int64) (offset int64, differs bool) {

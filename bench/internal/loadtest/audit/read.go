@@ -23,6 +23,9 @@ type Reading struct {
 	TopicID    [16]byte      // as it was during the test; zero if unknown
 	Patience   time.Duration // how long the cluster may make no progress
 	Progress   func(text string)
+	// AfterDeliveries begins the read at the last record that a consumer has received. A log changes only at its ends, so it has
+	// the earlier deliveries if it still has that record.
+	AfterDeliveries bool
 }
 
 // bounds is what the final read has learned of a partition's offsets.
@@ -156,6 +159,9 @@ func (f *finalRead) findEnds(ctx context.Context) error {
 		p.logEnd = unknownEnd
 		if end, known := logEnds[number]; known {
 			p.logEnd = max(end, watermark)
+		}
+		if f.AfterDeliveries {
+			start = max(start, min(p.deliveredTo-1, watermark))
 		}
 		p.place(start, watermark)
 		if p.settled {

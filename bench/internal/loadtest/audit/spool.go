@@ -143,10 +143,14 @@ type chain struct {
 	last     run // not encoded yet
 	previous run // the last one that is
 	records  int64
+	highest  int64 // of the offsets
+	goesBack bool  // some offset is below an earlier one
 }
 
 func (c *chain) add(s *Spool, record run) {
 	c.records++
+	c.goesBack = c.goesBack || record.offset != noOffset && record.offset < c.highest
+	c.highest = max(c.highest, record.offset)
 	if c.last.count > 0 && record.hash == 0 && c.last.record(c.last.count) == record {
 		c.last.count++
 		return
