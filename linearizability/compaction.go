@@ -403,7 +403,7 @@ func (c *Checker) notCompacted(p *partitionState, holes []interval) (left []inte
 		switch size := h.to - h.from; {
 		case filled+size <= c.compactedUnseen(p, h.to, deleted):
 			filled += size
-		case p.asserted.NoLostAcks && c.mayFill(p):
+		case p.asserted.NoLostAcks && p.mayFill:
 			c.report.Unverified += size
 		case mark.If(size <= p.keys.resequenced, "hole-in-a-compacted-log"):
 			p.keys.resequenced -= size

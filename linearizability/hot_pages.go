@@ -2,6 +2,7 @@ package linearizability
 
 import (
 	"encoding/binary"
+	"slices"
 	"sort"
 )
 
@@ -33,11 +34,13 @@ const (
 type hotWindow struct {
 	pager *pager
 	pages []*runPage
-	head  int // index of the lowest run in the first page
-	count int
+	// starts has the place of each page's first run. A page ends where the next one starts, and is full unless it has been split.
+	starts []int
+	head   int // the place of the lowest run
+	count  int
 }
 
-// runPage is pageRuns consecutive places of a hot window.
+// runPage is up to pageRuns consecutive places of a hot window.
 type runPage struct {
 	runs   []run  // nil while the page is only in the store
 	stored Stored // nil if the page has changed since it was stored
@@ -55,25 +58,39 @@ type pager struct {
 	encoded  []byte
 }
 
-// at returns a run to read. It stays valid when its page leaves the memory.
-func (h *hotWindow) at(i int) *run {
-	place := uint(h.head + i)
-	page := h.pages[place/pageRuns]
-	if page.runs == nil {
+// locate returns the number of the page that has the run at index i, and the run's index in that page. The page is then in memory.
+func (h *hotWindow) locate(i int) (number, within int) {
+	place := h.head + i
+	if number = len(h.starts) - 1; place < h.starts[number] {
+		if number = int(uint(place-h.starts[0]) / pageRuns); h.starts[number+1] <= place {
+			number = sort.SearchInts(h.starts, place+1) - 1
+		}
+	}
+	if page := h.pages[number]; page.runs == nil {
 		h.pager.load(page)
 	}
-	return &page.runs[place%pageRuns]
+	return number, place - h.starts[number]
+}
+
+// at returns a run to read. It stays valid when its page leaves the memory.
+func (h *hotWindow) at(i int) *run {
+	number, within := h.locate(i)
+	return &h.pages[number].runs[within]
 }
 
 // edit returns a run to change before the next call.
 func (h *hotWindow) edit(i int) *run {
-	place := uint(h.head + i)
-	page := h.pages[place/pageRuns]
-	if page.runs == nil {
-		h.pager.load(page)
+	number, within := h.locate(i)
+	h.pages[number].forgetStored()
+	return &h.pages[number].runs[within]
+}
+
+// length is the number of places that a page has in use.
+func (h *hotWindow) length(number int) int {
+	if number+1 < len(h.starts) {
+		return h.starts[number+1] - h.starts[number]
 	}
-	page.forgetStored()
-	return &page.runs[place%pageRuns]
+	return h.head + h.count - h.starts[number]
 }
 
 // all yields the runs in their order, to read.
@@ -91,13 +108,8 @@ func (h *hotWindow) all(yield func(*run) bool) {
 
 // pageFrom returns the runs from index i to the end of its page, to read.
 func (h *hotWindow) pageFrom(i int) []run {
-	place := uint(h.head + i)
-	page := h.pages[place/pageRuns]
-	if page.runs == nil {
-		h.pager.load(page)
-	}
-	from := int(place % pageRuns)
-	return page.runs[from:min(from+h.count-i, pageRuns)]
+	number, within := h.locate(i)
+	return h.pages[number].runs[within:h.length(number)]
 }
 
 // find returns the index of the last run with base <= offset, or -1. Most offsets lie near the end,
@@ -107,11 +119,11 @@ func (h *hotWindow) find(offset int64) int {
 	if h.count == 0 {
 		return -1
 	}
-	page := (h.head + h.count - 1) / pageRuns
+	page := len(h.pages) - 1
 	if page > 0 && h.pages[page].firstBase() > offset {
 		page = sort.Search(page-1, func(i int) bool { return h.pages[i+1].firstBase() > offset })
 	}
-	first := max(0, page*pageRuns-h.head)
+	first := max(0, h.starts[page]-h.head)
 	runs := h.pageFrom(first)
 	low, high := len(runs), len(runs)
 	for step := 1; low > 0 && runs[low-1].base > offset; step *= 2 {
@@ -128,36 +140,92 @@ func (h *hotWindow) find(offset int64) int {
 	return first + low - 1
 }
 
-// insert puts a run at index i.
+// insert puts a run at index i. Near the end, which is the usual place, the later runs move up and the pages stay full.
+// Elsewhere only the runs of one page move.
 func (h *hotWindow) insert(i int, r *run) {
-	place := h.head + h.count
-	if place/pageRuns == len(h.pages) {
-		h.pages = append(h.pages, h.pager.newPage(len(h.pages) > 0))
-	}
-	page := h.pages[place/pageRuns]
-	if page.runs == nil {
-		h.pager.load(page)
-	}
-	if place%pageRuns == len(page.runs) {
-		page.runs = append(make([]run, 0, 2*len(page.runs)), page.runs...)[:2*len(page.runs)]
-	}
-	h.count++
-	for j := h.count - 1; j > i; j-- {
-		moved := *h.at(j - 1)
-		*h.edit(j) = moved
+	if h.count-i > pageRuns {
+		h.widen(i)
+	} else {
+		h.extend()
+		for j := h.count - 1; j > i; j-- {
+			moved := *h.at(j - 1)
+			*h.edit(j) = moved
+		}
 	}
 	*h.edit(i) = *r
 }
 
+// extend adds a place at the end.
+func (h *hotWindow) extend() {
+	if len(h.pages) == 0 || h.length(len(h.pages)-1) == pageRuns {
+		h.pages, h.starts = append(h.pages, h.pager.newPage(len(h.pages) > 0)), append(h.starts, h.head+h.count)
+	}
+	h.count++
+	h.freePassed()
+	number, within := h.locate(h.count - 1)
+	h.pages[number].grow(within + 1)
+}
+
+// widen adds a place at index i, which is not in the last page.
+func (h *hotWindow) widen(i int) {
+	number, within := h.locate(i)
+	if h.length(number) == pageRuns {
+		h.split(number)
+		number, within = h.locate(i)
+	}
+	later := h.starts[number+1:]
+	for k := range later {
+		later[k]++
+	}
+	h.count++
+	page, length := h.pages[number], h.length(number)
+	page.grow(length)
+	page.forgetStored()
+	copy(page.runs[within+1:length], page.runs[within:])
+}
+
+// split moves the upper half of a full page, which is in memory, to a new page.
+func (h *hotWindow) split(number int) {
+	upper := h.pages[number].runs[pageRuns/2:]
+	page := h.pager.newPage(true)
+	page.grow(len(upper))
+	copy(page.runs, upper)
+	h.pages, h.starts = slices.Insert(h.pages, number+1, page), slices.Insert(h.starts, number+1, h.starts[number]+pageRuns/2)
+	h.freePassed()
+}
+
 func (h *hotWindow) pop() run {
 	lowest := *h.at(0)
-	h.count--
-	if h.head++; h.head == pageRuns {
+	h.head, h.count = h.head+1, h.count-1
+	h.freePassed()
+	return lowest
+}
+
+// freePassed frees the first page if none of its runs is left.
+func (h *hotWindow) freePassed() {
+	if len(h.pages) > 1 && h.starts[1] <= h.head {
 		h.pager.free(h.pages[0])
 		h.pages[0] = nil
-		h.pages, h.head = h.pages[1:], 0
+		h.pages, h.starts = h.pages[1:], h.starts[1:]
 	}
-	return lowest
+}
+
+// cutTo drops the runs from index count on.
+func (h *hotWindow) cutTo(count int) {
+	h.count = count
+	for last := len(h.pages) - 1; last > 0 && h.starts[last] >= h.head+count; last-- {
+		h.pager.free(h.pages[last])
+		h.pages, h.starts = h.pages[:last], h.starts[:last]
+	}
+}
+
+// grow makes room for so many runs in a page that is in memory.
+func (p *runPage) grow(runs int) {
+	if runs > len(p.runs) {
+		p.forgetStored()
+		size := min(max(runs, 2*len(p.runs)), pageRuns)
+		p.runs = append(make([]run, 0, size), p.runs...)[:size]
+	}
 }
 
 func (p *runPage) firstBase() int64 {

@@ -46,9 +46,11 @@ func TestPagedWindowEqualsSlice(t *testing.T) {
 					model = append(model, r)
 				}
 			case step == 2:
-				r := run{base: model[i].base - 1}
-				h.insert(i, &r)
-				model = slices.Insert(model, i, r)
+				for k := range n { // enough to split pages
+					r := run{base: model[i].base, id: BatchID(k)}
+					h.insert(i, &r)
+					model = slices.Insert(model, i, r)
+				}
 			case step == 3:
 				h.edit(i).acked, model[i].acked = true, true
 			case step == 4:
@@ -59,7 +61,8 @@ func TestPagedWindowEqualsSlice(t *testing.T) {
 					model = model[1:]
 				}
 			default: // a truncation
-				h.count, model = i, model[:i]
+				h.cutTo(i)
+				model = model[:i]
 			}
 			offset := rapid.Int64Range(0, next+100).Draw(t, "offset")
 			if got, want := h.find(offset), sort.Search(len(model), func(i int) bool { return model[i].base > offset })-1; got != want {

@@ -43,7 +43,8 @@ type Checker struct {
 	report Report
 	tick   uint64 // calls so far, the real-time order
 
-	partitionIndex [][]*partitionState // by topic, partition; nil before the first call
+	partitionIndex table
+	recent         *partitionState // of the last call
 	partitions     []*partitionState
 	pager          pager
 	hotRuns        int // over all partitions
@@ -51,6 +52,7 @@ type Checker struct {
 	late           map[BatchID]struct{} // given up, see Unknown
 	pending        []pendingBatch
 	pendingFree    []int32
+	readerIndex    table
 	readers        []readerState
 	orderIndex     table
 	orders         []orderState
@@ -70,7 +72,7 @@ type pendingBatch struct {
 	floor     int64 // of its partition when it was invoked
 	base      int64 // where it was placed, or -1
 	told      int64 // with acks below all: where the answer said, -1 once that is cut off
-	laterMin  int64 // once acked without a place: the lowest position of later operations
+	laterMin  int64 // see laterMinOf
 	invoked   uint64
 	answered  uint64 // event of its outcome
 	tick      uint64 // of its invocation
@@ -82,11 +84,13 @@ type pendingBatch struct {
 	returned  bool
 	failed    bool
 	expired   bool // retention deleted the place that the answer told
-	listed    bool // in the partition's ackedUnplaced
+	listed    bool // among the partition's unplaced batches
+	listedAt  int32
 }
 
 // readerState is one reader on one partition.
 type readerState struct {
+	index          int32 // in Checker.readers
 	partition      int32
 	reader         int32
 	generation     uint32 // rises when the position is set, so that old order marks die
@@ -122,7 +126,7 @@ type partitionState struct {
 	name          Partition
 	index         int32
 	asserted      Asserted
-	readers       []int32 // by reader: index in Checker.readers + 1; 0 for none
+	readers       []int32 // in Checker.readers
 	floor         int64   // largest end over operations that have returned
 	floorEvent    uint64
 	watermarkMax  int64
@@ -130,6 +134,7 @@ type partitionState struct {
 	logStart      int64
 	done          int64 // below it the log has nothing, and no reader is there any more
 	hot           hotWindow
+	batches       batchIndex
 	popped        int64 // runs that have left the hot window
 	coldEnd       int64 // every slot below is cold or a hole
 	blocks        []block
@@ -137,7 +142,7 @@ type partitionState struct {
 	forgotten     int64     // below it holes are no longer known
 	delivered     intervals
 	openWatermark []interval // {hw, event}: told, with the slots around not yet written
-	ackedUnplaced []int32
+	unplaced      unplaced
 	invoked       bool
 	sample        *Recorder // hears the same calls, or nil
 	keys          *keyState // of a compacted partition, else nil
@@ -146,6 +151,7 @@ type partitionState struct {
 	unseen        int64     // see PartitionLoss.Unseen
 	contradiction Kind      // see PartitionLoss.Contradiction
 	wasTruncated  bool
+	mayFill       bool // see findMayFill
 	drained       bool
 	drainEnd      int64
 	drainEvent    uint64
@@ -183,12 +189,15 @@ func (c *Checker) Sample(name Partition, config WindowConfig) *Recorder {
 }
 
 func (c *Checker) partition(name Partition) *partitionState {
-	if int(name.Topic) < len(c.partitionIndex) {
-		if topic := c.partitionIndex[name.Topic]; int(name.Index) < len(topic) && topic[name.Index] != nil {
-			return topic[name.Index]
-		}
+	if c.recent != nil && c.recent.name == name {
+		return c.recent
 	}
-	return c.newPartition(name)
+	if i := c.partitionIndex.get(name.key()); i >= 0 {
+		c.recent = c.partitions[i]
+	} else {
+		c.recent = c.newPartition(name)
+	}
+	return c.recent
 }
 
 func (c *Checker) newPartition(name Partition) *partitionState {
@@ -197,32 +206,21 @@ func (c *Checker) newPartition(name Partition) *partitionState {
 	if c.config.AssertedOf != nil {
 		p.asserted = c.config.AssertedOf(name)
 	}
-	for int(name.Topic) >= len(c.partitionIndex) {
-		c.partitionIndex = append(c.partitionIndex, nil)
-	}
-	topic := &c.partitionIndex[name.Topic]
-	for int(name.Index) >= len(*topic) {
-		*topic = append(*topic, nil)
-	}
-	(*topic)[name.Index] = p
+	c.partitionIndex.put(name.key(), p.index)
 	c.partitions = append(c.partitions, p)
 	return p
 }
 
 func (c *Checker) reader(p *partitionState, reader int32) *readerState {
-	if int(reader) < len(p.readers) && p.readers[reader] > 0 {
-		return &c.readers[p.readers[reader]-1]
+	key := uint64(p.index)<<32 | uint64(uint32(reader))
+	if i := c.readerIndex.get(key); i >= 0 {
+		return &c.readers[i]
 	}
-	return c.newReader(p, reader)
-}
-
-func (c *Checker) newReader(p *partitionState, reader int32) *readerState {
-	for int(reader) >= len(p.readers) {
-		p.readers = append(p.readers, 0)
-	}
-	p.readers[reader] = int32(len(c.readers)) + 1
+	index := int32(len(c.readers))
+	c.readerIndex.put(key, index)
+	p.readers = append(p.readers, index)
 	c.readers = append(c.readers, readerState{
-		partition: p.index, reader: reader, leaderEpoch: -1, from: -1, former: -1,
+		index: index, partition: p.index, reader: reader, leaderEpoch: -1, from: -1, former: -1,
 		watermark: -1, watermarkMax: -1, strictFloor: -1,
 	})
 	return &c.readers[len(c.readers)-1]

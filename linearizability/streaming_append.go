@@ -68,6 +68,9 @@ func (c *Checker) Acked(name Partition, id BatchID, base int64, event uint64) {
 	if !b.acked {
 		c.report.Acked += int64(b.count)
 	}
+	if b.listed { // it is acknowledged again
+		b.laterMin = p.laterMinOf(b)
+	}
 	b.acked, b.returned, b.answered, b.ackTick = true, true, event, c.tick
 	switch {
 	case b.acksAll && base >= 0:
@@ -77,8 +80,7 @@ func (c *Checker) Acked(name Partition, id BatchID, base int64, event uint64) {
 		p.raise(b.base+int64(b.count), event)
 		c.release(i)
 	case b.acksAll && !b.listed:
-		b.listed, b.laterMin = true, maxOffset
-		p.ackedUnplaced = append(p.ackedUnplaced, i)
+		c.list(p, i)
 	case !b.acksAll:
 		// DeleteRecords or retention may have passed it while its response was in flight.
 		b.told, b.expired = base, b.expired || mark.If(base >= 0 && base+int64(b.count) <= p.logStart, "deleted-before-its-ack")
@@ -114,7 +116,11 @@ func (c *Checker) AckedInVain(name Partition, id BatchID, base int64, cause Caus
 // FilledBefore reports whether an offset had been acknowledged or read before a pending batch was first sent.
 func (c *Checker) FilledBefore(id BatchID, offset int64) bool {
 	i := c.pendingIndex.get(uint64(id))
-	return i >= 0 && offset >= 0 && offset < c.pending[i].floor
+	if i < 0 || offset < 0 {
+		return false
+	}
+	b := &c.pending[i]
+	return offset < c.partitions[b.partition].floorOf(b.floor, b.tick)
 }
 
 // SeenAt returns the base offset at which a reader has seen an attempt of a batch that still awaits its response; else -1.
@@ -265,14 +271,7 @@ func (c *Checker) isUnplaced(i int) bool {
 func (c *Checker) release(i int32) {
 	b := &c.pending[i]
 	if b.listed {
-		list := c.partitions[b.partition].ackedUnplaced
-		for at, other := range list {
-			if other == i {
-				list[at] = list[len(list)-1]
-				c.partitions[b.partition].ackedUnplaced = list[:len(list)-1]
-				break
-			}
-		}
+		c.unlist(b)
 	}
 	c.pendingIndex.remove(uint64(b.id))
 	c.pendingFree = append(c.pendingFree, i)
@@ -286,47 +285,20 @@ func (p *partitionState) raise(end int64, event uint64) {
 
 // checkFloor is C3 for appends.
 func (c *Checker) checkFloor(p *partitionState, b *pendingBatch, base int64, event uint64, action string) {
-	if base < b.floor {
+	if b.floor = p.floorOf(b.floor, b.tick); base < b.floor {
 		c.found(Finding{Kind: StaleAppend, Partition: p.name, Offset: base, Records: int64(b.count),
 			First:  Witness{b.invoked, b.id, base, fmt.Sprintf("was sent after all offsets below %d had been acknowledged or read", b.floor)},
 			Second: Witness{event, b.id, base, fmt.Sprintf("%s %d", action, base)}})
 	}
-	if len(p.ackedUnplaced) > 0 {
-		c.noteLater(p, base, b.tick)
-	}
+	c.noteLater(p, base, b.tick)
 	if !b.listed {
 		return
 	}
 	c.raiseLater(p, b, base+int64(b.count))
-	if base+int64(b.count) > b.laterMin {
+	if b.laterMin = p.laterMinOf(b); base+int64(b.count) > b.laterMin {
 		c.found(Finding{Kind: StaleAppend, Partition: p.name, Offset: base, Records: int64(b.count),
 			First:  Witness{b.answered, b.id, base, "was acknowledged"},
 			Second: Witness{event, b.id, base, fmt.Sprintf("%s %d, above the position %d of an operation that began after the acknowledgement", action, base, b.laterMin)}})
-	}
-}
-
-// noteLater remembers, for each batch acknowledged without an offset, the lowest
-// position of an operation invoked after that acknowledgement.
-func (c *Checker) noteLater(p *partitionState, position int64, invokedTick uint64) {
-	for _, i := range p.ackedUnplaced {
-		if b := &c.pending[i]; invokedTick > b.ackTick {
-			b.laterMin = min(b.laterMin, position)
-		}
-	}
-}
-
-// raiseLater gives operations still in flight the floor that they would have had,
-// had the acknowledgement of b told its place.
-func (c *Checker) raiseLater(p *partitionState, b *pendingBatch, end int64) {
-	for i := range c.pending {
-		if other := &c.pending[i]; other.partition == p.index && other.tick > b.ackTick {
-			other.floor = max(other.floor, end)
-		}
-	}
-	for i := range c.readers {
-		if r := &c.readers[i]; r.partition == p.index && r.strictFloor >= 0 && r.strictTick > b.ackTick {
-			r.strictFloor = max(r.strictFloor, end)
-		}
 	}
 }
 

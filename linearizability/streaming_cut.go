@@ -35,9 +35,9 @@ func (c *Checker) LogStart(name Partition, offset int64, reason LogStartReason, 
 			First: Witness{event, 0, offset, fmt.Sprintf("the log start moved from %d to %d, which no retention setting or deletion explains", p.logStart, offset)}})
 	}
 	p.logStart, p.done = offset, offset
-	for _, number := range p.readers {
-		if number > 0 && c.readers[number-1].from >= 0 {
-			p.done = min(p.done, c.readers[number-1].position)
+	for _, i := range p.readers {
+		if r := &c.readers[i]; r.from >= 0 {
+			p.done = min(p.done, r.position)
 		}
 	}
 	c.expire(p, reason)
@@ -81,6 +81,8 @@ func (c *Checker) Truncated(name Partition, from int64, cause Cause, event uint6
 		}
 	}
 	p.wasTruncated = true
+	p.batches.drop()
+	c.handOutFloors(p) // which are lowered below
 	lostBefore := p.lost
 	lost := c.cutHot(p, from, cause, event)
 	if from < p.coldEnd {
@@ -119,10 +121,8 @@ func (c *Checker) Truncated(name Partition, from int64, cause Cause, event uint6
 			}
 		}
 	}
-	for i := range c.readers {
-		if r := &c.readers[i]; r.partition == p.index {
-			c.rewindReader(r, from)
-		}
+	for _, i := range p.readers {
+		c.rewindReader(&c.readers[i], from)
 	}
 	switch {
 	case p.sample == nil:
@@ -163,7 +163,7 @@ func (c *Checker) cutHot(p *partitionState, from int64, cause Cause, event uint6
 		if last.first == 0 && !last.dup {
 			c.remember(last.id, cutBatch{partition: p.index, count: last.count, base: last.base, cause: cause, lost: counts})
 		}
-		p.hot.count--
+		p.hot.cutTo(p.hot.count - 1)
 		c.hotRuns--
 	}
 	return lost

@@ -46,12 +46,13 @@ func (c *Checker) Finish() *Report {
 			c.closeSum(c.partitions[r.partition], r)
 		}
 	}
+	c.findMayFill()
 	for _, p := range c.partitions {
 		c.finishOrder(p)
 		if !p.invoked {
 			continue
 		}
-		if p.drained || !c.mayFill(p) {
+		if p.drained || !p.mayFill {
 			c.finishHoles(p)
 		}
 		if !p.drained {
@@ -82,16 +83,14 @@ func (c *Checker) Finish() *Report {
 	return &c.report
 }
 
-// mayFill tells whether a batch of which nobody knows the place yet may stand where
-// nothing has been seen: in a history that ends early, before its answer or its
-// reading.
-func (c *Checker) mayFill(p *partitionState) bool {
+// findMayFill marks the partitions in which a batch of which nobody knows the place yet may stand where
+// nothing has been seen: in a history that ends early, before its answer or its reading.
+func (c *Checker) findMayFill() {
 	for i := range c.pending {
-		if c.pending[i].partition == p.index && c.isUnplaced(i) {
-			return true
+		if c.isUnplaced(i) {
+			c.partitions[c.pending[i].partition].mayFill = true
 		}
 	}
-	return false
 }
 
 // finishPending decides what was acknowledged and never seen.

@@ -58,6 +58,7 @@ func (c *Checker) push(p *partitionState, i int, r *run) {
 		i--
 	}
 	p.hot.insert(i, r)
+	p.batches.add(r)
 	c.hotRuns++
 }
 
@@ -195,20 +196,6 @@ func (c *Checker) duplicated(p *partitionState, id BatchID, offset int64, count 
 func (p *partitionState) holds(id BatchID, base int64) bool {
 	at := p.hot.find(base)
 	return at >= 0 && p.hot.at(at).id == id && p.hot.at(at).base-int64(p.hot.at(at).first) == base
-}
-
-// scanMax bounds how far back a batch is looked for that stands twice.
-const scanMax = 1 << 20
-
-// scan looks for a batch in the hot window, where it is likely to be near the end; only findings
-// and duplicates need it.
-func (p *partitionState) scan(id BatchID) (Witness, int32, bool) {
-	for i := p.hot.count - 1; i >= max(0, p.hot.count-scanMax); i-- {
-		if r := p.hot.at(i); r.id == id {
-			return Witness{r.event, id, r.base, fmt.Sprintf("was placed at %d", r.base)}, r.count, true
-		}
-	}
-	return Witness{}, 0, false
 }
 
 // checkSplit is C2: no high watermark inside a batch.

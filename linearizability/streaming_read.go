@@ -56,15 +56,13 @@ func (c *Checker) strictRead(p *partitionState, r *readerState, watermark int64,
 		c.report.inconclusive("a strict read was not announced by InvokeRead")
 		return
 	}
-	if watermark < r.strictFloor {
+	if r.strictFloor = p.floorOf(r.strictFloor, r.strictTick); watermark < r.strictFloor {
 		c.found(Finding{Kind: StaleRead, Partition: p.name, Offset: watermark, Records: r.strictFloor - watermark,
 			First: Witness{r.event, 0, r.strictFloor, fmt.Sprintf("%s requested the end offset after all offsets "+
 				"below %d had been acknowledged or read", c.readerName(r.reader), r.strictFloor)},
 			Second: Witness{event, 0, watermark, fmt.Sprintf("the response was %d", watermark)}})
 	}
-	if len(p.ackedUnplaced) > 0 {
-		c.noteLater(p, watermark, r.strictTick)
-	}
+	c.noteLater(p, watermark, r.strictTick)
 	r.strictFloor = -1
 }
 
@@ -218,7 +216,7 @@ func (c *Checker) compareCold(p *partitionState, r *readerState, seen *run) {
 			}
 		}
 	}
-	order := c.order(2*p.readers[r.reader], c.sessions.of(seen.id))
+	order := c.order(2*r.index+2, c.sessions.of(seen.id))
 	if p.keys != nil {
 		c.checkThinned(p, seen, order, r.generation)
 		return

@@ -174,12 +174,12 @@ func (c *windowCheck) inOrder(yield func(operation) bool) {
 }
 
 // gap is the offset below which slots may have gone without anybody having seen
-// them: the log start, or any that compaction may have come to.
+// them: the log start, the start of a final read that began late, or any that compaction may have come to.
 func (r *Recorder) gap() int64 {
 	if r.config.Compacted {
 		return forever
 	}
-	return r.logStart
+	return max(r.logStart, r.unreadBelow)
 }
 
 // checkAppends counts the operations, and checks what intervals cannot express: the order of each producer, and that every

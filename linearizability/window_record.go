@@ -46,6 +46,7 @@ type Recorder struct {
 	sortCapacity int                // operations that a sort keeps in memory; 0 is 8 MB of them
 	readers      map[int32]*windowReader
 	logStart     int64
+	unreadBelow  int64 // where a final read began that should have begun at logStart
 	watermark    int64 // highest told
 	drained      bool
 	drainEnd     int64
@@ -309,6 +310,7 @@ func (r *Recorder) Drained(reader int32, end int64, event uint64) {
 	seen := r.reader(reader)
 	r.drained, r.drainEnd = true, end
 	if seen.from > r.logStart {
+		r.unreadBelow = seen.from
 		r.notes = append(r.notes, "the final read did not begin at the first offset")
 	}
 	if seen.position != end && end > r.logStart && r.limit == forever {
