@@ -69,6 +69,7 @@ func (s *screen) answer(r *Result) {
 	s.outage(r)
 	s.longestWait(r)
 	s.otherSeeds(r)
+	s.phases(r)
 	s.latency(r)
 	s.blank()
 	s.caveats(r)

@@ -24,7 +24,7 @@ var faultNouns = map[string]string{"partition": "network partition", "link": "de
 
 // faults says what happened in the run. Repeated events of one kind appear once, with their number.
 func (s *screen) faults(r *Result) {
-	if r.LoadTest != nil {
+	if r.LoadTest != nil && len(r.Faults) == 0 { // the user may have caused some
 		return
 	}
 	var facts []string

@@ -89,9 +89,10 @@ func (l *outageLimits) beside(metric string, seconds float64) string {
 	if i < 0 {
 		return secondsText(seconds)
 	}
-	text := (*l)[i].besideLimit()
-	*l = slices.Delete(*l, i, i+1)
-	return text
+	shown := (*l)[i]
+	isScriptsCopy := func(t Threshold) bool { return t.Metric == loadTestStalls[metric] && t.besideLimit() == shown.besideLimit() }
+	*l = slices.DeleteFunc(slices.Delete(*l, i, i+1), isScriptsCopy)
+	return shown.besideLimit()
 }
 
 // loadTestStalls has the names that a load test gives to the metrics of stalls.

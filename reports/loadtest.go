@@ -7,8 +7,8 @@ import (
 	"github.com/windtunnel/windtunnel/internal/text/plural"
 )
 
-// LoadTest describes a run of k6 or bench against a cluster that Windtunnel does not control. Such a run has no seed and no
-// faults, and its timeline comes from the cluster's metadata.
+// LoadTest describes a run of k6 or bench against a cluster that Windtunnel does not control. Such a run has no seed, and
+// its timeline comes from the cluster's metadata. It has faults only if simrun has run a timeline beside it.
 type LoadTest struct {
 	Tool       string `json:"tool"`
 	Began      string `json:"began,omitempty"` // time 0, in RFC 3339
@@ -19,6 +19,8 @@ type LoadTest struct {
 	DeliveredPerSecond float64 `json:"delivered_per_second"`
 	// Unchecked names the figures that are 0 because nothing has measured them.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// Phases is empty without faults.
+	Phases []LoadPhase `json:"phases,omitempty"`
 }
 
 // What a load test may leave unchecked.

@@ -78,6 +78,7 @@ func (t *details) sections(r *Result) {
 }
 
 func (t *details) measurements(r *Result) {
+	t.phases(r)
 	t.latency(r)
 	t.latencyBreakdown(r)
 	t.unavailability(r)
@@ -323,7 +324,7 @@ func (t *details) records(r *Result) {
 }
 
 func (t *details) faults(r *Result) {
-	if r.LoadTest != nil {
+	if r.LoadTest != nil && len(r.Faults) == 0 { // the user may have caused some
 		return
 	}
 	t.section("Faults", plural.Irregular(int64(r.FaultsInjected), "injected", "injected"))

@@ -28,7 +28,8 @@ const (
 // ErrNoLoadTest means that none of the paths holds the report of a load test.
 var ErrNoLoadTest = errors.New("no report of a load test")
 
-// Merge joins the reports in and below some directories. Unless out is empty, it writes the joint report there.
+// Merge joins the reports in and below some directories, and the faults that simrun has injected beside the test. Unless out is empty, it
+// writes the joint report there.
 func Merge(paths []string, out string) (*reports.Result, error) {
 	sources, err := readSources(paths, out)
 	if err != nil {
@@ -36,6 +37,9 @@ func Merge(paths []string, out string) (*reports.Result, error) {
 	}
 	whole, err := loadtest.Merge(sources)
 	if err != nil {
+		return nil, err
+	}
+	if err := addFaults(whole, paths); err != nil {
 		return nil, err
 	}
 	result := whole.Result()
@@ -56,11 +60,14 @@ func readSources(paths []string, out string) ([]loadtest.Source, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(found) == 0 {
+		if len(found) == 0 && len(findFaults(path, loadDepthMax)) == 0 {
 			without = append(without, path)
 		}
 		isEarlierMerge := func(s loadtest.Source) bool { return fileio.Same(s.Dir, out) && len(s.Generators) > 1 }
 		sources = append(sources, slices.DeleteFunc(found, isEarlierMerge)...)
+	}
+	if len(sources) == 0 && len(findFaults(paths[0], loadDepthMax)) > 0 {
+		return nil, fmt.Errorf("%s has only faults; also name the KAFKA_REPORT_DIR of the k6 test that ran beside them", paths[0])
 	}
 	if len(sources) == 0 {
 		return nil, ErrNoLoadTest

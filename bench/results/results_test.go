@@ -9,6 +9,8 @@ import (
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/run/real/faultlog"
+	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
 
@@ -94,5 +96,41 @@ func TestMergeRefuses(t *testing.T) {
 	}
 	if _, err := Merge([]string{"absent"}, ""); !errors.Is(err, ErrNoLoadTest) {
 		t.Errorf("without any report: %v", err)
+	}
+}
+
+func writeFaults(t *testing.T, dir string) {
+	t.Helper()
+	log := faultlog.Log{Version: 1, Topics: []string{"t"}, Doubts: []faultlog.Doubt{{Kind: reports.Interrupted, Text: "killed"}}}
+	if err := log.Write(output.Dir{Path: dir, Kind: output.Faults}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Goal: a merge never leaves out the timeline that has run beside the test, also if it merges an earlier merge.
+func TestMergeFindsTheFaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	process{generator: 1}.write(t, "staging/k6")
+	writeFaults(t, "staging/faults")
+	for _, paths := range [][]string{{"staging"}, {"staging/faults", "staging/k6"}, {"staging", "staging/faults"}, {"merged"}} {
+		out := "merged"
+		if paths[0] == out {
+			out = ""
+		}
+		if r, err := Merge(paths, out); err != nil || !r.HasReason(reports.Interrupted) {
+			t.Errorf("%q: %v, %+v", paths, err, r)
+		}
+	}
+	writeFaults(t, "other")
+	writeFaults(t, "cut")
+	if err := os.Truncate(filepath.Join("cut", faultlog.File), 20); err != nil {
+		t.Fatal(err)
+	}
+	for want, paths := range map[string][]string{
+		"both have a faults.json": {"staging", "other"}, "has only faults": {"other"}, "copy the file again": {"staging/k6", "cut"},
+	} {
+		if _, err := Merge(paths, ""); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: want %q, got %v", paths, want, err)
+		}
 	}
 }

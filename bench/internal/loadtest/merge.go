@@ -124,6 +124,7 @@ func checkSegments(sources []Source) error {
 }
 
 func (p *Part) add(other *Part) {
+	p.Version, p.Faults = min(p.Version, other.Version), cmp.Or(p.Faults, other.Faults)
 	p.Generators = append(p.Generators, other.Generators...)
 	sum, n := &p.Records, &other.Records
 	sum.Offered += n.Offered
@@ -169,6 +170,8 @@ func (s Second) plus(other Second) Second {
 		Unix: other.Unix, Acked: s.Acked + other.Acked, Delivered: s.Delivered + other.Delivered,
 		Errors: s.Errors + other.Errors, Lag: s.Lag + other.Lag,
 		Produce: unpack(s.Produce, other.Produce).Pack(), EndToEnd: unpack(s.EndToEnd, other.EndToEnd).Pack(),
+		Failed:      unpack(s.Failed, other.Failed).Pack(),
+		ProduceWait: longerWait(s.ProduceWait, other.ProduceWait), FetchWait: longerWait(s.FetchWait, other.FetchWait),
 	}
 }
 

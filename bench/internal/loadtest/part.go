@@ -13,6 +13,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest/audit"
+	"github.com/windtunnel/windtunnel/internal/run/real/faultlog"
 	"github.com/windtunnel/windtunnel/internal/system/output"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -20,7 +21,8 @@ import (
 // FilePart is the file in a report's directory that has the Part.
 const FilePart = reports.FileLoad
 
-// partVersion 2 has the histories. An earlier simrun must refuse such a part, because it would pass a history that is not linearizable.
+// partVersion 2 has the histories and the waits of each second. An earlier simrun must refuse such a part,
+// because it would pass a history that is not linearizable.
 const partVersion = 2
 
 // Part is all that one load generator has measured, or several together.
@@ -60,6 +62,8 @@ type Part struct {
 	Checks     []Check     `json:"checks"`
 	Thresholds []Threshold `json:"thresholds"`
 	Skipped    []Skipped   `json:"skipped,omitempty"`
+	// Faults is the timeline that has run beside the test. Only a merge has one.
+	Faults *faultlog.Log `json:"faults,omitempty"`
 	// Failure says why the tool has failed, and Interruption why it has ended early.
 	Failure      string `json:"failure,omitempty"`
 	Interruption string `json:"interruption,omitempty"`
@@ -93,6 +97,11 @@ type Second struct {
 	Lag       int64  `json:"lag,omitempty"`
 	Produce   Packed `json:"produce,omitempty"`
 	EndToEnd  Packed `json:"end_to_end,omitempty"`
+	// Failed has how long each record waited for its error.
+	Failed Packed `json:"failed,omitempty"`
+	// ProduceWait and FetchWait are the longest that any partition has had since the second before.
+	ProduceWait Wait `json:"produce_wait,omitzero"`
+	FetchWait   Wait `json:"fetch_wait,omitzero"`
 }
 
 // Progress is how far a group has read a partition.
@@ -259,13 +268,16 @@ func decodePart(text []byte) (*Part, error) {
 	var check Buckets
 	var errs []error
 	for i, s := range p.Seconds {
-		errs = append(errs, s.Produce.addTo(&check), s.EndToEnd.addTo(&check))
+		errs = append(errs, s.Produce.addTo(&check), s.EndToEnd.addTo(&check), s.Failed.addTo(&check))
 		if s.Unix < 0 || i > 0 && s.Unix <= p.Seconds[i-1].Unix || s.Unix-p.Seconds[0].Unix > secondsMax {
 			errs = append(errs, errors.New("its seconds are out of order"))
 		}
 	}
 	for _, t := range p.Thresholds {
 		errs = append(errs, t.Latencies.addTo(&check))
+	}
+	if p.Faults != nil {
+		errs = append(errs, p.Faults.Check())
 	}
 	return &p, cmp.Or(errs...)
 }

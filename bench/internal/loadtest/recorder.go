@@ -41,9 +41,10 @@ type Recorder struct {
 	part              Part
 	shared            bool // other processes run the same test
 	produce, endToEnd latencies
-	second            int64 // the open one, in Unix time
-	secondsFrom       int64 // the nanosecond within a second of the wall clock at which each second begins
-	measuredFrom      int64 // a record that is due earlier counts for no latency and no stall
+	failed            Buckets // the waits of the open second's failed records
+	second            int64   // the open one, in Unix time
+	secondsFrom       int64   // the nanosecond within a second of the wall clock at which each second begins
+	measuredFrom      int64   // a record that is due earlier counts for no latency and no stall
 	topics            []*Topic
 	watchers          map[string]*Watcher // by cluster
 	incarnations      map[[2]string]int   // by cluster and topic
@@ -230,6 +231,7 @@ func (t *Topic) failed(record *kgo.Record, o Outcome, second *Second) {
 		return
 	}
 	second.Errors++
+	r.failed.Record(o.Latency, 1)
 	r.part.ProduceErrors++
 	r.part.countError(errorName(o.Err), 1)
 	stalled := &t.unrouted
@@ -256,6 +258,7 @@ func (r *Recorder) Unsent(records int64, why error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.secondAt(time.Now().UnixNano()).Errors += records
+	r.failed.Record(0, records)
 	r.part.Records.Offered += records
 	r.part.Records.Failed += records
 	r.part.ProduceErrors += records
@@ -284,6 +287,8 @@ func (r *Recorder) secondAt(unixNanos int64) *Second {
 func (r *Recorder) closeSecond() {
 	if last := len(r.part.Seconds) - 1; last >= 0 {
 		r.part.Seconds[last].Produce, r.part.Seconds[last].EndToEnd = r.produce.second.Pack(), r.endToEnd.second.Pack()
+		r.part.Seconds[last].Failed = r.failed.Pack()
+		r.failed.reset()
 		r.produce.second.reset()
 		r.endToEnd.second.reset()
 	}
@@ -316,13 +321,23 @@ func (r *Recorder) Sample(now time.Time) (m Moment) {
 
 func (t *Topic) addStalls() {
 	part := &t.recorder.part
-	part.AddStalls(t.name, Stalls{Produce: t.unrouted.Longest()})
+	second := &Second{} // before the first record nothing has waited
+	if last := len(part.Seconds) - 1; last >= 0 {
+		second = &part.Seconds[last]
+	}
+	addProduce := func(name string, m *StallMeter) {
+		part.AddStalls(name, Stalls{Produce: m.Longest()})
+		second.ProduceWait = longerWait(second.ProduceWait, m.takeRecent(name))
+	}
+	addProduce(t.name, &t.unrouted)
 	for number, p := range t.partitions {
-		part.AddStalls(PartitionName(t.name, int32(number)), Stalls{Produce: p.produce.Longest()})
+		addProduce(PartitionName(t.name, int32(number)), &p.produce)
 	}
 	for _, reader := range t.readers {
 		for number, p := range reader.partitions {
-			part.AddStalls(PartitionName(t.name, number), Stalls{Fetch: p.fetch.Longest()})
+			name := PartitionName(t.name, number)
+			part.AddStalls(name, Stalls{Fetch: p.fetch.Longest()})
+			second.FetchWait = longerWait(second.FetchWait, p.fetch.takeRecent(name))
 		}
 	}
 }

@@ -47,6 +47,9 @@ func (p *Part) Findings() *reports.Result {
 	r := p.Measurements()
 	p.addChecks(r)
 	p.addLinearizability(r)
+	if p.Faults != nil {
+		p.addFaults(r)
+	}
 	return r
 }
 
@@ -68,7 +71,7 @@ func (p *Part) Measurements() *reports.Result {
 		r.Groups = append(r.Groups, reports.Group{Group: group, Unread: unread[group]})
 	}
 	if seconds := p.activeSeconds(); len(seconds) > 0 {
-		c := clock{origin: time.Unix(seconds[0].Unix, 0), end: float64(seconds[len(seconds)-1].Unix - seconds[0].Unix + 1)}
+		c := reportClock{origin: time.Unix(seconds[0].Unix, 0), end: float64(seconds[len(seconds)-1].Unix - seconds[0].Unix + 1)}
 		r.LoadTest.Began, r.VirtualSeconds = c.origin.UTC().Format(time.RFC3339), c.end
 		addSeries(r, seconds)
 		p.addStalls(r, c)
@@ -260,7 +263,9 @@ func (p *Part) allows(metric string) bool {
 // Decide adds the thresholds to the measurements, and returns the result with the verdict that follows from its reasons.
 func (p *Part) Decide(r *reports.Result) *reports.Result {
 	for _, t := range p.Thresholds {
-		addThreshold(r, t)
+		if t.Metric != MetricUnjudgedOutages || p.Faults == nil { // the timeline brings the thresholds for outages
+			addThreshold(r, t)
+		}
 	}
 	p.addSkipped(r)
 	p.addStuck(r)

@@ -21,7 +21,7 @@ func (s Skipped) String() string { return s.Name + " (" + s.Why + ")" }
 
 // UnjudgedOutage describes an outage that a skipped threshold would have judged, or returns "".
 func (p *Part) UnjudgedOutage() string {
-	i := slices.IndexFunc(p.Skipped, func(s Skipped) bool { return s.Outage })
+	i := slices.IndexFunc(p.Skipped, func(s Skipped) bool { return s.Outage && !s.isAppliedBy(p.Faults) })
 	if i < 0 {
 		return ""
 	}
@@ -48,7 +48,9 @@ func (p *Part) sawLeaderChange() bool {
 
 func (p *Part) addSkipped(r *reports.Result) {
 	for _, skipped := range p.Skipped {
-		r.NotChecked = append(r.NotChecked, skipped.String()+".")
+		if !skipped.isAppliedBy(p.Faults) {
+			r.NotChecked = append(r.NotChecked, skipped.String()+".")
+		}
 	}
 	if text := p.UnjudgedOutage(); text != "" {
 		r.Reasons = append(r.Reasons, reports.Reason{Kind: reports.CheckerUndecided, Text: text})

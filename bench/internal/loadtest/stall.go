@@ -24,11 +24,26 @@ func (s *Stalls) Add(other Stalls) {
 	}
 }
 
+// Wait is a time in which a partition had records waiting and served none, however short, in Unix nanoseconds.
+type Wait struct {
+	Partition string `json:"partition"`
+	From      int64  `json:"from"`
+	To        int64  `json:"to"`
+}
+
+func longerWait(a, b Wait) Wait {
+	if b.To-b.From > a.To-a.From {
+		return b
+	}
+	return a
+}
+
 // StallMeter finds the longest stall of one partition, for its producers or for one group. Times are Unix nanoseconds.
 type StallMeter struct {
 	served            int64 // when a record last got through
 	failing, failedAt int64 // the first and the last moment of the failures since
 	from, length      int64
+	recent            Wait // the longest since takeRecent
 }
 
 // failuresJoin is how soon after a failure the next record must be due to belong to the same stall.
@@ -51,7 +66,15 @@ func (m *StallMeter) wait(due, now int64) (from int64) {
 	if now-from > m.length {
 		m.from, m.length = from, now-from
 	}
+	m.recent = longerWait(m.recent, Wait{From: from, To: now})
 	return from
+}
+
+// takeRecent returns the longest wait since the last call.
+func (m *StallMeter) takeRecent(partition string) Wait {
+	recent := m.recent
+	m.recent, recent.Partition = Wait{}, partition
+	return recent
 }
 
 // Longest returns the longest stall so far.

@@ -10,13 +10,15 @@ import (
 	"github.com/windtunnel/windtunnel/reports"
 )
 
-// clock turns moments into seconds of a report.
-type clock struct {
+// reportClock turns moments into seconds of a report.
+type reportClock struct {
 	origin time.Time
 	end    float64
 }
 
-func (c clock) seconds(t time.Time) float64 { return min(max(t.Sub(c.origin).Seconds(), 0), c.end) }
+func (c reportClock) seconds(t time.Time) float64 {
+	return min(max(t.Sub(c.origin).Seconds(), 0), c.end)
+}
 
 const (
 	// stallMin is the shortest wait that counts as a stall. Shorter ones are latency.
@@ -25,7 +27,7 @@ const (
 	lanesMax = 24
 )
 
-func (p *Part) addStalls(r *reports.Result, c clock) {
+func (p *Part) addStalls(r *reports.Result, c reportClock) {
 	for _, name := range slices.Sorted(maps.Keys(p.Stalls)) {
 		s := p.Stalls[name]
 		r.Unavailability = append(r.Unavailability, reports.Unavailability{
@@ -35,7 +37,7 @@ func (p *Part) addStalls(r *reports.Result, c clock) {
 	}
 }
 
-func (p *Part) addTimeline(r *reports.Result, c clock) {
+func (p *Part) addTimeline(r *reports.Result, c reportClock) {
 	if len(p.States.Partitions) == 0 {
 		r.LoadTest.Unchecked = append(r.LoadTest.Unchecked, reports.UncheckedReplicas)
 		return
@@ -62,7 +64,7 @@ func (p *Part) addTimeline(r *reports.Result, c clock) {
 	}
 }
 
-func (c clock) spans(states []State, describe func(State) reports.Span) (spans []reports.Span) {
+func (c reportClock) spans(states []State, describe func(State) reports.Span) (spans []reports.Span) {
 	for i, state := range states {
 		span := describe(state)
 		span.FromSeconds, span.ToSeconds = c.seconds(state.From), c.end
@@ -99,7 +101,7 @@ func partitionSpan(s State) reports.Span {
 	return span
 }
 
-func (c clock) mark(s Stall, state reports.SpanState) []reports.Span {
+func (c reportClock) mark(s Stall, state reports.SpanState) []reports.Span {
 	if s.Length < stallMin {
 		return nil
 	}

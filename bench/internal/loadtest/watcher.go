@@ -47,6 +47,8 @@ type State struct {
 	Leader   int32     `json:"leader"` // negative for a partition without one, and for a broker that is not listed
 	ISR      []int32   `json:"isr,omitempty"`
 	Replicas int       `json:"replicas,omitempty"`
+	// IsPreferred is set if the leader is the partition's first replica.
+	IsPreferred bool `json:"is_preferred,omitempty"`
 }
 
 const (
@@ -194,6 +196,7 @@ func (w *Watcher) noteMetadata(response *kmsg.MetadataResponse, now time.Time) {
 		for _, p := range topic.Partitions {
 			t.epochs[p.Partition] = p.LeaderEpoch
 			state := State{From: now, Leader: p.Leader, ISR: slices.Sorted(slices.Values(p.ISR)), Replicas: len(p.Replicas)}
+			state.IsPreferred = len(p.Replicas) > 0 && p.Replicas[0] == p.Leader
 			noteState(w.states.Partitions, PartitionName(*topic.Topic, p.Partition), state)
 		}
 	}
@@ -229,7 +232,9 @@ func brokerName(id int32) string { return fmt.Sprintf("broker-%d", id) }
 func noteState(all map[string][]State, name string, s State) {
 	list := all[name]
 	if len(list) > 0 {
-		if last := &list[len(list)-1]; last.Leader == s.Leader && last.Replicas == s.Replicas && slices.Equal(last.ISR, s.ISR) {
+		last := &list[len(list)-1]
+		hasSameLeader := last.Leader == s.Leader && last.IsPreferred == s.IsPreferred
+		if hasSameLeader && last.Replicas == s.Replicas && slices.Equal(last.ISR, s.ISR) {
 			return
 		}
 	}

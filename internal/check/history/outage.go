@@ -12,6 +12,14 @@ import (
 // than a broker's session, so that the stalls of one failover stay together.
 const HealthyMin = 10 * time.Second
 
+// AddStall counts a stall of some clients as an outage, if it is long enough and a fault has caused it. It is for a caller that has
+// measured the stalls itself.
+func (f *Faults) AddStall(s Span) {
+	if w := f.cause(s.From, s.To); w != nil && s.Length() >= StallMin {
+		w.addStall(s)
+	}
+}
+
 // addStall adds a stall to the outages of the event that it is attributed to.
 func (w *Window) addStall(s Span) {
 	if s.To <= w.From {

@@ -33,7 +33,7 @@ func TestRecoveryIsForGood(t *testing.T) {
 	for _, c := range cases {
 		rec := NewRecovery(spec.Recovery{Name: c.state, Within: 3 * time.Second})
 		for i, s := range c.samples {
-			rec.sample(clock.Instant(time.Duration(i)*time.Second), 0, s == '.')
+			rec.Sample(clock.Instant(time.Duration(i)*time.Second), 0, s == '.')
 		}
 		if got := (&Sampler{Recoveries: []Recovery{rec}}).InLapse(); got != (c.name == "lost at the end") {
 			t.Errorf("%s: in a lapse: %t", c.name, got)

@@ -55,9 +55,9 @@ func (r *Recovery) Took(heal clock.Instant) time.Duration {
 	return max(0, r.Reached.Sub(heal))
 }
 
-// sample records whether the state holds now. A state that is lost again before the deadline has not been reached
+// Sample records whether the state holds now. A state that is lost again before the deadline has not been reached
 // for good, however soon it is back.
-func (r *Recovery) sample(now, heal clock.Instant, holds bool) {
+func (r *Recovery) Sample(now, heal clock.Instant, holds bool) {
 	switch name := r.Want.Name; {
 	case holds && r.Reached == clock.Never:
 		r.Reached, r.Lapsed, r.Lapses = now, clock.Never, 0

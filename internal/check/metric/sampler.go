@@ -87,10 +87,10 @@ func (s *Sampler) Sample(now clock.Instant, health Health) {
 		s.peakAcked = max(s.peakAcked, p.Acked)
 	}
 	heal := h.Faults.LastHeal()
-	s.Lag.sample(now, heal, s.holds(&s.Lag, health, &p))
+	s.Lag.Sample(now, heal, s.holds(&s.Lag, health, &p))
 	for i := range s.Recoveries {
 		r := &s.Recoveries[i]
-		r.sample(now, heal, s.holds(r, health, &p))
+		r.Sample(now, heal, s.holds(r, health, &p))
 	}
 }
 

@@ -51,6 +51,8 @@ var (
 	Limit      = Kind{"limit", []string{"limit.html"}, unlistedLimit}
 	Size       = Kind{"size", sizeNames, unlistedSize}
 	K6Logs     = Kind{"k6-logs", k6LogNames, unlistedK6Logs}
+	// Faults has the timeline that has run beside a load test.
+	Faults = Kind{group: "faults", names: []string{"faults.json"}}
 )
 
 // Bench returns the kind of a benchmark's directory. Each series is one workload on one target, with a name that is no pattern.

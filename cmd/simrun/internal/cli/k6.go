@@ -11,7 +11,7 @@ import (
 
 const k6Help = `k6 prints a k6 script that puts a scenario's load on a real cluster, with its
 topics, client settings and thresholds. What the script leaves out is listed at
-its top and on stderr. It injects no fault.
+its top and on stderr. For the faults, run simrun --timeline-only beside k6.
 
 The script creates topics whose names begin with a prefix, and deletes only
 those that it has created. With --topic-prefix '' it writes to the scenario's

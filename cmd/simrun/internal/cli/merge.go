@@ -25,7 +25,9 @@ The directory may be the one that holds the shards.
 
 merge also joins the reports of k6 processes that ran one test with execution
 segments, and evaluates the thresholds for the whole test. Each PATH is then
-a KAFKA_REPORT_DIR. It exits with 2 if a segment is missing.`
+a KAFKA_REPORT_DIR. It exits with 2 if a segment is missing. If a PATH has the
+faults of --timeline-only, the report gets their phases and the scenario's
+thresholds.`
 
 func (a *App) mergeCommand() *cobra.Command {
 	var f outputFlags

@@ -29,15 +29,14 @@ func (a *App) rehearse(all []loaded, f *runFlags) error {
 	}
 	one := all[0]
 	f.deployment.printsJSON = f.format == "json"
-	if err := deployment.Check(one.scenario); err != nil {
+	if err := deployment.Check(one.scenario, f.deployment.isTimelineOnly); err != nil {
 		return fmt.Errorf("%s: %w", one.name, err)
 	}
 	commands, err := a.readCommands(f.deployment.commands)
 	if err != nil {
 		return err
 	}
-	ofSimulated, ofReal := a.worldDirs(one.scenario.Name, f)
-	if err := a.outDir(f.out, output.Parent).Claim(ofSimulated, ofReal); err != nil {
+	if err := a.prepareRehearsalOutput(one.scenario, f); err != nil {
 		return err
 	}
 	a.stop = watchInterruptOfHealer(a.Stderr)
@@ -60,7 +59,14 @@ func (a *App) rehearse(all []loaded, f *runFlags) error {
 	if f.seed.given {
 		seed = f.seed.value
 	}
-	real, runErr, healErr := a.runAndHeal(ctx, rehearsal, WorldOptions{Seed: seed, Progress: terminal.say, Status: terminal.update})
+	if f.deployment.isTimelineOnly {
+		return a.runTimelineOnly(ctx, rehearsal, seed, f)
+	}
+	var real *reports.Result
+	runErr, healErr := a.runAndHeal(rehearsal, func() (err error) {
+		real, err = a.World.Rehearse(ctx, rehearsal, WorldOptions{Seed: seed, Progress: terminal.say, Status: terminal.update})
+		return err
+	})
 	a.reportHealing(healErr, &f.deployment)
 	if runErr == nil {
 		real.File, real.Seed, real.Build = one.name, seed, build.ID()
@@ -68,22 +74,33 @@ func (a *App) rehearse(all []loaded, f *runFlags) error {
 		terminal.say("simulating the cluster")
 		runErr = a.reportRehearsal(rehearsal, real, f)
 	}
+	return a.endRehearsal(runErr, healErr, &f.deployment)
+}
+
+func (a *App) prepareRehearsalOutput(s *spec.Scenario, f *runFlags) error {
+	if f.deployment.isTimelineOnly {
+		return a.outDir(f.out, output.Faults).Check()
+	}
+	return a.outDir(f.out, output.Parent).Claim(a.worldDirs(s.Name, f))
+}
+
+func (a *App) endRehearsal(runErr, healErr error, f *deploymentFlags) error {
 	if healErr != nil { // a long report has scrolled the first line away
 		a.complain(cmp.Or(runErr, errComplained))
-		return errors.New("the cluster is NOT healed; run simrun heal" + f.deployment.healText())
+		return errors.New("the cluster is NOT healed; run simrun heal" + f.healText())
 	}
 	return runErr
 }
 
 // runAndHeal heals the cluster also after a panic.
-func (a *App) runAndHeal(ctx context.Context, r *deployment.Rehearsal, o WorldOptions) (real *reports.Result, runErr, healErr error) {
+func (a *App) runAndHeal(r *deployment.Rehearsal, run func() error) (runErr, healErr error) {
 	defer func() { healErr = r.Heal() }()
-	if real, runErr = a.World.Rehearse(ctx, r, o); a.stop.stopped() {
+	if runErr = run(); a.stop.stopped() {
 		runErr = errors.New("interrupted")
 	} else if runErr != nil {
 		runErr = errors.New(document.Clean(strings.ReplaceAll(runErr.Error(), "\n", "; "))) // it may quote a command's output
 	}
-	return real, runErr, nil
+	return runErr, nil
 }
 
 func (f *runFlags) checkRehearsal(files int) error {
@@ -94,6 +111,8 @@ func (f *runFlags) checkRehearsal(files int) error {
 		return errors.New("--real, --time, --brokerd and --kafka-home are about brokers that simrun starts; leave them out for a deployment")
 	case f.trace != "" || f.cpuProfile != "" || f.memProfile != "":
 		return errors.New("--trace, --cpuprofile and --memprofile are about a simulation; leave them out for a deployment")
+	case f.deployment.isTimelineOnly && f.out == "":
+		return errors.New("--timeline-only needs --out DIR, where it saves the faults for simrun merge")
 	}
 	return nil
 }
@@ -131,6 +150,7 @@ func (a *App) prepareRehearsal(ctx context.Context, s *spec.Scenario, f *deploym
 	}
 	return deployment.Prepare(ctx, s, deployment.Config{
 		Access: access, Client: client.Client, Seeds: values.Seeds(), Imported: imported.Cluster, Commands: commands, Prefix: f.prefix,
+		IsTimelineOnly: f.isTimelineOnly,
 	})
 }
 

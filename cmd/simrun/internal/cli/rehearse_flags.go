@@ -16,10 +16,10 @@ import (
 
 // deploymentFlags are about a cluster that exists.
 type deploymentFlags struct {
-	url                  string // empty: the command is about no such cluster
-	commands, journalDir string
-	confirm, prefix      string
-	printsJSON           bool
+	url                        string // empty: the command is about no such cluster
+	commands, journalDir       string
+	confirm, prefix            string
+	printsJSON, isTimelineOnly bool
 	// own has these flags, and connection those of brokerctl.
 	own, connection *pflag.FlagSet
 }
@@ -44,6 +44,8 @@ func (f *deploymentFlags) addTo(set *pflag.FlagSet) {
 	f.own.Var((*pathFlag)(&f.commands), "commands", "the `file` whose commands inject the faults into a deployment")
 	f.own.StringVar(&f.confirm, "confirm", "", "run on the deployment with this cluster `id`, without a question")
 	f.own.StringVar(&f.prefix, "prefix", "windtunnel-", "the `text` that begins the names of simrun's topics and groups on a deployment")
+	f.own.BoolVar(&f.isTimelineOnly, "timeline-only", false,
+		"send no load to the deployment: run the faults beside a k6 test, and save them in --out for simrun merge")
 	set.AddFlagSet(f.own)
 }
 

@@ -100,7 +100,8 @@ const eventsListedMax = 10
 func (out *script) addFaults(s *spec.Scenario) {
 	for i := range s.Timeline[:min(len(s.Timeline), eventsListedMax)] {
 		e := &s.Timeline[i]
-		out.leaveOut("This k6 script does not inject the timeline's %s at %s. Cause that event yourself, and run k6 with DRILL=true.",
+		out.leaveOut("This k6 script does not inject the timeline's %s at %s. "+
+			"Run simrun with --timeline-only beside it, and k6 with DRILL=true.",
 			e.Verb(), quantity.MomentText(e.At.Seconds()))
 	}
 	if more := len(s.Timeline) - eventsListedMax; more > 0 {

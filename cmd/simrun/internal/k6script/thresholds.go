@@ -78,7 +78,7 @@ func (out *script) addThresholds(s *spec.Scenario) {
 	}
 	if len(out.Healthy)+len(out.Drill) > 0 && len(s.Timeline) > 0 {
 		out.leaveOut("This k6 script does not know when faults happen, so it applies expect.thresholds to the whole run. " +
-			"With DRILL=true it applies expect.during_fault instead.")
+			"With DRILL=true it applies expect.during_fault instead. After --timeline-only, simrun merge applies both to their phases.")
 	}
 	out.Always["kafka_writer_message_count"] = []string{"count>0"}
 	// The minimum of faults defaults to those of the timeline, which is left out already.

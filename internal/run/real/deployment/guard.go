@@ -36,7 +36,7 @@ func (s *session) otherTopics(ctx context.Context) (topics []topic, err error) {
 		return nil, fmt.Errorf("read the topics: %w", err)
 	}
 	for _, t := range m.Topics {
-		if t.Topic != nil && !slices.Contains(s.Topics, *t.Topic) {
+		if t.Topic != nil && !slices.Contains(s.Topics, *t.Topic) && !slices.Contains(s.loadTopics, *t.Topic) {
 			topics = append(topics, topic{name: *t.Topic, isInternal: t.IsInternal, partitions: t.Partitions})
 		}
 	}
@@ -112,7 +112,7 @@ func (s *session) checkTopicsAreVisible(ctx context.Context) error {
 	}
 	dirs.Each(func(dir kadm.DescribedLogDir) {
 		for name := range dir.Topics {
-			if !visible[name] {
+			if !visible[name] && !slices.Contains(s.loadTopics, name) {
 				hidden[name] = true
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/scenario/support"
 	"github.com/windtunnel/windtunnel/internal/system/wait"
 	"github.com/windtunnel/windtunnel/internal/text/quantity"
+	"github.com/windtunnel/windtunnel/reports"
 )
 
 // Person is the operator at the terminal.
@@ -69,6 +70,9 @@ func (in *injector) ActionOf(e *plan.Event, _ int) (timeline.Action, error) {
 	}
 	return func(context.Context) (string, func() error, error) {
 		heal, err := in.apply(e, f)
+		if isLasting := err == nil && heal == nil && !e.Has(spec.Restarts); isLasting {
+			in.rehearsal.noteLasting(reports.Fault{Name: e.Verb(), Target: target})
+		}
 		return target, heal, err
 	}, nil
 }

@@ -155,7 +155,6 @@ func (c *Cluster) hasCombinedNode() bool {
 
 // Plan returns the lines that say what the rehearsal will do.
 func (r *Rehearsal) Plan() []string {
-	s := r.Scenario
 	lines := []string{fmt.Sprintf("Plan for the cluster %s:", r.Cluster.ID)}
 	add := func(rows [][]string) {
 		lines = append(lines, "")
@@ -174,7 +173,31 @@ func (r *Rehearsal) Plan() []string {
 		rows = append(rows, []string{n.Name, node.String(), zone})
 	}
 	add(rows)
-	rows = nil
+	add(r.loadRows())
+	if rows = r.eventRows(); len(rows) > 0 {
+		add(rows)
+	}
+	if note := r.Note(); note != "" {
+		lines = append(lines, "", note)
+	}
+	if r.isTimelineOnly {
+		return append(lines, "", "The times count from the first records of your load test. Then simrun heals the cluster, and deletes nothing.")
+	}
+	return append(lines, "", "Then simrun heals the cluster, and deletes the topics and groups that begin with "+r.prefix)
+}
+
+func (r *Rehearsal) loadRows() (rows [][]string) {
+	s := r.Scenario
+	if r.isTimelineOnly {
+		protection := "simrun protects it as any other topic"
+		if len(r.loadTopics) > 0 {
+			protection = "the faults may take it offline"
+		}
+		for _, name := range r.topicNames() {
+			rows = append(rows, []string{"your load test writes", name, protection})
+		}
+		return rows
+	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		rows = append(rows, []string{"create", t.Name, plural.Of(t.Partitions, "partition") + " of " + plural.Of(t.ReplicationFactor, "replica")})
@@ -183,15 +206,7 @@ func (r *Rehearsal) Plan() []string {
 	if most := s.OffersMost(); most < math.MaxInt64 {
 		load = "at most " + plural.Of(int64(most), "record")
 	}
-	rows = append(rows, []string{"send", load, "in " + quantity.LengthText(s.Duration)})
-	add(rows)
-	if rows = r.eventRows(); len(rows) > 0 {
-		add(rows)
-	}
-	if note := r.Note(); note != "" {
-		lines = append(lines, "", note)
-	}
-	return append(lines, "", "Then simrun heals the cluster, and deletes the topics and groups that begin with "+r.prefix)
+	return append(rows, []string{"send", load, "in " + quantity.LengthText(s.Duration)})
 }
 
 func (r *Rehearsal) eventRows() (rows [][]string) {

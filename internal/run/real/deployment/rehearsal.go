@@ -33,12 +33,14 @@ type Config struct {
 	// Imported has the cluster's release and properties.
 	Imported spec.Cluster
 	Commands *Commands
-	// Prefix begins the names of the topics and groups. A random word follows it.
+	// Prefix begins the names of the topics and groups. A random word follows it, unless IsTimelineOnly is set.
 	Prefix string
+	// IsTimelineOnly is set if a load test of the user's sends the load. simrun then creates and deletes no topic and no group.
+	IsTimelineOnly bool
 }
 
 // Rehearsal is one run of a scenario on a deployment. The caller calls Prepare, shows Plan, runs the load from Begin on, and then calls
-// Heal and Close.
+// Heal and Close. Beside a load test of the user's, RunTimeline takes the place of Begin and the load.
 type Rehearsal struct {
 	*session
 	// Scenario is the user's scenario on the deployment's nodes, for the simulation.
@@ -46,27 +48,35 @@ type Rehearsal struct {
 	// Compiled is its plan, with the deployment's node ids.
 	Compiled *plan.Cluster
 
-	layout *layout
-	prefix string
-	abort  context.CancelCauseFunc // nil before Begin
+	layout         *layout
+	prefix         string
+	isTimelineOnly bool
+	abort          context.CancelCauseFunc // nil before Begin
 
 	guarding sync.Mutex // held from the check of a fault until the journal has the fault
 	guard    guard
 
+	// written is the plan of the scenario as the user wrote it, whose thresholds have no prefix in their names.
+	written *plan.Cluster
 	// ownProperties are the names under the scenario's brokers.config, which the cluster's replace.
 	ownProperties []string
 	// openPorts are the nodes that a kill has silenced, but whose ports did not refuse connections. The session's lock protects it.
 	openPorts []Node
+	// lasting has the verb and the target of each fault without an end. The session's lock protects it.
+	lasting []reports.Fault
 }
 
-// Check returns what no deployment can run of a scenario.
-func Check(s *spec.Scenario) error {
+// Check returns what no deployment can run of a scenario, or of its timeline beside a load test.
+func Check(s *spec.Scenario, isTimelineOnly bool) error {
 	if len(s.Clusters) > 0 {
 		return errors.New("a deployment is one cluster; describe it under the key cluster")
 	}
 	p := plan.Compile(s).Only().FullSize
 	if reasons := support.Refusals(p, support.Deployment); len(reasons) > 0 {
 		return errors.New("this scenario cannot run on a deployment:\n  " + strings.Join(reasons, "\n  "))
+	}
+	if err := checkTimelineOnly(p.Timeline); isTimelineOnly && err != nil {
+		return err
 	}
 	return cmp.Or(p.NeedsProgram(), process.CheckSystem())
 }
@@ -83,11 +93,14 @@ func Prepare(ctx context.Context, s *spec.Scenario, c Config) (*Rehearsal, error
 	if err := cluster.placeControllers(c.Commands.Controllers); err != nil {
 		return nil, err
 	}
-	r := &Rehearsal{layout: newLayout(cluster, s.Cluster.Zones), prefix: c.Prefix + strings.ToLower(rand.Text()[:6]) + "-"}
+	r := &Rehearsal{layout: newLayout(cluster, s.Cluster.Zones), prefix: c.Prefix, isTimelineOnly: c.IsTimelineOnly}
+	if !c.IsTimelineOnly {
+		r.prefix += strings.ToLower(rand.Text()[:6]) + "-"
+	}
 	if r.Scenario, err = r.layout.fit(s, c.Imported, r.prefix); err != nil {
 		return nil, err
 	}
-	r.Compiled = r.layout.compile(r.Scenario)
+	r.Compiled, r.written = r.layout.compile(r.Scenario), plan.Compile(s).Only().FullSize
 	for _, kv := range lists.Without(s.Cluster.Brokers.Config, c.Imported.Brokers.Config) {
 		r.ownProperties = append(r.ownProperties, kv.Name)
 	}
@@ -97,6 +110,9 @@ func Prepare(ctx context.Context, s *spec.Scenario, c Config) (*Rehearsal, error
 	}
 	if r.session, err = newSession(c.Access, file, journal{Version: journalVersion, Cluster: cluster, Commands: c.Commands}); err != nil {
 		return nil, err
+	}
+	if c.IsTimelineOnly && c.Prefix != "" { // without a prefix, the scenario may name topics that other clients use too
+		r.loadTopics = r.topicNames()
 	}
 	r.guard = guard{r.session, map[string]int{}}
 	if err := r.check(ctx); err != nil {
@@ -122,9 +138,10 @@ func (r *Rehearsal) ClusterID() string { return r.Cluster.ID }
 // Begin writes the journal. The returned context also ends if a command fails, and then has that failure as its cause.
 func (r *Rehearsal) Begin(ctx context.Context) (context.Context, error) {
 	err := r.update(func() {
-		for i := range r.Scenario.Topics {
-			r.Topics = append(r.Topics, r.Scenario.Topics[i].Name)
+		if r.isTimelineOnly {
+			return
 		}
+		r.Topics = r.topicNames()
 		for i := range r.Scenario.Workload.Consumers {
 			r.Groups = lists.AppendNew(r.Groups, r.Scenario.Workload.Consumers[i].Group)
 		}
@@ -215,10 +232,7 @@ func (r *Rehearsal) Note() string {
 // Describe adds the deployment to a result.
 func (r *Rehearsal) Describe(res *reports.Result) {
 	res.Against = "deployment"
-	if len(r.openPorts) > 0 {
-		res.NotChecked = append(res.NotChecked, "that the command kill has ended the process of "+listNodes(r.openPorts)+
-			": the port did not refuse connections, so a pause would have looked the same.")
-	}
+	res.NotChecked = append(res.NotChecked, r.unconfirmedKills()...)
 	for _, n := range r.Compiled.Nodes {
 		role := "broker"
 		if n.Controller {
@@ -228,6 +242,14 @@ func (r *Rehearsal) Describe(res *reports.Result) {
 	}
 }
 
+func (r *Rehearsal) unconfirmedKills() []string {
+	if len(r.openPorts) == 0 {
+		return nil
+	}
+	return []string{"that the command kill has ended the process of " + listNodes(r.openPorts) +
+		": the port did not refuse connections, so a pause would have looked the same."}
+}
+
 // NotChecked names what a scenario describes, and what a run on a deployment does not show.
 func NotChecked(s *plan.Cluster) (texts []string) {
 	hasLibrary := slices.ContainsFunc(s.Workload.Producers, func(p spec.Producer) bool { return p.Client != "" }) ||
@@ -235,8 +257,12 @@ func NotChecked(s *plan.Cluster) (texts []string) {
 	if hasLibrary {
 		texts = append(texts, "the client libraries that the scenario names: every client is franz-go with their settings.")
 	}
-	if s.AnyEvent(spec.LosesPower) {
-		texts = append(texts, "the loss of unsynced data in a power loss, unless your command kill cuts the power.")
+	return append(texts, unsyncedData(s)...)
+}
+
+func unsyncedData(s *plan.Cluster) []string {
+	if !s.AnyEvent(spec.LosesPower) {
+		return nil
 	}
-	return texts
+	return []string{"the loss of unsynced data in a power loss, unless your command kill cuts the power."}
 }

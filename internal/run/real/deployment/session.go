@@ -52,6 +52,8 @@ type session struct {
 	file     *journalFile
 	observer *observer
 	admin    *kgo.Client
+	// loadTopics belong to the user's load test. The guards do not protect them, and the healing does not delete them.
+	loadTopics []string
 
 	mu sync.Mutex
 	journal
