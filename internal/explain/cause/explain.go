@@ -18,6 +18,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/run/simulated/simfault"
 	"github.com/windtunnel/windtunnel/internal/scenario/accuracy"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/netsim"
 	"github.com/windtunnel/windtunnel/reports"
 )
@@ -47,6 +48,7 @@ type explainer struct {
 	losses []explainedLoss
 	// shortageCures has the settings that might keep a broker within its limits.
 	shortageCures []*reports.Setting
+	parseAddress  func(path string) spec.Address // see addressOf
 }
 
 // Explain adds the causes and the timeline to a result. If the run stalled or did not pass, it returns the changes that might help.

@@ -12,9 +12,17 @@ import (
 // The rest of the package names the settings of Java's clients and of KRaft. This file gives them the names and values of the
 // scenario's client libraries and of ZooKeeper, and drops those that these lack.
 
+// addressOf is Plan.ParseAddress for a candidate, which may have a change for each of thousands of topics.
+func (x *explainer) addressOf(path string) spec.Address {
+	if x.parseAddress == nil {
+		x.parseAddress = x.Plan.AddressParser()
+	}
+	return x.parseAddress(path)
+}
+
 // own returns a change as the scenario's user writes it, with its new name; false if there is no such setting.
 func (x *explainer) own(c reports.Change) (own reports.Change, name string, exists bool) {
-	at := x.Plan.ParseAddress(c.Path)
+	at := x.addressOf(c.Path)
 	if name = at.Property; name == "" {
 		return c, "", true
 	}
@@ -91,8 +99,8 @@ func (x *explainer) ownCandidates(list []reports.Candidate) []reports.Candidate 
 
 func (x *explainer) renameCandidate(c *reports.Candidate) {
 	first := c.Steps[0].Changes[0].Path
-	main := x.Plan.ParseAddress(first).Name()
-	isMain := func(change reports.Change) bool { return x.Plan.ParseAddress(change.Path).Name() == main }
+	main := x.addressOf(first).Name()
+	isMain := func(change reports.Change) bool { return x.addressOf(change.Path).Name() == main }
 	var steps []reports.Step
 	for _, step := range c.Steps {
 		var changes []reports.Change

@@ -145,6 +145,9 @@ func Executes[X spec.Executor](p *spec.Producer) bool {
 // ParseAddress takes apart the path of a value in the cluster's own scenario.
 func (c *Cluster) ParseAddress(path string) spec.Address { return c.source.ParseAddress(path) }
 
+// AddressParser returns a ParseAddress for many paths.
+func (c *Cluster) AddressParser() func(path string) spec.Address { return c.source.AddressParser() }
+
 // CanHitController reports whether the target of an event may be a controller.
 func (c *Cluster) CanHitController(e *Event) bool {
 	switch e.Target.Kind {

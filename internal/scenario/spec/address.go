@@ -2,6 +2,7 @@ package spec
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -95,14 +96,37 @@ func joinKeys(above, below string) string {
 
 // ParseAddress takes a path apart. Names may have dots, so the longest name of the scenario that fits counts, as it does
 // for --set. The scenario need not set the value, and may be nil.
-func (s *Scenario) ParseAddress(path string) (a Address) {
+func (s *Scenario) ParseAddress(path string) Address {
+	return parseAddress(path, func(kind OwnerKind) ownerTest {
+		names := s.namesOf(kind)
+		return func(name string) bool { return slices.Contains(names, name) }
+	})
+}
+
+// AddressParser returns a ParseAddress for many paths. It knows the names that the scenario has now.
+func (s *Scenario) AddressParser() func(path string) Address {
+	tests := map[OwnerKind]ownerTest{}
+	for _, section := range ownerLists {
+		names := map[string]bool{}
+		for _, name := range s.namesOf(section.kind) {
+			names[name] = true
+		}
+		tests[section.kind] = func(name string) bool { return names[name] }
+	}
+	return func(path string) Address { return parseAddress(path, func(kind OwnerKind) ownerTest { return tests[kind] }) }
+}
+
+// ownerTest reports whether a scenario has an owner of some kind with a name.
+type ownerTest func(name string) bool
+
+func parseAddress(path string, owners func(OwnerKind) ownerTest) (a Address) {
 	rest := path
 	if below, found := cutKey(path, string(OfCluster)); found {
 		a.Kind, rest = OfCluster, below
 	}
 	for _, section := range ownerLists {
 		if below, found := cutKey(path, section.path); found && below != "" {
-			a = section.kind.Named(s.ownerIn(section.kind, below))
+			a = section.kind.Named(ownerIn(section.kind, below, owners(section.kind)))
 			rest, _ = cutKey(below, a.Owner)
 		}
 	}
@@ -121,15 +145,12 @@ func cutKey(path, keys string) (below string, found bool) {
 	return strings.CutPrefix(below, ".")
 }
 
-// ownerIn returns the name with which the rest of a path begins.
-func (s *Scenario) ownerIn(kind OwnerKind, rest string) (owner string) {
-	for _, name := range s.namesOf(kind) {
-		if _, fits := cutKey(rest, name); fits && len(name) > len(owner) {
-			owner = name
+// ownerIn returns the longest name with which the rest of a path begins.
+func ownerIn(kind OwnerKind, rest string, isOwner ownerTest) (owner string) {
+	for name, has := rest, true; has && name != ""; name, _, has = strings.CutLast(name, ".") {
+		if isOwner(name) {
+			return name
 		}
-	}
-	if owner != "" {
-		return owner
 	}
 	if name, _, isProperty := strings.Cut(rest, ".config."); isProperty && (kind == OfGroup || kind == OfTopic) {
 		return name // a setting can add a group or a topic

@@ -9,7 +9,7 @@ import (
 
 // Limits of a scenario file. They admit 10,000 topics with the placement of 100,000 replicas.
 // They are checked before the YAML library parses the file, because its cost grows with the
-// square of the nesting, of the keys in one mapping, and of the entries without a value.
+// square of the nesting, and of the entries without a value.
 const (
 	FileBytesMax   = 4 << 20
 	LineBytesMax   = 4096
@@ -91,6 +91,22 @@ func (n *nesting) open(opener token.Type, column, keyBytes int) {
 	*n = append(*n, next)
 }
 
+// follow takes the next token that is no comment. If that is a colon, key is the token before it.
+func (n *nesting) follow(t, key *token.Token) {
+	switch t.Type {
+	case token.SequenceStartType, token.MappingStartType, token.SequenceEntryType, token.MappingKeyType:
+		n.open(t.Type, t.Position.Column, 0)
+	case token.MappingValueType:
+		n.open(t.Type, key.Position.Column, len(key.Value))
+	case token.CollectEntryType:
+		n.popToBracket()
+	case token.SequenceEndType, token.MappingEndType:
+		if n.popToBracket(); n.top().inBrackets {
+			n.pop()
+		}
+	}
+}
+
 // checkTokens refuses a file that would be costly to parse.
 func (s *Source) checkTokens(tokens token.Tokens) *Error {
 	open := nesting{{}}
@@ -108,18 +124,10 @@ func (s *Source) checkTokens(tokens token.Tokens) *Error {
 				return s.Fail(place(at.Line, at.Column), "a value can have only one anchor", "")
 			}
 			anchors++
-		case token.SequenceStartType, token.MappingStartType, token.SequenceEntryType, token.MappingKeyType:
-			open.open(t.Type, at.Column, 0)
 		case token.MappingValueType:
 			at = previous.Position
-			open.open(t.Type, at.Column, len(previous.Value))
-		case token.CollectEntryType:
-			open.popToBracket()
-		case token.SequenceEndType, token.MappingEndType:
-			if open.popToBracket(); open.top().inBrackets {
-				open.pop()
-			}
 		}
+		open.follow(t, previous)
 		if endsEmptyValue(previous, t, open.top(), len(open) <= before) {
 			emptyValues++
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
+	"github.com/goccy/go-yaml/token"
 )
 
 const noTags = "YAML tags and directives are not supported; the key decides a value's type"
@@ -25,6 +26,7 @@ type Source struct {
 	problems []*Error
 	repeats  int
 	anchors  map[string]*Node
+	further  furtherEntries
 	// expanded counts the values that aliases, defaults and ranges have added.
 	expanded int
 }
@@ -47,7 +49,9 @@ func (s *Source) FailAt(n *Node, message string, meant ...string) *Error {
 
 // Parse reads bytes into a tree. The YAML library is kept from anything that
 // could make it slow or make its recursion deep.
-func (s *Source) Parse(data []byte) (root *Node, problem *Error) {
+func (s *Source) Parse(data []byte) (*Node, *Error) { return s.parse(data, keysPerPart) }
+
+func (s *Source) parse(data []byte, keysMax int) (root *Node, problem *Error) {
 	if problem := s.readLines(data); problem != nil {
 		return nil, problem
 	}
@@ -62,6 +66,35 @@ func (s *Source) Parse(data []byte) (root *Node, problem *Error) {
 	if problem := s.checkTokens(tokens); problem != nil {
 		return nil, problem
 	}
+	var documents []*ast.DocumentNode
+	s.anchors, s.further = map[string]*Node{}, furtherEntries{}
+	for i, p := range divide(tokens, keysMax) {
+		own, failure := s.parsePart(p.tokens)
+		switch {
+		case failure != nil && (problem == nil || failure.Line < problem.Line):
+			problem = failure
+		case i == 0:
+			documents = own
+		case failure == nil:
+			s.further[p.after] = own[0].Body.(*ast.MappingNode).Values
+		}
+	}
+	switch {
+	case problem != nil:
+		return nil, problem
+	case len(documents) > 1:
+		return nil, s.FailAt(place(documents[1].Body.GetToken().Position.Line, 1), "a scenario file holds one YAML document; put this one into a file of its own")
+	case len(documents) == 0:
+		return nil, s.FailAt(place(1, 1), "the file is empty")
+	}
+	if root, problem = s.build(documents[0].Body, 0); problem == nil && len(s.further) > 0 { // no entry may be dropped
+		return nil, s.FailAt(place(1, 1), "the file cannot be read as YAML")
+	}
+	return root, problem
+}
+
+// parsePart returns the documents that are not empty.
+func (s *Source) parsePart(tokens token.Tokens) ([]*ast.DocumentNode, *Error) {
 	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		var at yaml.Error
@@ -73,15 +106,7 @@ func (s *Source) Parse(data []byte) (root *Node, problem *Error) {
 		}
 		return nil, s.FailAt(place(1, 1), "the file cannot be read as YAML")
 	}
-	documents := slices.DeleteFunc(file.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
-	switch {
-	case len(documents) > 1:
-		return nil, s.FailAt(place(documents[1].Body.GetToken().Position.Line, 1), "a scenario file holds one YAML document; put this one into a file of its own")
-	case len(documents) == 0:
-		return nil, s.FailAt(place(1, 1), "the file is empty")
-	}
-	s.anchors = map[string]*Node{}
-	return s.build(documents[0].Body, 0)
+	return slices.DeleteFunc(file.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil }), nil
 }
 
 func (s *Source) build(from ast.Node, depth int) (*Node, *Error) {
@@ -91,7 +116,7 @@ func (s *Source) build(from ast.Node, depth int) (*Node, *Error) {
 	}
 	switch from := from.(type) {
 	case *ast.MappingNode:
-		return s.buildMapping(n, from.Values, depth)
+		return s.buildMapping(n, s.further.join(from.Values), depth)
 	case *ast.MappingValueNode:
 		return s.buildMapping(n, []*ast.MappingValueNode{from}, depth)
 	case *ast.SequenceNode:
