@@ -301,7 +301,8 @@ func (m *Manager) rename(g *group, mb *member, id string) {
 		g.leader = id
 	}
 	m.serial++
-	mb.id, mb.serial = id, m.serial
+	delete(g.byID, mb.id)
+	mb.id, mb.serial, g.byID[id] = id, m.serial, mb
 }
 
 // replaceDecided ends what joinReplacing began.

@@ -29,6 +29,7 @@ type group struct {
 	protocol        *string
 	leader          string    // empty: none
 	members         []*member // in the order in which they joined
+	byID            map[string]*member
 	pending         []pendingMember
 
 	// Of the first rebalance of an empty group, which waits for stragglers as
@@ -63,14 +64,7 @@ func (g *group) empty() bool {
 // speaksClassic says that members may speak the classic protocol.
 func (g *group) speaksClassic() bool { return g.modern == nil || g.modern.kind == ofConsumers }
 
-func (g *group) member(id string) *member {
-	for _, m := range g.members {
-		if m.id == id {
-			return m
-		}
-	}
-	return nil
-}
+func (g *group) member(id string) *member { return g.byID[id] }
 
 func (g *group) static(instance string) *member {
 	for _, m := range g.members {
@@ -88,6 +82,9 @@ func (g *group) pendingAt(id string) int {
 // validate tells whether a request comes from a member, and not from one whose
 // instance id has been taken over.
 func (g *group) validate(id string, instance *string) int16 {
+	if m := g.member(id); m != nil && instance != nil && m.instance != nil && *m.instance == *instance {
+		return errcode.None
+	}
 	if instance != nil {
 		m := g.static(*instance)
 		switch {
@@ -119,7 +116,14 @@ func (g *group) add(m *member, protocolType string) {
 	if g.leader == "" {
 		g.leader = m.id
 	}
-	g.members = append(g.members, m)
+	g.enrol(m)
+}
+
+func (g *group) enrol(m *member) {
+	if g.byID == nil {
+		g.byID = map[string]*member{}
+	}
+	g.members, g.byID[m.id] = append(g.members, m), m
 }
 
 // remove takes a member out; the first of the others leads if it did.
@@ -129,6 +133,7 @@ func (g *group) remove(m *member) {
 		panic(fmt.Sprintf("group: %q removes %q, which is no member", g.id, m.id))
 	}
 	g.members = slices.Delete(g.members, i, i+1)
+	delete(g.byID, m.id)
 	if g.leader == m.id {
 		g.leader = ""
 		if len(g.members) > 0 {

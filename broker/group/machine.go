@@ -148,7 +148,7 @@ func (m *Manager) reviveClassic(c *step.Context, g *group) {
 		m.serial++
 		mb := reviveMember(&v.Members[i], g.protocolName(), v.Version)
 		mb.serial = m.serial
-		g.members = append(g.members, mb)
+		g.enrol(mb)
 		m.heardFrom(c, g, mb)
 	}
 	if len(g.members) > 0 {

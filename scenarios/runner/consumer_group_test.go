@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
 	"github.com/windtunnel/windtunnel/internal/scenario/clientconfig"
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -30,7 +31,7 @@ func TestPartitionsWaitForTheirOwner(t *testing.T) {
 		s.Workload.Consumers[0].Count, s.Workload.Consumers[0].Settings.GroupProtocol = 2, c.protocol
 		r := prepare(t, s, 1)
 		l, its := r.History, []lin.Partition{{}}
-		l.Readers[0].KeptUntil = r.World.Now().Add(c.kept)
+		l.KeptUntil = func(reader int32) clock.Instant { return []clock.Instant{r.World.Now().Add(c.kept), 0}[reader] }
 		l.Assigned(0, 5, its)
 		if c.revoked {
 			l.Released(0, its)

@@ -253,20 +253,16 @@ func (c *Consumer) MayFenceItself() bool {
 // Position returns the offset of the next record that the consumer is to be given of a partition, or -1 if it does
 // not have the partition, or does not know yet where to go on.
 func (c *Consumer) Position(of TopicPartition) int64 {
-	for i := range c.partitions {
-		if p := &c.partitions[i]; p.assigned && p.state == positionValid && c.public(p) == of {
-			return p.position
-		}
+	if p := c.find(of); p != nil && p.assigned && p.state == positionValid {
+		return p.position
 	}
 	return -1
 }
 
 // Redirects returns how often in a row the leader of a partition has named a replica to read from, without a response of that replica.
 func (c *Consumer) Redirects(of TopicPartition) int32 {
-	for i := range c.partitions {
-		if p := &c.partitions[i]; p.assigned && c.public(p) == of {
-			return p.redirects
-		}
+	if p := c.find(of); p != nil && p.assigned {
+		return p.redirects
 	}
 	return 0
 }

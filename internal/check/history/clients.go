@@ -69,12 +69,9 @@ type Reader struct {
 	Consumer *spec.Consumer
 	Group    *Group
 	Clients  *Clients
-	// KeptUntil is until when the coordinator keeps the reader in its group. The caller updates it for all
-	// members of a group before it reports a change of the group's assignment.
-	KeptUntil clock.Instant
-	Received  int64         // records, with repeats
-	Slowed    time.Duration // its processing time under the fault slow_application; 0 without that fault
-	work      work
+	Received int64         // records, with repeats
+	Slowed   time.Duration // its processing time under the fault slow_application; 0 without that fault
+	work     work
 }
 
 func (r *Reader) readsCommitted() bool {

@@ -162,7 +162,7 @@ func (h *History) Assigned(reader, generation int32, partitions []lin.Partition)
 // isOvertaken reports whether an assignment was in flight for longer than its member's session, and another member has received the
 // partition since. The coordinator has fenced the late member, which therefore never owns the partition.
 func (h *History) isOvertaken(reader, generation int32, p lin.Partition) bool {
-	mayBeExpelled := h.Readers[reader].consumerProtocol() && h.Readers[reader].KeptUntil <= h.Now()
+	mayBeExpelled := h.Readers[reader].consumerProtocol() && h.KeptUntil(reader) <= h.Now()
 	return mayBeExpelled && h.Checkers.Owners.Superseded(h.GroupOf(reader).Key(p), generation)
 }
 
@@ -183,7 +183,7 @@ func (h *History) countGeneration(g *Group, generation int32) {
 
 // mustRevoke reports whether the owner has to revoke a partition before the other reader may have it.
 func (h *History) mustRevoke(owner, other int32) bool {
-	return h.Readers[owner].consumerProtocol() && h.Readers[other].consumerProtocol() && h.Readers[owner].KeptUntil > h.Now()
+	return h.Readers[owner].consumerProtocol() && h.Readers[other].consumerProtocol() && h.KeptUntil(owner) > h.Now()
 }
 
 // emptySince is since when a group may have been empty; -1 if it has a member. Members may not know: they keep their
@@ -192,8 +192,8 @@ func (h *History) emptySince(g *Group) clock.Instant {
 	since := g.leftAt
 	for _, partitions := range g.Partitions {
 		for i := range partitions {
-			if reader := partitions[i].owner.reader; reader != noOwner {
-				since = max(since, h.Readers[reader].KeptUntil)
+			if reader := partitions[i].owner.reader; reader != noOwner && since <= h.Now() {
+				since = max(since, h.KeptUntil(reader))
 			}
 		}
 	}
@@ -203,7 +203,7 @@ func (h *History) emptySince(g *Group) clock.Instant {
 	return since
 }
 
-// noteExpiry records which offsets of a group may have expired by now. The members' KeptUntil must be up to date.
+// noteExpiry records which offsets of a group may have expired by now.
 func (h *History) noteExpiry(g *Group) {
 	since, now := h.emptySince(g), h.Now()
 	if since < 0 {
@@ -267,7 +267,7 @@ func (h *History) Released(reader int32, partitions []lin.Partition) {
 		if x.owner.reader != reader {
 			continue // a member of a later generation has it already
 		}
-		g.leftAt = max(g.leftAt, min(now, h.Readers[reader].KeptUntil))
+		g.leftAt = max(g.leftAt, min(now, h.KeptUntil(reader)))
 		h.Checkers.Owners.Released(g.Key(p), reader, h.Event())
 		if !x.owner.killed && h.Topics[p.Topic].Deleted == 0 {
 			g.Unowned++

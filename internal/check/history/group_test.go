@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/check/history"
 	"github.com/windtunnel/windtunnel/internal/check/history/historytest"
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -47,7 +48,7 @@ func TestCommitToAnExpiredGroup(t *testing.T) {
 		commit := history.Commit{Partition: owned[0], Generation: 6, Token: 1}
 		s.CommitSent(commit)
 		s.CommitReturned(commit, lin.Ok)
-		s.Readers[0].KeptUntil = historytest.Instant(keptUntil)
+		s.KeptUntil = kept(historytest.Instant(keptUntil))
 		commit.Generation, commit.Token = -1, 2
 		s.At(100).CommitSent(commit)
 		s.CommitReturned(commit, lin.Ok)
@@ -115,7 +116,7 @@ func TestExpiryInABrieflyEmptyGroup(t *testing.T) {
 		commit := history.Commit{Partition: owned[0], Generation: 1, Token: 1}
 		s.CommitSent(commit)
 		s.CommitReturned(commit, lin.Ok)
-		s.Readers[0].KeptUntil = historytest.Instant(c.emptyAt)
+		s.KeptUntil = kept(historytest.Instant(c.emptyAt))
 		s.At(c.emptyAt).Released(0, owned)
 		s.At(c.emptyAt+1).Assigned(0, 2, owned)
 		s.OffsetRequested(0, owned[0])
@@ -183,7 +184,7 @@ func TestAssignmentAfterItsSession(t *testing.T) {
 		want       lin.Verdict
 	}{{"consumer", 4, 10, lin.Ok}, {"consumer", 4, 11, lin.Violation}, {"consumer", 5, 10, lin.Violation}, {"classic", 4, 10, lin.Violation}} {
 		s := historytest.New(t, "workload.consumers.reader.count=2", "workload.consumers.reader.config={ group.protocol: "+c.protocol+" }")
-		s.Readers[0].KeptUntil, s.Readers[1].KeptUntil = historytest.Instant(50), historytest.Instant(c.keptUntil)
+		s.KeptUntil = kept(historytest.Instant(50), historytest.Instant(c.keptUntil))
 		s.At(9).Assigned(0, 5, owned)
 		s.At(10).Assigned(1, c.generation, owned)
 		if got := s.Checkers.Owners.Finish().Verdict; got != c.want {
@@ -201,7 +202,7 @@ func TestRefusedCommitRenewsNoOffset(t *testing.T) {
 		commit := history.Commit{Partition: owned[0], Generation: 2, Token: 1}
 		s.CommitSent(commit)
 		s.CommitReturned(commit, lin.Ok)
-		s.Readers[0].KeptUntil = historytest.Instant(10)
+		s.KeptUntil = kept(historytest.Instant(10))
 		commit.Token++
 		s.At(100).CommitSent(commit)
 		s.CommitReturned(commit, outcome)
@@ -224,12 +225,12 @@ func TestOldCommitOfAGroupWithAMember(t *testing.T) {
 	commit := history.Commit{Partition: owned[0], Generation: 6, Token: 1}
 	s.CommitSent(commit)
 	s.CommitReturned(commit, lin.Ok)
-	s.Readers[0].KeptUntil = historytest.Instant(101)
+	s.KeptUntil = kept(historytest.Instant(101))
 	commit.Generation, commit.Token = -1, 2
 	s.At(100).CommitSent(commit)
 	s.CommitReturned(commit, lin.Ok)
 	s.At(102).Released(0, owned)
-	s.Readers[0].KeptUntil = historytest.Instant(150)
+	s.KeptUntil = kept(historytest.Instant(150))
 	s.Assigned(0, 2, owned)
 	if got := s.Checkers.Owners.Finish().Verdict; got != lin.Violation {
 		t.Errorf("an earlier generation of a kept group: %v", got)
@@ -259,4 +260,9 @@ func TestPrematureFailuresOfAStreak(t *testing.T) {
 	if streak.PrematureAt != want || s.Producer(0).PrematureAt != want || merged.PrematureAt != want || merged.LastDue != streak.LastDue {
 		t.Errorf("streak %+v, merged %+v", streak, merged)
 	}
+}
+
+// kept is a History.KeptUntil that knows the first readers.
+func kept(until ...clock.Instant) func(int32) clock.Instant {
+	return func(reader int32) clock.Instant { return append(until, 0)[min(int(reader), len(until))] }
 }

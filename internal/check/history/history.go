@@ -60,6 +60,8 @@ type History struct {
 	SharesSequences bool
 
 	Resampler Resampler // nil in an exact run
+	// KeptUntil returns until when the coordinator keeps a reader in its group. Only a simulation knows that; otherwise it returns 0.
+	KeptUntil func(reader int32) clock.Instant
 
 	Config
 	Guarantees guarantee.Claims
@@ -144,7 +146,7 @@ func New(c Config) *History {
 	h := &History{
 		Config: c, Guarantees: s.Guarantees(c.CleanerSlack), Faults: &Faults{Recovery: s.Expect.Recovery, Planned: clock.Never},
 		Produce: NewLatency(), EndToEnd: NewLatency(), Counts: Counts{Errors: map[string]int64{}},
-		transactions: newTransactions(), commits: newCommits(s.OffsetsRetention()),
+		transactions: newTransactions(), commits: newCommits(s.OffsetsRetention()), KeptUntil: func(int32) clock.Instant { return 0 },
 	}
 	if first := c.Beside; first != nil {
 		h.Faults, h.Produce, h.EndToEnd = first.Faults, first.Produce, first.EndToEnd

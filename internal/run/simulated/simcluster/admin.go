@@ -107,9 +107,7 @@ func (a adminObserver) Probed(intended, now clock.Instant, done bool) {
 }
 
 func (a adminObserver) Resetting(group string, m *client.Commit) {
-	g := a.cluster.History.Group(group)
-	a.cluster.Observer.updateKept(g.Members...)
-	a.cluster.History.ResetSent(g, commitOf(m))
+	a.cluster.History.ResetSent(a.cluster.History.Group(group), commitOf(m))
 }
 
 func (a adminObserver) Reset(m *client.Commit, code int16) {

@@ -235,7 +235,6 @@ func (m *Mirror) Syncing(group string, c *client.Commit) {
 // Synced implements client.MirrorObserver.
 func (m *Mirror) Synced(group string, c *client.Commit, code int16) {
 	if g := m.target.History.Group(group); g != nil {
-		m.target.Observer.updateKept(g.Members...)
 		m.target.History.SyncReturned(g, commitOf(c), outcomeOf(code == 0, code))
 	}
 }

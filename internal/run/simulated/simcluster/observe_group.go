@@ -21,22 +21,13 @@ func (o *Observer) keptUntil(reader int32) clock.Instant {
 	return cmp.Or(o.keptAfterKill[reader], o.history.Now())
 }
 
-// updateKept updates that time in the history.
-func (o *Observer) updateKept(readers ...int32) {
-	for _, reader := range readers {
-		o.history.Readers[reader].KeptUntil = o.keptUntil(reader)
-	}
-}
-
 // Assigned implements client.ConsumerObserver.
 func (o *Observer) Assigned(reader, generation int32, _ string, partitions []client.TopicPartition) {
-	o.updateKept(o.history.GroupOf(reader).Members...)
 	o.history.Assigned(reader, generation, partitionsOf(partitions))
 }
 
 // Revoked implements client.ConsumerObserver.
 func (o *Observer) Revoked(reader, _ int32, _ string, partitions []client.TopicPartition) {
-	o.updateKept(reader)
 	o.history.Released(reader, partitionsOf(partitions))
 }
 
@@ -50,7 +41,6 @@ func (o *Observer) PolledLate(reader int32) { o.history.GroupOf(reader).LatePoll
 
 // restarted records that a consumer has a new process.
 func (o *Observer) restarted(reader int32) {
-	o.updateKept(reader)
 	o.history.ReaderRestarted(reader)
 	for i := range o.refusals {
 		o.refusals[i].restarted = o.refusals[i].restarted || o.refusals[i].reader == reader
@@ -118,9 +108,6 @@ func (o *Observer) CommitInvoked(m *client.Commit) { o.history.CommitSent(commit
 
 // Committed implements client.ConsumerObserver.
 func (o *Observer) Committed(m *client.Commit, ok bool, code int16) {
-	if m.Generation < 0 {
-		o.updateKept(o.history.GroupOf(m.Reader).Members...)
-	}
 	if o.history.CommitReturned(commitOf(m), outcomeOf(ok, code)); ok {
 		o.checkCommitted(o.history.GroupOf(m.Reader), m)
 	}

@@ -34,10 +34,12 @@ type Observer struct {
 }
 
 func newObserver(c *Cluster) *Observer {
-	return &Observer{
+	o := &Observer{
 		cluster: c, history: c.History, keptAfterKill: make([]clock.Instant, len(c.Consumers)), exchanges: make([]exchanges, len(c.Producers)),
 		leaveArrived: make([]clock.Instant, len(c.Consumers)),
 	}
+	c.History.KeptUntil = o.keptUntil
+	return o
 }
 
 // exchanges counts a producer's responses to Produce and its batches' errors, in the current period and the one before.
