@@ -23,6 +23,7 @@ type Buffer struct {
 	pool   *Pool
 	pieces *scattered // of a frame that is not in one place; then data is nil
 	whole  [1]Slice   // see Whole
+	notes  *notes     // nil until there is one
 }
 
 // NewBuffer wraps bytes that stay with the garbage collector. It has one owner.
@@ -152,6 +153,7 @@ func (p *Pool) Get(n int) *Buffer {
 	}
 	b.data = b.data[:n]
 	b.refs = 1
+	b.notes.clear()
 	return b
 }
 

@@ -50,17 +50,22 @@ func (b *Buffer) Pieces() (head []byte, body []Slice, at []int32) {
 
 // join copies the pieces together; from now on the frame is in one place.
 func (b *Buffer) join() []byte {
-	s := b.pieces
-	whole := b.pool.Get(s.length)
+	s, pool := b.pieces, b.pool
+	whole := pool.Get(s.length)
 	out := whole.data
 	at := int32(0)
 	for i := range s.body {
 		out = out[copy(out, s.head[at:s.at[i]]):]
+		from := len(whole.data) - len(out)
 		out = out[copy(out, s.body[i].Bytes()):]
+		if sum, isKnown := s.body[i].Checksum(); isKnown {
+			whole.Slice(from, from+s.body[i].Len()).NoteChecksum(sum)
+		}
 		at = s.at[i]
 	}
 	copy(out, s.head[at:])
-	*whole, *b = Buffer{class: -1, pool: b.pool, pieces: s}, Buffer{data: whole.data, refs: b.refs, class: whole.class, pool: whole.pool}
+	*b = Buffer{data: whole.data, refs: b.refs, class: whole.class, pool: whole.pool, notes: whole.notes}
+	*whole = Buffer{class: -1, pool: pool, pieces: s}
 	whole.putPieces()
 	return b.data
 }

@@ -63,7 +63,7 @@ func (v *FetchVerdict) check(s edge.Slice) {
 		}
 		batch := record.Batch(rest[:n])
 		epoch := batch.LeaderEpoch()
-		if batch.CheckCRC() != nil {
+		if batch.CheckSharedCRC(s.Buffer, int(run.until)) != nil {
 			return
 		}
 		run.until, run.batches, run.leaderEpoch = run.until+int32(n), run.batches+1, max(run.leaderEpoch, epoch)

@@ -356,7 +356,7 @@ func checkBatches(c *step.Context, records []edge.Slice, leaderEpoch int32) ([]e
 			if err != nil {
 				return nil, err
 			}
-			if err := batch.CheckCRC(); err != nil {
+			if err := batch.CheckSharedCRC(s.Buffer, int(end)); err != nil {
 				return nil, err
 			}
 			if batch.LeaderEpoch() > leaderEpoch {

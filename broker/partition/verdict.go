@@ -49,7 +49,7 @@ func (v *Verdict) Inspect(records []byte, stored Compression, scratch *record.Sc
 	if f.err = batch.CheckHeader(record.Unlimited()); f.err != nil {
 		return
 	}
-	if f.err = batch.CheckCRC(); f.err == nil {
+	if f.err = batch.CheckSharedCRC(v.frame, f.at); f.err == nil {
 		f.err = batch.InspectRecords(scratch, &f.sum)
 	}
 	if f.err != nil || !stored.changes(batch) || stored.codec == record.None { // to decompress is quick, and its size anybody's

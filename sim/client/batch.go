@@ -329,7 +329,9 @@ func (e *encoder) putProducer(dst []byte, b *batch) {
 	be.PutUint64(header[43:], uint64(b.view.ProducerID))
 	be.PutUint16(header[51:], uint16(b.view.Epoch))
 	be.PutUint32(header[53:], uint32(b.view.Sequence))
-	be.PutUint32(header[17:], crc32.Checksum(dst[21:], castagnoli))
+	sum := crc32.Checksum(dst[21:], castagnoli)
+	be.PutUint32(header[17:], sum)
+	b.buffer.All().NoteChecksum(sum)
 }
 
 // encodeEach writes the records one by one, and compresses them if there is a codec.

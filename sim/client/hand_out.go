@@ -68,7 +68,8 @@ func (c *Consumer) handOut(p *readPartition, f *completedFetch, limit int) (reco
 			f.handedOut(rest)
 			continue
 		}
-		if err := b.CheckCRC(); err != nil {
+		piece := &f.records[f.next]
+		if err := b.CheckSharedCRC(piece.Buffer, int(piece.From)); err != nil {
 			c.observer.Corrupt(c.cfg.Index, c.public(p), b.BaseOffset(), err.Error())
 		} else if c.cfg.CrossCheck != nil {
 			c.cfg.CrossCheck.Batch(b)

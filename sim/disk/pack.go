@@ -80,14 +80,10 @@ func (d *Disk) packBeginning(n *node) {
 func (d *Disk) insertPacked(n *node, i int, off int64, s edge.Slice) int {
 	a := d.archive
 	d.pool.Keep(min(max(int(a.disks)*packingPoolBytesPerDisk, packingPoolBytes), packingPoolBytesMax))
-	for rest := s.Bytes(); len(rest) > 0; {
-		packed, length := a.item[:0], len(rest)
-		if a.packer != nil {
-			packed, length = a.packer.Pack(packed, rest)
-			a.item = packed
-		}
-		unit := rest[:length]
-		rest = rest[length:]
+	for rest := s; rest.Len() > 0; {
+		packed, length := a.pack(rest)
+		unit := rest.Bytes()[:length]
+		rest.From += int32(length)
 		if len(packed) > 0 {
 			i = a.addItem(n, i, item{off: off, plain: length, packed: true, bytes: packed})
 			off += int64(length)
@@ -100,6 +96,20 @@ func (d *Disk) insertPacked(n *node, i int, off int64, s edge.Slice) int {
 	}
 	s.Buffer.Release()
 	return i
+}
+
+// pack returns the description and the length of the unit with which a slice begins. Replicas share the work, as they share the bytes.
+func (a *Archive) pack(s edge.Slice) (packed []byte, length int) {
+	if a.packer == nil {
+		return nil, s.Len()
+	}
+	if packed, length = s.Packed(); length > 0 {
+		return packed, length
+	}
+	a.item, length = a.packer.Pack(a.item[:0], s.Bytes())
+	s.To = s.From + int32(length)
+	s.NotePacked(a.item)
+	return a.item, length
 }
 
 // item is one unit of a block. Its encoding is the plain length, the packed length or 0, and the bytes.
