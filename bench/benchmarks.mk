@@ -18,7 +18,7 @@ bench/recording: ## CPU time with and without the recorder of causes, as a ratio
 bench/release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, twenty minutes; needs git history
 	$(GO) test -run '^$$' -bench '^BenchmarkAgainstRelease$$' -benchtime 1x -timeout 0 ./bench -release $(RELEASE_DIR)
 
-bench/growth: ## what ten times the partitions, brokers or topics add, and the cost of a scale model, four minutes
+bench/growth: ## what ten times the partitions, brokers, topics, members or groups add, and the cost of a scale model, ten minutes
 	$(GO) test -run '^$$' -bench '^Benchmark(Growth|ScaleModel)$$' -benchtime 1x -timeout 0 ./bench
 
 bench/memory: ## peak memory of the longest runs against their limits, 30 to 90 minutes

@@ -45,7 +45,14 @@ func production(duration, timeline string) string {
 const productionOutage = "timeline: [{ at: 15s, for: 20s, fault: zone_outage, target: { zone: b } }]\n"
 
 // size is a cluster under a small, constant load on its first topic. Its other topics have one partition each.
-type size struct{ brokers, partitions, topics int }
+type size struct{ brokers, partitions, topics, members, groups int }
+
+func (z size) plus(times int, add size) size {
+	return size{
+		z.brokers + times*add.brokers, z.partitions + times*add.partitions, z.topics + times*add.topics,
+		z.members + times*add.members, z.groups + times*add.groups,
+	}
+}
 
 func (z size) scenario() string {
 	var s strings.Builder
@@ -54,7 +61,7 @@ func (z size) scenario() string {
 	for t := 1; t < z.topics; t++ {
 		fmt.Fprintf(&s, "  t%d: { partitions: 1, replication.factor: 3 }\n", t)
 	}
-	return s.String() + `workload:
+	s.WriteString(`workload:
   producers:
     - name: p
       count: 6
@@ -65,9 +72,11 @@ func (z size) scenario() string {
       keys: { distribution: uniform, cardinality: 100000 }
       config: { max.in.flight.requests.per.connection: 1 }
   consumers:
-    - { name: c, group: g, count: 6, topic: t0, config: { auto.offset.reset: earliest } }
-timeline: [{ at: 20s, for: 20s, fault: zone_outage, target: { zone: b } }]
-`
+`)
+	for g := range z.groups {
+		fmt.Fprintf(&s, "    - { name: c%d, group: g%[1]d, count: %d, topic: t0, config: { auto.offset.reset: earliest } }\n", g, z.members)
+	}
+	return s.String() + "timeline: [{ at: 20s, for: 20s, fault: zone_outage, target: { zone: b } }]\n"
 }
 
 func reportCost(b *testing.B, r *reports.Result) {
@@ -92,6 +101,7 @@ func BenchmarkAgainstRelease(b *testing.B) {
 		{"zone-failure", "zone-failure", slices.Concat(exact, fast)},
 		{"production-1m", scenarioFile(b, production("60s", productionOutage)), fast},
 		{"billion", "billion", exact},
+		{"billion-zone-outage", "billion-zone-outage", exact},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			for _, mode := range c.modes {
@@ -114,19 +124,19 @@ func reportBeside(b *testing.B, now, before *reports.Result) {
 	b.ReportMetric(float64(now.PeakRSSBytes)/float64(before.PeakRSSBytes), "peak/release")
 }
 
-// BenchmarkGrowth adds partitions, brokers or topics to a small cluster, and then ten times as many. A ratio of 10
+// BenchmarkGrowth adds partitions, brokers, topics, members or groups to a small cluster, and then ten times as many. A ratio of 10
 // means that cost grows in proportion. The first cluster already counts as a large run, which is checked more cheaply.
 func BenchmarkGrowth(b *testing.B) {
-	small := size{brokers: 6, partitions: 256, topics: 1}
+	small := size{brokers: 6, partitions: 256, topics: 1, members: 6, groups: 1}
 	for _, c := range []struct {
 		name string
 		add  size
-	}{{"partitions", size{partitions: 970}}, {"brokers", size{brokers: 27}}, {"topics", size{topics: 900}}} {
+	}{
+		{"partitions", size{partitions: 970}}, {"brokers", size{brokers: 27}}, {"topics", size{topics: 900}},
+		{"members", size{members: 200}}, {"groups", size{groups: 10}},
+	} {
 		b.Run(c.name, func(b *testing.B) {
-			grown := func(times int) string {
-				z := size{small.brokers + times*c.add.brokers, small.partitions + times*c.add.partitions, small.topics + times*c.add.topics}
-				return scenarioFile(b, z.scenario())
-			}
+			grown := func(times int) string { return scenarioFile(b, small.plus(times, c.add).scenario()) }
 			for b.Loop() {
 				// The machine's speed drifts by more than the first step costs, so the three sizes take turns.
 				var base, once, tenfold meanCost
