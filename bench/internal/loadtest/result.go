@@ -64,7 +64,7 @@ func (p *Part) Measurements() *reports.Result {
 		Tool: p.Tool, Generators: len(p.Generators), Segment: p.Segment,
 		AckedPerSecond: p.Sending.rate(p.Records.Acked), DeliveredPerSecond: p.Receiving.rate(p.Records.Delivered),
 	}
-	r.Linearizability = &reports.Linearizability{Status: reports.CheckNotRun, Why: p.Tool + " does not record the order of requests in time"}
+	r.Linearizability = &reports.Linearizability{Status: reports.CheckNotRun, Why: "the logs were not read"}
 	r.Latency = reports.Latency{Produce: phasesOf(p.Produce.Histogram), E2E: phasesOf(p.EndToEnd.Histogram)}
 	unread := p.Unread()
 	for _, group := range slices.Sorted(maps.Keys(unread)) {
