@@ -82,7 +82,7 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 		earliest = "groups: { g: { config: { share.auto.offset.reset: earliest } } }\n"
 	)
 	// These have their own tests.
-	named := map[string]bool{"idle-close": true, "library-version": true, "index-syncs": true}
+	named := map[string]bool{"idle-close": true, "library-version": true, "index-syncs": true, "unsynced-time-index": true}
 	for _, d := range reportedByBrokers {
 		named[d.ID] = true
 	}

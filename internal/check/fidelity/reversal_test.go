@@ -209,3 +209,33 @@ workload: { producers: [{ name: p, topic: t, rate: 1/s }] }
 		}
 	}
 }
+
+// Goal: a run is in doubt where Kafka 4.4 has deleted synced records after a power loss, and not without a roll or without retention.
+func TestUnsyncedTimeIndex(t *testing.T) {
+	const text = `
+name: sealed
+duration: 20s
+cluster: { zones: [a], controllers: 1, brokers: { count: 3 }, disks: { flush: %s } }
+topics:
+  t: { partitions: 1, replication.factor: 1, config: { %s } }
+workload:
+  producers: [{ name: p, topic: t, rate: 2/s, message_size: 100KB }]
+timeline: [{ at: 8s, for: 1s, fault: %s, target: { node: broker-1 } }]
+`
+	for _, c := range []struct {
+		flush, config, fault string
+		isInDoubt            bool
+	}{
+		{"before_ack", "segment.ms: 2000", "power_loss", true},
+		{"before_ack", "segment.bytes: 1048576", "power_loss", true},
+		{"before_ack", "segment.ms: 9000", "power_loss", false},
+		{"before_ack", "segment.ms: 2000, retention.ms: -1", "power_loss", false},
+		{"before_ack", "segment.ms: 2000", "kill", false},
+		{"os", "segment.ms: 2000", "power_loss", false},
+	} {
+		doubts := Doubts(plan.Compile(scenariotest.Parse(t, fmt.Sprintf(text, c.flush, c.config, c.fault))).Only(), &reports.Result{})
+		if isInDoubt := len(doubts) == 1 && strings.Contains(doubts[0].Text, "unsynced-time-index"); isInDoubt != c.isInDoubt {
+			t.Errorf("%+v: got %v", c, doubts)
+		}
+	}
+}

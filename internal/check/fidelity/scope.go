@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/windtunnel/windtunnel/broker/config"
 	"github.com/windtunnel/windtunnel/internal/scenario/clientconfig"
 	"github.com/windtunnel/windtunnel/internal/scenario/plan"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
@@ -59,6 +60,14 @@ var (
 	busySyncedLogs = Scope{"`flush.messages=1`, where Kafka's syncs of full batches would take half of a partition's time",
 		func(s *scenario) bool {
 			return slices.ContainsFunc(s.FullSize.Topics, func(t spec.Topic) bool { return isBusyWithSyncs(s.FullSize, &t) })
+		}}
+	rollsBeforePowerLoss = Scope{"`flush.messages=1` and `retention.ms`, with a segment that can roll before a power loss",
+		func(s *scenario) bool {
+			return anyEvent(s.FullSize, func(e *event) bool {
+				return e.LosesPower() && slices.ContainsFunc(s.FullSize.Topics, func(t spec.Topic) bool {
+					return t.Settings.FlushMessages == 1 && expiresByTime(&t) && rollsBy(s.FullSize, &t, e.At)
+				})
+			})
 		}}
 	clockSetBackAndFaults = Scope{"a node's clock set back by a second or more, with another fault", func(s *scenario) bool {
 		setsBack := func(e *event) bool {
@@ -126,6 +135,16 @@ func isBusyWithSyncs(s *scenario, t *spec.Topic) bool {
 	syncTime := max(s.Disks.SyncLatency, s.Disks.WriteLatency) // a sync with nothing to write takes write_latency
 	appendTime := s.Disks.WriteLatency + syncsPerAppend*syncTime
 	return fullBatchesPerSecond(s, t)/float64(t.Partitions)*appendTime.Seconds() >= busyShare
+}
+
+func expiresByTime(t *spec.Topic) bool {
+	return t.Settings.CleanupPolicy.Has(config.CleanupDelete) && t.Settings.RetentionMillis >= 0
+}
+
+// rollsBy reports whether a topic's load begins a second segment by some time, if it is spread evenly.
+func rollsBy(s *scenario, t *spec.Topic, at time.Duration) bool {
+	bytes := s.WrittenTo(t.Name).Bytes * at.Seconds() / float64(t.Partitions)
+	return t.Settings.SegmentMillis-t.Settings.SegmentJitterMillis < at.Milliseconds() || bytes >= float64(t.Settings.SegmentBytes)
 }
 
 // fullBatchesPerSecond is the highest rate of a topic's producers, in full batches. It omits the producers that have no rate.

@@ -70,6 +70,13 @@ var notModelled = []Difference{
 		Ours:  "An append syncs only the segment, so a partition takes several times as many batches a second.",
 	},
 	{
+		ID: "unsynced-time-index", Evidence: Measured, Scope: &rollsBeforePowerLoss, Reverses: &anyUnsyncedIndex,
+		Title: "segments that retention deletes after a power loss",
+		Kafka: "With `flush.messages=1`, the time index of a segment that has just rolled may not be synced. After a power loss, " +
+			"Kafka 4.4 can then take the segment's newest timestamp for 0, and retention deletes its records.",
+		Ours: "The segment keeps its timestamp.",
+	},
+	{
 		ID: "assignment-clock", Evidence: Read, Scope: &clockFaultsInModernGroups, Reverses: &narrowReadStalls,
 		Title: "assignments that wait for a clock",
 		Kafka: "After the coordinator's clock is set back, a consumer or share group gets no new assignment until the clock has caught up.",

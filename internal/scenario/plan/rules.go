@@ -51,6 +51,7 @@ type Rules interface {
 	OffsetsRetention() time.Duration
 	OpenTrace(p *spec.Producer) (*traffic.Trace, error)
 	PartitionsAtEnd(t *spec.Topic) int64
+	WrittenTo(topic string) spec.Throughput
 	PartitionsEver(t *spec.Topic) int64
 	FinishesLater(c *spec.Consumer) bool
 	OutgrowsChangelog(c *spec.Consumer) bool
