@@ -90,7 +90,9 @@ func (l *outageLimits) beside(metric string, seconds float64) string {
 		return secondsText(seconds)
 	}
 	shown := (*l)[i]
-	isScriptsCopy := func(t Threshold) bool { return t.Metric == loadTestStalls[metric] && t.besideLimit() == shown.besideLimit() }
+	isScriptsCopy := func(t Threshold) bool {
+		return t.Metric == loadTestStalls[metric] && t.besideLimit() == shown.besideLimit()
+	}
 	*l = slices.DeleteFunc(slices.Delete(*l, i, i+1), isScriptsCopy)
 	return shown.besideLimit()
 }

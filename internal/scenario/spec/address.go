@@ -113,7 +113,9 @@ func (s *Scenario) AddressParser() func(path string) Address {
 		}
 		tests[section.kind] = func(name string) bool { return names[name] }
 	}
-	return func(path string) Address { return parseAddress(path, func(kind OwnerKind) ownerTest { return tests[kind] }) }
+	return func(path string) Address {
+		return parseAddress(path, func(kind OwnerKind) ownerTest { return tests[kind] })
+	}
 }
 
 // ownerTest reports whether a scenario has an owner of some kind with a name.
