@@ -15,3 +15,5 @@ workload:
     - { name: c, group: g, topic: t, config: { auto.offset.reset: earliest } }
 timeline:
   - { at: 30s, for: 5s, fault: power_loss, target: brokers }
+# The cure syncs each record, and segments roll every few seconds. Kafka has another risk then, which this case is not about.
+expect: { accept_gaps: [unsynced-time-index] }
