@@ -7,7 +7,7 @@ import (
 	"github.com/windtunnel/windtunnel/broker/edge"
 )
 
-// Goal: a shared check hides no damage. A damaged copy fails each time, and a batch that has got another CRC is checked anew.
+// Goal: a shared check hides no damage. A damaged copy fails each time, and a batch that has got another CRC is checked again.
 func TestCheckSharedCRC(t *testing.T) {
 	var builder Builder
 	builder.Reset(nil, Options{})
