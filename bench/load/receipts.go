@@ -22,15 +22,19 @@ func (r *receipts) fail(number int64) {
 	}
 }
 
-// receive reports whether a subscription gets a message for the first time.
-func (r *receipts) receive(subscription int, number int64) bool {
+// receive returns how many of some messages a subscription gets for the first time.
+func (r *receipts) receive(subscription int, numbers []int64) (fresh int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isNew := r.received[subscription].add(number)
-	if isNew && r.failed.has(number) {
-		r.needless++
+	for _, number := range numbers {
+		if r.received[subscription].add(number) {
+			fresh++
+			if r.failed.has(number) {
+				r.needless++
+			}
+		}
 	}
-	return isNew
+	return fresh
 }
 
 // ofFailed counts, over all subscriptions, the received messages that failed.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -184,26 +185,47 @@ func (g *running) receiver(subscription int, reader *loadtest.Reader) func([]*kg
 			return
 		}
 		now := time.Unix(0, int64(g.origin+g.clock.Now()))
-		var received, duplicates int64
-		for _, r := range records {
-			stamp, isOurs := g.stampOf(r.Value)
-			switch {
-			case !isOurs:
-				continue
-			case g.senders[stamp.ID.Producer()].receipts.receive(subscription, numberOf(stamp.ID)):
-				received++
-			default:
-				duplicates++
-			}
-			r.Timestamp = time.Unix(0, int64(stamp.Due)) // the recorder knows no short stamp
+		var received, ours int64
+		for from, numbers := range g.messagesOf(records) {
+			received += from.receipts.receive(subscription, numbers)
+			ours += int64(len(numbers))
 		}
 		reader.Delivered(records, now, nil)
-		g.duplicates.Add(duplicates)
+		g.duplicates.Add(ours - received)
 		g.received.Add(received)
 	}
 }
 
-// stampOf reports whether a payload is as this run has sent it.
+// messagesOf yields the numbers of the records that are as this run has sent them, several of one sender at a time.
+// It sets their timestamps to the intended send, because the recorder knows no short stamp.
+func (g *running) messagesOf(records []*kgo.Record) iter.Seq2[*sender, []int64] {
+	return func(yield func(*sender, []int64) bool) {
+		var from *sender
+		var sent int64
+		numbers := make([]int64, 0, min(len(records), 256))
+		for _, r := range records {
+			stamp, isOurs := g.stampOf(r.Value)
+			if !isOurs {
+				continue
+			}
+			if s := g.senders[stamp.ID.Producer()]; s != from || len(numbers) == cap(numbers) {
+				if from != nil && !yield(from, numbers) {
+					return
+				}
+				from, sent, numbers = s, s.sent.Load(), numbers[:0]
+			}
+			if number := numberOf(stamp.ID); number >= 0 && number < sent {
+				numbers = append(numbers, number)
+				r.Timestamp = time.Unix(0, int64(stamp.Due))
+			}
+		}
+		if from != nil {
+			yield(from, numbers)
+		}
+	}
+}
+
+// stampOf reports whether a payload is unchanged, and names a sender of this run.
 func (g *running) stampOf(payload []byte) (stamp loadgen.Stamp, isOurs bool) {
 	isOurs = len(payload) == g.Workload.MessageSize
 	if len(payload) < loadgen.StampBytes {
@@ -213,8 +235,7 @@ func (g *running) stampOf(payload []byte) (stamp loadgen.Stamp, isOurs bool) {
 		stamp, err = loadgen.ReadStamp(payload)
 		isOurs = isOurs && err == nil && stamp.Source == g.recorder.Generator()
 	}
-	sender, number := int(stamp.ID.Producer()), numberOf(stamp.ID)
-	return stamp, isOurs && sender < len(g.senders) && number >= 0 && number < g.senders[sender].sent.Load()
+	return stamp, isOurs && int(stamp.ID.Producer()) < len(g.senders)
 }
 
 // load sends until the end, and collects a period every second.

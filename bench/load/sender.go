@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sys/cpu"
 
 	"github.com/windtunnel/windtunnel/bench/internal/loadtest"
 	"github.com/windtunnel/windtunnel/internal/run/real/loadgen"
@@ -26,15 +27,24 @@ type sender struct {
 	producer recordProducer
 	topic    *loadtest.Topic
 	number   int
+
+	// Three goroutines write the following parts for each message, so each part has cache lines of its own.
+	_        cpu.CacheLinePad
 	receipts receipts
+
+	_        cpu.CacheLinePad
 	sent     atomic.Int64
 	unsent   int64
 	spare    []*kgo.Record // to send again, with their payloads; only run uses them
-
-	mu       sync.Mutex
+	cleared  int           // how many of the last of those are empty
+	delaysMu sync.Mutex
 	delays   loadtest.Buckets // from the intended send to the real one, since the last period
-	fates    []fate           // that the recorder has not been told
+
+	_        cpu.CacheLinePad
+	mu       sync.Mutex
+	fates    []fate // that the recorder has not been told
 	recorded int64
+	awaited  int64         // an earlier value of sent
 	returned []*kgo.Record // whose fates are recorded
 }
 
@@ -43,6 +53,9 @@ type fate struct {
 	record *kgo.Record
 	err    error
 	at     time.Duration
+	// The stamp of the payload, from recordFates on.
+	stamp   loadgen.Stamp
+	isWhole bool
 }
 
 // run sends until the end.
@@ -64,13 +77,13 @@ func (s *sender) run(ctx context.Context) {
 			return
 		}
 		if w.measures(tick.Due) {
-			s.mu.Lock()
+			s.delaysMu.Lock()
 			s.delays.Record(tick.Now-tick.Due, 1)
-			s.mu.Unlock()
+			s.delaysMu.Unlock()
 		}
 		number := s.sent.Add(1) - 1
 		r := s.nextRecord(number)
-		*r = kgo.Record{Value: r.Value, Timestamp: time.Unix(0, int64(g.origin+tick.Now))}
+		r.Timestamp = time.Unix(0, int64(g.origin+tick.Now))
 		if key := keys(firstKey+number, random); key != loadgen.NoKey {
 			r.Key = keyNames()[key]
 		}
@@ -80,6 +93,10 @@ func (s *sender) run(ctx context.Context) {
 	}
 }
 
+// clearedAtOnce is how many spare records are cleared in one loop. The processor then waits for their memory once, and not for each.
+const clearedAtOnce = 64
+
+// nextRecord returns a record that has only a payload.
 func (s *sender) nextRecord(number int64) *kgo.Record {
 	if len(s.spare) == 0 {
 		s.mu.Lock()
@@ -89,8 +106,15 @@ func (s *sender) nextRecord(number int64) *kgo.Record {
 	if len(s.spare) == 0 {
 		return &kgo.Record{Value: slices.Clone(s.of.fillers[number%int64(len(s.of.fillers))])}
 	}
+	if s.cleared == 0 {
+		s.cleared = min(len(s.spare), clearedAtOnce)
+		for _, r := range s.spare[len(s.spare)-s.cleared:] {
+			*r = kgo.Record{Value: r.Value}
+			clear(r.Value[:loadgen.ShortStampBytes])
+		}
+	}
 	r := s.spare[len(s.spare)-1]
-	s.spare = s.spare[:len(s.spare)-1]
+	s.spare, s.cleared = s.spare[:len(s.spare)-1], s.cleared-1
 	return r
 }
 
@@ -102,35 +126,49 @@ const (
 
 // note is called with the fate of each message.
 func (s *sender) note(r *kgo.Record, err error) {
-	f := fate{r, err, s.of.clock.Now()}
+	f := fate{record: r, err: err, at: s.of.clock.Now()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fates = append(s.fates, f)
-	if len(s.fates) >= fatesMax || f.at-s.fates[0].at >= fatesMaxAge || s.recorded+int64(len(s.fates)) == s.sent.Load() {
+	if len(s.fates) >= fatesMax || f.at-s.fates[0].at >= fatesMaxAge || s.knowsEveryFate() {
 		s.recordFates()
 	}
+}
+
+func (s *sender) knowsEveryFate() bool {
+	known := s.recorded + int64(len(s.fates))
+	if known >= s.awaited {
+		s.awaited = s.sent.Load()
+	}
+	return known == s.awaited
 }
 
 // flush records the fates that are known, and moves the delays since the last call to a histogram.
 func (s *sender) flush(delays *loadtest.Buckets) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.recordFates()
+	s.mu.Unlock()
+	s.delaysMu.Lock()
 	s.delays.MoveTo(delays)
+	s.delaysMu.Unlock()
 }
 
 func (s *sender) recordFates() {
 	g := s.of
+	for i := range s.fates { // in a loop of its own, for the reason of clearedAtOnce
+		f := &s.fates[i]
+		f.stamp, f.isWhole = loadgen.PeekStamp(f.record.Value)
+	}
 	s.topic.ProducedAll(func(yield func(*kgo.Record, loadtest.Outcome) bool) {
-		for _, f := range s.fates {
-			stamp, isWhole := loadgen.PeekStamp(f.record.Value)
+		for i := range s.fates {
+			f := &s.fates[i]
 			if f.err != nil {
-				s.receipts.fail(numberOf(stamp.ID))
+				s.receipts.fail(numberOf(f.stamp.ID))
 				g.firstErr.CompareAndSwap(nil, new(f.err))
 			}
-			outcome := loadtest.Outcome{At: int64(g.origin + f.at), Latency: g.origin + f.at - stamp.Due, Offset: f.record.Offset, Err: f.err}
-			if isWhole {
-				outcome.ID = stamp.ID
+			outcome := loadtest.Outcome{At: int64(g.origin + f.at), Latency: g.origin + f.at - f.stamp.Due, Offset: f.record.Offset, Err: f.err}
+			if f.isWhole {
+				outcome.ID = f.stamp.ID
 			}
 			if s.returned = append(s.returned, f.record); !yield(f.record, outcome) {
 				return
