@@ -38,8 +38,12 @@ func resultOnKafka(t *testing.T, args ...string) (r reports.Result, dir string) 
 	t.Helper()
 	dir = t.TempDir()
 	_, stdout, stderr := shell(t, append([]string{"--against", "kafka", "--out", dir}, args...)...)
+	inRealTime, _ := filepath.Glob(filepath.Join(dir, "*-real")) // such a run has a simulation beside it
+	if inRealTime != nil {
+		dir = inRealTime[0]
+	}
 	text, err := os.ReadFile(filepath.Join(dir, "result.json"))
-	if err := errors.Join(err, json.Unmarshal(text, &r)); err != nil || r.Partial || !r.RanKafka() {
+	if err := errors.Join(err, json.Unmarshal(text, &r)); err != nil || r.Partial || r.RanKafka() == slices.Contains(args, "real") {
 		t.Fatalf("%v\n%s\n%s", err, stderr, stdout)
 	}
 	return r, dir

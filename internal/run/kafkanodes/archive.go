@@ -26,6 +26,10 @@ transaction.state.log.min.isr=1
 transaction.state.log.num.partitions=1
 `
 
+// speedOptions suit JVMs that take turns on one processor. Each turn begins with cold caches, which slow the interpreter most, and
+// with no address translations, of which huge pages need few.
+var speedOptions = []string{"-XX:CompileThresholdScaling=0.2", "-XX:+UseTransparentHugePages"}
+
 // prepareRelease gives a release its archive of classes. The training runs in a machine with a fixed seed, so that an archive
 // which is built again leads to the same runs.
 func prepareRelease(ctx context.Context, kafka *kafkajvm.Installation, progress func(string)) (*release, error) {
@@ -44,5 +48,5 @@ func prepareRelease(ctx context.Context, kafka *kafkajvm.Installation, progress 
 	if err != nil {
 		return nil, fmt.Errorf("archive the classes of Kafka %s: %w", kafka.Version, err)
 	}
-	return &release{kafka, append(slices.Clip(jvmOptions), archive)}, nil
+	return &release{kafka, slices.Concat(jvmOptions, speedOptions, []string{archive})}, nil
 }

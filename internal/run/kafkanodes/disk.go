@@ -51,9 +51,21 @@ func (p *jvm) copyDirectory(directory string, entries []edge.DirEntry) error {
 	return err
 }
 
+// copyFile leaves holes for blocks of zeros. The copy is in memory, and a preallocated segment is a gigabyte of those.
 func (p *jvm) copyFile(name string) error {
-	contents, _ := p.disk().Contents(name) // the file exists
-	return p.files.WriteFile(jvmPath(name), contents, 0o600)
+	const blockBytes = 64 << 10
+	f, err := p.files.OpenFile(jvmPath(name), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	block, zeros := make([]byte, blockBytes), make([]byte, blockBytes)
+	var size int64
+	for n := blockBytes; n == blockBytes && err == nil; size += int64(n) {
+		if n = p.disk().ContentsAt(name, size, block); !bytes.Equal(block[:n], zeros[:n]) {
+			_, err = f.WriteAt(block[:n], size)
+		}
+	}
+	return errors.Join(err, f.Truncate(size), f.Close())
 }
 
 // followDamage copies the segments again after a fault has flipped a bit or cut a file.

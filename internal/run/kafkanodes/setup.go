@@ -72,7 +72,7 @@ func configure(c *simcluster.Cluster, kafka *kafkajvm.Installation, diskOf func(
 }
 
 func commandOf(name string, cmd *exec.Cmd) lockstep.Command {
-	return lockstep.Command{Name: name, Args: cmd.Args, Dir: "/", Env: []string{"LC_ALL=C.UTF-8", "TZ=UTC"}}
+	return lockstep.Command{Name: name, Args: cmd.Args, Dir: "/", Env: []string{"LC_ALL=C.UTF-8", "TZ=UTC"}, SeesHugePages: true}
 }
 
 // file is a name with its contents.

@@ -40,6 +40,8 @@ type Command struct {
 	Network Network
 	// Disk, unless it is nil, gives the guest the directory DiskDir, and decides about each change of its files.
 	Disk Disk
+	// SeesHugePages tells the program that it can ask for transparent huge pages. A kernel that has none ignores that request.
+	SeesHugePages bool
 }
 
 // Mount shows the file or directory Source at Target.
@@ -121,6 +123,11 @@ func (g *Guest) start(c Command) (err error) {
 	}
 	if err := g.prepareHost(c); err != nil {
 		return err
+	}
+	if c.SeesHugePages {
+		if err := g.showHugePages(); err != nil {
+			return err
+		}
 	}
 	if g.disk != nil {
 		if err := g.prepareDisk(); err != nil {
@@ -249,6 +256,14 @@ func (g *Guest) prepareHost(c Command) (err error) {
 	in.call("forbid core dumps", unix.SYS_PRLIMIT64, 0, unix.RLIMIT_CORE, in.words(0, 0), 0)
 	in.call("forbid new privileges", unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)
 	return in.result()
+}
+
+// showHugePages writes the same files on every machine, so that the kernel's setting does not change a run.
+func (g *Guest) showHugePages() error {
+	dir := fmt.Sprint("/proc/", g.init.tid, "/root/sys/kernel/mm/transparent_hugepage/")
+	return errors.Join(os.MkdirAll(dir, 0o755),
+		os.WriteFile(dir+"enabled", []byte("always [madvise] never\n"), 0o444),
+		os.WriteFile(dir+"hpage_pmd_size", []byte("2097152\n"), 0o444))
 }
 
 // raiseLoopback starts the guest's own loopback interface, which carries its UDP. No other interface exists.

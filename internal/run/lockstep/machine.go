@@ -13,7 +13,6 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
-	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -107,7 +106,7 @@ func runOnThisThread(config Config, drive func(*Machine) error) error {
 	if err := prepareThread(); err != nil {
 		return err
 	}
-	defer takeProcessor()()
+	defer takeProcessor("windtunnel/processor")()
 	watched, err := newWatchlist()
 	if err != nil {
 		return err
@@ -133,39 +132,6 @@ func prepareThread() error {
 		return &Forbidden{What: "switch off random addresses", Err: errno}
 	}
 	return nil
-}
-
-// processors counts the machines of this process on each real processor.
-var processors = struct {
-	sync.Mutex
-	machines map[int]int
-}{machines: map[int]int{}}
-
-// takeProcessor binds this thread, and so its guests, to one processor. A switch between two threads on one processor costs much less
-// than waking another processor.
-func takeProcessor() (release func()) {
-	processors.Lock()
-	defer processors.Unlock()
-	var allowed, one unix.CPUSet
-	_ = unix.SchedGetaffinity(0, &allowed) // without these two calls the machine is only slower
-	best := currentProcessor()
-	for number, seen := 0, 0; seen < allowed.Count(); number++ {
-		if !allowed.IsSet(number) {
-			continue
-		}
-		seen++
-		if processors.machines[number] < processors.machines[best] {
-			best = number
-		}
-	}
-	one.Set(best)
-	_ = unix.SchedSetaffinity(0, &one)
-	processors.machines[best]++
-	return func() {
-		processors.Lock()
-		defer processors.Unlock()
-		processors.machines[best]--
-	}
 }
 
 func (m *Machine) close() {
