@@ -87,8 +87,8 @@ func (at places) renew(records, header []byte) {
 // follow reads records that are the next ones of the batch of the one read last, due at
 // the same instant, and counts them. It ends before the first that is not so, or not as
 // the producer made it. It looks into one record only: what the others must be follows
-// from it, and to compare them as a whole takes a fraction of the time.
-func (r *payloadReader) follow(run *record.Run) int32 {
+// from it, and to compare them as a whole takes a fraction of the time. The run begins so many bytes before the end of its batch.
+func (r *payloadReader) follow(run *record.Run, beforeEnd int) int32 {
 	if run.Count == 0 || !r.continues(run.Value(0)) {
 		return 0
 	}
@@ -96,6 +96,10 @@ func (r *payloadReader) follow(run *record.Run) int32 {
 	count := min(run.Count, stretch-int32(r.index%stretch), int32(seriesBytes/run.Size))
 	if count <= 1 {
 		return 1
+	}
+	if r.compared.cover(beforeEnd, int(count), run.Size) {
+		r.index += uint32(count - 1)
+		return count
 	}
 	got, size := run.Bytes(count), run.Size
 	want := r.expected.from(got[:size], r.index, places{size: size, index: run.OffsetAt, payload: run.ValueAt}, int(count))

@@ -106,6 +106,7 @@ func (c *Consumer) handOutBatch(p *readPartition, f *completedFetch, b record.Ba
 		c.observer.Corrupt(c.cfg.Index, c.public(p), b.BaseOffset(), err.Error())
 		return 0, true
 	}
+	c.payload.compared.reset(f.records[f.next].Packed())
 	epoch, base, end, position := b.LeaderEpoch(), b.BaseOffset(), b.NextOffset(), p.position
 	d := c.deliveryOf(p, b, f.FetchAnswer)
 	for n < limit {
@@ -213,7 +214,7 @@ func (c *Consumer) handOutAlike(d *Delivery, limit int) int {
 	if run.Count == 0 {
 		return 0
 	}
-	run.Count = v.follow(&run)
+	run.Count = v.follow(&run, c.reader.Len())
 	c.reader.Pass(run.Count)
 	d.Count += run.Count
 	c.intended = appendDue(c.intended, v.intended, run.Count)

@@ -144,30 +144,77 @@ func (p *BatchPacker) countFollowing(b []byte, r *plainRecord) int {
 	return max(0, equal-1)
 }
 
-// Unpack implements disk.Packer.
-func (p *BatchPacker) Unpack(unit, packed []byte) {
+// step is one step of a description.
+type step struct {
+	literal []byte
+	plainRecord
+	further int
+	keys    []byte
+}
+
+// take decodes the first step of a description, and returns the others. A last step that has only a literal has a filler of -1.
+func (s *step) take(packed []byte) (rest []byte) {
 	number := func() int {
 		value, n := binary.Uvarint(packed)
 		packed = packed[n:]
 		return int(value)
 	}
-	for at := 0; at < len(unit); {
-		literal := number()
-		at += copy(unit[at:], packed[:literal])
-		if packed = packed[literal:]; at == len(unit) {
+	literal := number()
+	s.literal, packed = packed[:literal], packed[literal:]
+	if s.filler, s.further = -1, 0; len(packed) == 0 {
+		return nil
+	}
+	if s.filler, s.further = number(), number(); s.further == 0 {
+		return packed
+	}
+	s.size, s.index, s.payload, s.key = number(), number(), number(), number()
+	if s.key > 0 {
+		s.keys, packed = packed[:s.further*keyBytes], packed[s.further*keyBytes:]
+	}
+	return packed
+}
+
+// Unpack implements disk.Packer.
+func (p *BatchPacker) Unpack(unit, packed []byte) {
+	var s step
+	for at := 0; len(packed) > 0; {
+		packed = s.take(packed)
+		if at += copy(unit[at:], s.literal); s.filler < 0 {
 			return
 		}
-		at = len(append(appendFiller(unit[:at], PayloadHeaderBytes+number()), 0))
-		further := number()
-		if further == 0 {
+		if at = len(append(appendFiller(unit[:at], PayloadHeaderBytes+s.filler), 0)); s.further == 0 {
 			continue
 		}
-		r := plainRecord{places: places{size: number(), index: number(), payload: number()}, key: number()}
-		records := unit[at-r.size : at+further*r.size]
-		r.follow(records)
-		for i := 1; i <= further && r.key > 0; i++ {
-			packed = packed[copy(records[i*r.size+r.key:][:keyBytes], packed):]
+		records := unit[at-s.size : at+s.further*s.size]
+		s.follow(records)
+		for i := 0; i < s.further && s.key > 0; i++ {
+			copy(records[(i+1)*s.size+s.key:][:keyBytes], s.keys[i*keyBytes:])
 		}
-		at += further * r.size
+		at += s.further * s.size
 	}
+}
+
+// comparedRecords tells a reader which records of a batch the packer has compared already. The zero value knows of none.
+type comparedRecords struct {
+	packed []byte // the steps behind the current one
+	step   step
+	from   int // in the batch, of the step's further records
+	to     int
+	length int // of the batch
+}
+
+func (c *comparedRecords) reset(packed []byte, length int) {
+	c.packed, c.from, c.to, c.length = packed, 0, 0, length
+}
+
+// cover reports whether some records each follow from the one before. They begin so many bytes before the end of the batch, and
+// not before those of the last call.
+func (c *comparedRecords) cover(beforeEnd, count, size int) bool {
+	at := c.length - beforeEnd
+	for c.to <= at && len(c.packed) > 0 {
+		c.packed = c.step.take(c.packed)
+		c.from = c.to + len(c.step.literal) + c.step.filler + 1
+		c.to = c.from + c.step.further*c.step.size
+	}
+	return c.from <= at && at+count*size <= c.to && size == c.step.size && (at-c.from)%size == 0
 }

@@ -70,3 +70,22 @@ func TestPackedBatchesAreSmall(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a reader is spared the records that the packer has compared, and not one that is damaged or lies behind the damage.
+func TestComparedRecords(t *testing.T) {
+	const count = 20
+	batch := producedBatch(1, 40, false, count)
+	size := (len(batch) - record.HeaderBytes) / count
+	covers := func(first, records int) bool {
+		var c comparedRecords
+		c.reset(new(BatchPacker).Pack(nil, batch))
+		return c.cover((count-first)*size, records, size)
+	}
+	if covers(0, 1) || !covers(1, count-1) || !covers(7, 3) {
+		t.Error("all records but the first of an intact batch follow from the one before")
+	}
+	batch[record.HeaderBytes+11*size-2] ^= 1
+	if !covers(1, 9) || covers(1, 10) || covers(10, 1) || covers(11, 1) || !covers(12, count-12) {
+		t.Error("record 10 is damaged, so neither it nor the next one follows from the one before")
+	}
+}

@@ -101,6 +101,7 @@ type payloadReader struct {
 	scratch []byte
 
 	expected recentSeries
+	compared comparedRecords // of the batch that is being read
 }
 
 // read takes a value. The problem is empty if it is as the producer made it; else

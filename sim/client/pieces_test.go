@@ -175,7 +175,7 @@ func readThrough(t *rapid.T, values *payloadReader, b *batch, most int32) (out [
 		}
 		run := reader.Alike(most)
 		last := values.payload
-		n := values.follow(&run)
+		n := values.follow(&run, reader.Len())
 		for i := range n {
 			last.index++
 			out = append(out, readValue{rec.OffsetDelta + i + 1, string(run.Key(i)), last, ""})
@@ -188,7 +188,7 @@ func readThrough(t *rapid.T, values *payloadReader, b *batch, most int32) (out [
 }
 
 // Goal: to compare records as a whole is to read each. Method: batches, most with some
-// bytes changed, are read one after the other in both ways.
+// bytes changed, are read one after the other in both ways, half of them with what the packer has compared.
 func TestFollowedRecordsAreThoseRead(t *testing.T) {
 	testtier.Long(t)
 	total := int32(0)
@@ -199,6 +199,9 @@ func TestFollowedRecordsAreThoseRead(t *testing.T) {
 		for range rapid.IntRange(1, 5).Draw(t, "batches") {
 			b := drawBatch(t, &e, keyed)
 			want, _ := readThrough(t, &one, b, 0)
+			if many.compared.reset(nil, 0); rapid.Bool().Draw(t, "packed") {
+				many.compared.reset(new(BatchPacker).Pack(nil, b.buffer.Bytes()))
+			}
 			got, followed := readThrough(t, &many, b, rapid.SampledFrom([]int32{1, 40, math.MaxInt32}).Draw(t, "most"))
 			if diff := cmp.Diff(want, got, cmp.AllowUnexported(readValue{}, payload{})); diff != "" {
 				t.Fatal(diff)
