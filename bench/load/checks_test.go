@@ -37,6 +37,16 @@ func TestNumberSet(t *testing.T) {
 	}
 }
 
+// Goal: a failed message counts as a needless receipt once, whether it fails before or after it arrives.
+func TestReceiptsOfFailedMessages(t *testing.T) {
+	r := receipts{received: make([]numberSet, 1)}
+	r.fail(1)
+	fresh := r.receive(0, []int64{0, 1, 1, 2})
+	if r.fail(2); fresh != 3 || r.ofFailed() != 2 {
+		t.Errorf("%d new messages and %d of failed ones, want 3 and 2", fresh, r.ofFailed())
+	}
+}
+
 // Goal: a message whose content has changed is missing, and a failed one that arrives hides no loss.
 func TestReceipts(t *testing.T) {
 	nth := func(want int) func(int) bool { return func(n int) bool { return n == want } }

@@ -80,6 +80,18 @@ var histories = map[string]struct {
 		w.consume(0)
 		w.ledger.Delivered(&kgo.Record{Offset: observationMax + 1, Value: w.log[0].Value}, 0)
 	}, "phantom-read", observationMax + 1},
+	"a group that starts again gets another record": {func(w *world) {
+		w.produce(2)
+		w.foreign()
+		w.produce(2)
+		w.consume(0)
+		w.ledger.Delivered(w.log[4], 0)
+		w.ledger.Delivered(&kgo.Record{Offset: 1, Value: w.log[0].Value}, 0)
+	}, "phantom-read", 1},
+	"a script's record is read with other content": {func(w *world) {
+		w.write("a", "b")
+		w.ledger.Delivered(&kgo.Record{Offset: 1, Value: []byte("c")}, 0)
+	}, "phantom-read", 1},
 	"a generator that only reads gets two records at one offset": {func(w *world) {
 		w.foreign()
 		w.consume(0)
@@ -180,5 +192,16 @@ func TestEpochs(t *testing.T) {
 	w.produce(1)
 	if got, want := w.history().Log, []Epoch{{0, 0, 3}, {1, 3, 5}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// Goal: a joint operation has only consecutive offsets, and the times at which all of its records were in flight.
+func TestJoin(t *testing.T) {
+	o := operation{offset: 3, count: 1, sent: 1, returned: 8}
+	if o.join(operation{offset: 5, count: 1, sent: 1, returned: 8}) || !o.join(operation{offset: 4, count: 1, sent: 2, returned: 9}) {
+		t.Error("only the next offset joins")
+	}
+	if want := (operation{offset: 3, count: 2, sent: 2, returned: 8}); o != want {
+		t.Errorf("got %+v, want %+v", o, want)
 	}
 }
