@@ -121,6 +121,24 @@ func TestWhichTimelinesAreRefused(t *testing.T) {
 	}
 }
 
+// Goal: a loss leaves a majority of five voters, of which a fault that chooses brokers can hit only those that are brokers too.
+func TestMajorityOfFiveVoters(t *testing.T) {
+	c := &Cluster{}
+	for id := range int32(5) {
+		c.Nodes = append(c.Nodes, Node{ID: id, IsController: true, IsBroker: id < 2})
+	}
+	for _, one := range []struct {
+		loss      loss
+		isRefused bool
+	}{
+		{loss{anyVoters: 2}, false}, {loss{anyVoters: 3}, true}, {loss{anyBrokers: 3}, false}, {loss{nodes: []int32{4}, anyBrokers: 2}, true},
+	} {
+		if err := c.checkLoss([]topic{{name: "other"}}, one.loss); (err != nil) != one.isRefused {
+			t.Errorf("%+v: %v", one.loss, err)
+		}
+	}
+}
+
 // Goal: a fault of a zone is refused if simrun cannot know the zone's nodes.
 func TestZonesMustBeKnown(t *testing.T) {
 	for node, want := range map[int]string{0: "broker.rack", 6: "under controllers"} {
@@ -164,6 +182,10 @@ func TestWhatShowsAFault(t *testing.T) {
 	expect("a fenced broker that responds", c.Nodes[1:], began, began)
 	if o.serves(2, began) {
 		t.Error("a fenced broker serves")
+	}
+	o.record(1, at(7), nil, os.ErrDeadlineExceeded)
+	if !o.serves(2, began) {
+		t.Error("the last response of a silent broker still counts")
 	}
 }
 
