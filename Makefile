@@ -92,14 +92,15 @@ test-long-real:
 race: race-real race-simulated ## the packages that use goroutines, with the race detector
 
 # TestCheckExitStatus would simulate for minutes under the detector, and race-simulated covers its goroutines.
+# The other tests have run vet, which would analyze every dependency again for this build.
 race-real:
-	$(GO) test -race -timeout 30m -skip TestCheckExitStatus ./scenarios/real $$($(GO) list ./cmd/simrun/internal/... ./scenarios/pool/...) \
+	$(GO) test -race -vet=off -timeout 30m -skip TestCheckExitStatus ./scenarios/real $$($(GO) list ./cmd/simrun/internal/... ./scenarios/pool/...) \
 		./broker/host/... ./clock/... ./cmd/brokerd/internal/... ./cmd/brokerctl/internal/console \
 		./scenarios/serve ./internal/run/real/proxy ./internal/run/real/franzload ./internal/run/real/process
 
 race-simulated:
-	$(GO) test -race -timeout 1h ./advisor/internal/limit
-	LONG_TESTS=0 $(GO) test -race -timeout 1h ./advisor/internal/check # its long tier only simulates more
+	$(GO) test -race -vet=off -timeout 1h ./advisor/internal/limit
+	LONG_TESTS=0 $(GO) test -race -vet=off -timeout 1h ./advisor/internal/check # its long tier only simulates more
 
 lint-width: ## no new line of code is wider than 140 columns
 	@$(GO) run ./internal/dev/linewidth .ci/old-wide-lines.txt \
@@ -134,7 +135,7 @@ search-clients: ## simrun test on the newest franz-go, sarama and kafka-go, for 
 	cd examples && $(GO) test -count=1 -timeout 0 -v -run '^TestSeededNewestReleases$$' . -seeded -search $(or $(SEARCH),1h)
 
 test-kafkatest: ## the package kafkatest with the race detector, and its tests that need franz-go's build tag
-	$(GO) test -race -tags synctests ./scenarios/kafkatest -rapid.checks=3 $(ARGS)
+	$(GO) test -race -vet=off -tags synctests ./scenarios/kafkatest -rapid.checks=3 $(ARGS)
 
 k6-test: ## the k6 module against a broker in memory, and against real nodes
 	cd bench/k6 && $(GO) vet ./... && $(GO) test -timeout 30m -parallel 6 ./...
@@ -361,7 +362,7 @@ library-defaults: ## record the defaults of each version of the client libraries
 
 ##@ Releases
 
-release-check: fresh-seeds swarm upgrade dist-test kubernetes-test cross callgrind advice-check manual-check k6-smoke ## what a release must pass besides .ci/run; needs valgrind
+release-check: fresh-seeds swarm race-real test-seeded upgrade dist-test kubernetes-test cross callgrind advice-check manual-check k6-smoke ## what a release must pass besides .ci/run; needs valgrind
 
 dist: ## this machine's archive, and the wheel and the jar with simrun inside, into dist/
 	GO=$(GO) deploy/dist.sh $(DIST)

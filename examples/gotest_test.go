@@ -86,8 +86,8 @@ func TestSeededExample(t *testing.T) {
 	m.expect(m.find(`Replay +(.*)`, output), 1, "no result in invoices", "cannot write an invoice")
 	m.expect("simrun test ./property-test -run Buggy --seed 2", 1, "the saved case fails")
 	m.expect("cat "+m.find(`Report +(.*)`, output), 0, `"kind":"log"`, "cannot write an invoice")
-	m.expect("simrun test ./property-test -run TestBilling --cases 10 --shard 2/3", 0, "3 cases passed")
-	m.expect("simrun test ./property-test -run TestBilling --for 1ns", 0, "1 case passed")
+	m.expect("simrun test ./property-test -run TestBilling --seed 1 --cases 10 --shard 2/3", 0, "3 cases passed")
+	m.expect("simrun test ./property-test -run TestBilling --seed 1 --for 1ns", 0, "1 case passed")
 	m.expect("go tool simrun test ./property-test -run Buggy", 1, "Replay go tool simrun test")
 	m.expect("go test -v ./property-test -run TestBilling", 0, "It leaves out kills", "--- SKIP")
 }
