@@ -322,6 +322,8 @@ type Fault struct {
 	Nodes       []string `json:"nodes,omitempty"` // those it hit
 	FromSeconds float64  `json:"from_seconds"`
 	ToSeconds   float64  `json:"to_seconds"` // equal to FromSeconds for an instant
+	// DelaySeconds is how long the nodes of a deployment still responded after the fault's command had begun.
+	DelaySeconds float64 `json:"delay_seconds,omitempty"`
 }
 
 // Quantiles of a latency, in milliseconds.

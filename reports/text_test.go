@@ -168,7 +168,7 @@ func drawResult(t *rapid.T) *Result {
 	r.Elections, r.ProduceRetries = int(integer()), integer()
 	r.Claims = append(r.Claims, Claim{text("claim"), []string{text("topic")}, true, true, text("why"), false, ""})
 	r.Thresholds = append(r.Thresholds, Threshold{Name: text("name"), Phase: text("phase"), Measured: text("measured"), Held: true, Why: text("why")})
-	r.Faults = append(r.Faults, Fault{text("verb"), text("target"), text("detail"), []string{text("node")}, figure(), figure()})
+	r.Faults = append(r.Faults, Fault{text("verb"), text("target"), text("detail"), []string{text("node")}, figure(), figure(), 0})
 	r.Unavailability = append(r.Unavailability, Unavailability{text("partition"), figure(), figure(), figure(), figure(), text("error")})
 	r.Stalls = append(r.Stalls, Stall{text("what"), figure(), figure()})
 	r.ZoneTraffic = append(r.ZoneTraffic, ZoneTraffic{text("from"), text("to"), rapid.Int64Range(0, 1<<50).Draw(t, "bytes")})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/windtunnel/windtunnel/internal/text/textlayout"
 	"github.com/windtunnel/windtunnel/reports/document"
 )
 
@@ -161,8 +162,13 @@ func worstGap(r *Result) string {
 	if !ok {
 		return "–"
 	}
+	if !fitsWorldsColumn(u.partition) {
+		return secondsText(u.length) // addTroubles names the partition
+	}
 	return secondsText(u.length) + " " + u.partition
 }
+
+func fitsWorldsColumn(name string) bool { return textlayout.Width(name) <= worldsColumn }
 
 func underReplicated(r *Result) string {
 	for _, s := range r.Stalls {
@@ -179,6 +185,9 @@ func (r *Result) addTroubles(parent *document.Section, world string) {
 		for _, text := range texts {
 			parent.Open(document.Section{Hang: 2}).Say(tone, world+": "+text)
 		}
+	}
+	if u, ok := r.worst(); ok && !fitsWorldsColumn(u.partition) {
+		say(document.Soft, "the longest stall of writes was in "+u.partition)
 	}
 	say(document.Plain, r.PlainReasons()[:min(len(r.Reasons), worldsErrors)]...)
 	say(document.Unsure, slices.Concat(r.Warnings, notChecked(r.NotChecked))...)

@@ -312,6 +312,19 @@ func TestRehearsalNeedsAnEffect(t *testing.T) {
 	}
 }
 
+// Goal: the time that a command takes before its effect is no part of the outage.
+func TestRehearsalOfASlowCommand(t *testing.T) {
+	s := startDevCluster(t)
+	scenario := fmt.Sprintf(rehearsed, "14s", gentleLoad, `[{ at: 1s, for: 3s, fault: pause, target: { leader_of: orders/0 } }]`)
+	o, res := s.rehearse(scenario, "--commands", s.commandsWith("pause", `sleep 1.5; kill -STOP "$(cat "node-$NODE_ID/pid")"`))
+	if len(res.Faults) != 1 || len(res.Outages) == 0 {
+		t.Fatal(res.ReasonTexts(), o)
+	}
+	if f := res.Faults[0]; f.DelaySeconds <= 0 || res.Outages[0].FromSeconds <= f.FromSeconds {
+		t.Errorf("the outage %+v begins with the command of %+v", res.Outages[0], f)
+	}
+}
+
 // Goal: the kill of a paused node counts if the node's port closes, and does not count otherwise.
 func TestRehearsalSeesAKillBehindAPause(t *testing.T) {
 	s := startDevCluster(t)

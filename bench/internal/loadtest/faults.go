@@ -58,7 +58,7 @@ func newDrill(p *Part) *drill {
 	d.periods = []period{{LoadPhase: reports.LoadPhase{Phase: "before"}}}
 	for _, f := range slices.SortedStableFunc(slices.Values(log.Faults), compareFaults) {
 		w := d.faults.Begin(nil, instantOf(log.At(f.FromSeconds)))
-		w.To = instantOf(log.At(f.ToSeconds))
+		w.To, w.Delay = instantOf(log.At(f.ToSeconds)), time.Duration(f.DelaySeconds*float64(time.Second))
 		d.addPeriods(f.Name+" "+f.Target, w)
 	}
 	for i := range p.Seconds {

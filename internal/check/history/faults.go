@@ -24,7 +24,9 @@ type Faults struct {
 type Window struct {
 	From, To clock.Instant
 	Event    *plan.Event
-	outages  []Span
+	// Delay is how long after From the event is known to have had no effect yet, because an operator's command was slow.
+	Delay   time.Duration
+	outages []Span
 }
 
 // Over reports whether the event has ended.

@@ -26,8 +26,8 @@ func (w *Window) addStall(s Span) {
 		return
 	}
 	repairs := s.From < w.From && w.Event != nil && w.Event.Has(spec.Repairs)
-	if s.From.Sub(w.From) < HealthyMin && !repairs {
-		s.From = w.From
+	if s.From.Sub(w.From) < w.Delay+HealthyMin && !repairs {
+		s.From = max(w.From, min(s.From, w.From.Add(w.Delay)))
 	}
 	// The outages are in the order of time and apart. Those from first up to last are close to the stall.
 	first, _ := slices.BinarySearchFunc(w.outages, s, func(o, s Span) int { return cmp.Compare(o.To.Add(HealthyMin-1), s.From) })
@@ -39,7 +39,7 @@ func (w *Window) addStall(s Span) {
 }
 
 // Outages lists the times in which a partition took no writes or a group received nothing, by their start. An outage
-// begins with its event if the first stall follows within HealthyMin, and otherwise with that stall.
+// begins with its event's effect if the first stall follows within HealthyMin, and otherwise with that stall.
 func (f *Faults) Outages() (all []Span) {
 	for _, w := range f.Windows {
 		all = append(all, w.outages...)

@@ -65,6 +65,19 @@ func TestOutages(t *testing.T) {
 	})
 }
 
+// An outage begins when a slow command can first have had its effect, but never later than its first stall.
+func TestOutageAfterASlowCommand(t *testing.T) {
+	span := func(from, to time.Duration) Span { return Span{at(from * time.Second), at(to * time.Second)} }
+	for stall, want := range map[Span]Span{
+		span(76, 80): span(75, 80), span(84, 90): span(75, 90), span(85, 90): span(85, 90), span(62, 80): span(62, 80), span(59, 80): span(60, 80),
+	} {
+		faults := &Faults{Windows: []*Window{{From: at(60 * time.Second), To: at(240 * time.Second), Delay: 15 * time.Second}}}
+		if faults.AddStall(stall); faults.LongestOutage() != want {
+			t.Errorf("the stall %v gives the outage %v, want %v", stall, faults.LongestOutage(), want)
+		}
+	}
+}
+
 // What a fault does is not put down to one that has been in force for long and harmed
 // nobody, nor to one that strikes meanwhile; a fault without a length has effects, too.
 func TestRecoveryIsFromTheFaultThatStruck(t *testing.T) {

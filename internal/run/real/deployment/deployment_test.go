@@ -171,6 +171,9 @@ func TestWhatShowsAFault(t *testing.T) {
 	expect("single missed probes", c.Nodes[:1], began, time.Time{})
 	o.record(1, at(4), nil, os.ErrDeadlineExceeded)
 	expect("two missed probes", c.Nodes[:1], began, at(3))
+	if until := o.servedUntil(c.Nodes[:1]); !until.Equal(at(2)) || !o.servedUntil(c.Nodes).IsZero() {
+		t.Errorf("the node has served until %v, want until its last response", until.Sub(began))
+	}
 	expect("one node of two", c.Nodes, began, time.Time{})
 	o.record(1, at(5), both, nil)
 	expect("a later fault", c.Nodes[:1], time.Now().Add(time.Second), time.Time{})

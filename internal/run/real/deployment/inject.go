@@ -153,9 +153,9 @@ func (in *injector) apply(e *plan.Event, f *fault) (heal func() error, err error
 	case e.Has(spec.Restarts):
 		return nil, in.finishRestart(e, f, began)
 	case length > 0:
-		return func() error { return in.finish(f, began, length) }, nil
+		return func() error { return in.finish(e, f, began, length) }, nil
 	}
-	if _, err := in.awaitEffect(f, began); err != nil {
+	if _, err := in.awaitEffect(e, f, began); err != nil {
 		return nil, errors.Join(err, in.undo(f))
 	}
 	return nil, nil
@@ -174,7 +174,7 @@ func (in *injector) inject(f *fault) (began time.Time, err error) {
 
 // awaitEffect returns since when the cluster shows a fault. It also waits after an interruption, because a command's effect may come
 // late, and would then outlast the healing.
-func (in *injector) awaitEffect(f *fault, began time.Time) (since time.Time, err error) {
+func (in *injector) awaitEffect(e *plan.Event, f *fault, began time.Time) (since time.Time, err error) {
 	r := in.rehearsal
 	err = r.await(r.Commands.Timeout-time.Since(began), func() error {
 		var isOut bool
@@ -189,6 +189,10 @@ func (in *injector) awaitEffect(f *fault, began time.Time) (since time.Time, err
 	if err != nil {
 		waited := quantity.LengthText(time.Since(began).Round(time.Second))
 		return since, timeline.NoEffect(fmt.Sprintf("in the %s after %s, %v", waited, f.Verb, err) + in.othersOut(began))
+	}
+	// A node that stops cleanly, or is cut off from the others, may still respond while its clients wait.
+	if until := r.observer.servedUntil(f.Nodes); (f.Verb == kill || f.Verb == pause) && until.After(began) {
+		in.Journal.NoteUnaffected(e, until)
 	}
 	if f.Verb == kill {
 		r.noteOpenPorts(lists.Filter(f.Nodes, acceptsConnections))
@@ -213,8 +217,8 @@ func (in *injector) othersOut(since time.Time) string {
 }
 
 // finish lets a fault last for its length, counted from its effect, and heals it.
-func (in *injector) finish(f *fault, began time.Time, length time.Duration) error {
-	since, err := in.awaitEffect(f, began)
+func (in *injector) finish(e *plan.Event, f *fault, began time.Time, length time.Duration) error {
+	since, err := in.awaitEffect(e, f, began)
 	if err == nil {
 		wait.Sleep(in.Loading, length-time.Since(since))
 		back := lists.Filter(f.Nodes, func(n Node) bool { return in.rehearsal.observer.serves(n.ID, since) })
@@ -235,7 +239,7 @@ func (in *injector) undo(f *fault) error {
 
 // finishRestart starts nodes that have stopped, and returns when they serve.
 func (in *injector) finishRestart(e *plan.Event, f *fault, began time.Time) error {
-	if err := in.finish(f, began, time.Since(began)+e.DownFor()); err != nil {
+	if err := in.finish(e, f, began, time.Since(began)+e.DownFor()); err != nil {
 		return err
 	}
 	return in.rehearsal.awaitNodes(f.Nodes, in.rehearsal.Commands.Recovery)

@@ -50,6 +50,7 @@ type nodeState struct {
 type outage struct {
 	from   time.Time // zero if only the other brokers show the outage, which they do a session late
 	seenAt time.Time // the last time
+	after  time.Time // the node responded to a probe that was sent then; zero if from is
 }
 
 func startObserver(c *Cluster, login []kgo.Opt) (*observer, error) {
@@ -156,7 +157,7 @@ func (o *observer) record(id int32, sentAt time.Time, listed []int32, problem er
 		n.missed++
 	}
 	if n.missed >= probesMissed {
-		n.outage = outage{from: n.silentSince, seenAt: time.Now()}
+		n.outage = outage{from: n.silentSince, seenAt: time.Now(), after: n.respondedAt}
 	} else if n.listed != nil && o.isUnlisted(id) {
 		n.outage = outage{seenAt: time.Now()}
 	}
@@ -219,6 +220,23 @@ func (o *observer) outSince(nodes []Node, since time.Time) (from time.Time, isOu
 		}
 	}
 	return from, true
+}
+
+// servedUntil returns a time until which all of some nodes, which are out now, were in service. It is zero if that is not known: a
+// controller shows its outage only through the quorum, seconds later.
+func (o *observer) servedUntil(nodes []Node) time.Time {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	until := time.Now()
+	for _, n := range nodes {
+		if !n.IsBroker {
+			return time.Time{}
+		}
+		if after := o.nodes[n.ID].outage.after; after.Before(until) {
+			until = after
+		}
+	}
+	return until
 }
 
 // router sends requests that any broker can serve to one that has no fault. franz-go would also wait for a paused broker, or believe an

@@ -134,7 +134,7 @@ func Read(dir string) (*Log, error) {
 
 // Check refuses a log that simrun cannot have written.
 func (l *Log) Check() error {
-	isBackwards := func(f reports.Fault) bool { return f.ToSeconds < f.FromSeconds }
+	isBackwards := func(f reports.Fault) bool { return f.ToSeconds < f.FromSeconds || f.DelaySeconds < 0 }
 	switch {
 	case l.Version != version:
 		return fmt.Errorf("it has version %d, and this program reads version %d", l.Version, version)

@@ -27,12 +27,13 @@ type Journal struct {
 	mu           sync.Mutex
 	guestWriters map[guestWriter]bool
 	tape         *tape
-	final        finalLogs
+	final        *finalLogs
 	progress     progress
 	readers      []*Reader // by number
 	terms        terms
 	ends         map[lin.Partition]int64 // as last listed after the load
 	sessions     uint64                  // of share groups so far
+	unaffected   map[*plan.Event]time.Duration
 }
 
 // Options are what a journal needs besides its scenario.
@@ -49,8 +50,8 @@ func New(s *plan.Cluster, o Options) (*Journal, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a file for what the clients observe: %w", err)
 	}
-	j := &Journal{scenario: s, guest: o.Guest, tape: tape, final: finalLogs{}, progress: newProgress(), terms: terms{}}
-	j.guestWriters = map[guestWriter]bool{}
+	j := &Journal{scenario: s, guest: o.Guest, tape: tape, final: newFinalLogs(), progress: newProgress(), terms: terms{}}
+	j.guestWriters, j.unaffected = map[guestWriter]bool{}, map[*plan.Event]time.Duration{}
 	j.clock.tasks = o.Tasks
 	j.Start(o.Tasks.Now())
 	j.addMembers()
@@ -60,8 +61,11 @@ func New(s *plan.Cluster, o Options) (*Journal, error) {
 // HasGuest reports whether records may be those of the user's program.
 func (j *Journal) HasGuest() bool { return j.guest }
 
-// Close releases the temporary file.
-func (j *Journal) Close() { j.tape.close() }
+// Close releases the temporary files.
+func (j *Journal) Close() {
+	j.tape.close()
+	_ = j.final.file.Close() // nothing in it is needed any more
+}
 
 // write adds an observation of a record.
 func (j *Journal) write(e *entry) {
@@ -95,13 +99,37 @@ func (j *Journal) FaultBegins(e *plan.Event) (ends func()) {
 	journals := append([]*Journal{j}, j.neighbors...)
 	windows := make([]*history.Window, len(journals))
 	for i, one := range journals {
-		one.later(func(r *replay) { windows[i] = r.Faults.Begin(e, r.Now()) })
+		one.later(func(r *replay) {
+			windows[i] = r.Faults.Begin(e, r.Now())
+			windows[i].Delay = one.delay(e, r.Now().Sub(history.Origin))
+		})
 	}
 	return func() {
 		for i, one := range journals {
 			one.later(func(r *replay) { windows[i].To = min(windows[i].To, r.Now()) })
 		}
 	}
+}
+
+// NoteUnaffected records that an event which has begun had no effect until some time.
+func (j *Journal) NoteUnaffected(e *plan.Event, until time.Time) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.unaffected[e] = until.Sub(j.Origin())
+}
+
+// Delay is how long an event that began at some time is known to have had no effect.
+func (j *Journal) Delay(e *plan.Event, began time.Duration) time.Duration {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.delay(e, began)
+}
+
+func (j *Journal) delay(e *plan.Event, began time.Duration) time.Duration {
+	if until, isKnown := j.unaffected[e]; isKnown {
+		return max(0, until-began)
+	}
+	return 0
 }
 
 // ShareFaults writes the windows of events to the journal of another run on the same cluster too. It comes before the first event.

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -25,7 +26,7 @@ type replay struct {
 
 	guest   bool
 	readers []*Reader
-	final   finalLogs
+	final   *finalLogs
 
 	logs       map[lin.Partition]*logState
 	positions  map[readerPartition]position
@@ -111,7 +112,7 @@ func (j *Journal) replay() (*replay, error) {
 		r.feed(e)
 	})
 	r.advance(end)
-	return r, err
+	return r, cmp.Or(err, j.final.file.err)
 }
 
 // advance begins the next event. It first takes the samples that are due, so that each observation counts in its own second.

@@ -2,12 +2,12 @@ package journal
 
 import (
 	"bufio"
-	"cmp"
-	"encoding/gob"
+	"encoding/binary"
 	"errors"
 	"io"
 	"math"
 	"os"
+	"slices"
 	"time"
 
 	lin "github.com/windtunnel/windtunnel/linearizability"
@@ -58,12 +58,14 @@ type entry struct {
 type tape struct {
 	file    *os.File
 	buffer  *bufio.Writer
-	encoder *gob.Encoder
+	encoded []byte // the last entry, behind its length
 	calls   []func(*replay)
-	err     error // the first; the tape is incomplete after it
 }
 
-const tapeBufferBytes = 256 << 10
+const (
+	tapeBufferBytes = 256 << 10
+	lengthBytes     = 4
+)
 
 func newTape(dir string) (*tape, error) {
 	file, err := os.CreateTemp(dir, "journal-")
@@ -71,14 +73,15 @@ func newTape(dir string) (*tape, error) {
 		return nil, err
 	}
 	_ = os.Remove(file.Name()) // so that a killed run leaves nothing; Windows refuses, and close tries again
-	buffer := bufio.NewWriterSize(file, tapeBufferBytes)
-	return &tape{file: file, buffer: buffer, encoder: gob.NewEncoder(buffer)}, nil
+	return &tape{file: file, buffer: bufio.NewWriterSize(file, tapeBufferBytes), encoded: make([]byte, lengthBytes)}, nil
 }
 
 func (t *tape) write(e *entry) {
-	if t.err == nil {
-		t.err = t.encoder.Encode(e)
-	}
+	c := coder{bytes: t.encoded[:lengthBytes], writes: true}
+	e.code(&c)
+	t.encoded = c.bytes
+	binary.LittleEndian.PutUint32(t.encoded, uint32(len(t.encoded)-lengthBytes))
+	_, _ = t.buffer.Write(t.encoded) // the buffer keeps the first error, for Flush
 }
 
 func (t *tape) writeCall(at time.Duration, feed func(*replay)) {
@@ -86,15 +89,15 @@ func (t *tape) writeCall(at time.Duration, feed func(*replay)) {
 	t.write(&entry{At: at, Kind: call})
 }
 
-// read calls visit with every entry, in order. feed is nil unless the entry is a call.
+// read calls visit with every entry, in order. The entry is valid during that call. feed is nil unless the entry is a call.
 func (t *tape) read(visit func(e *entry, feed func(*replay))) error {
-	if err := cmp.Or(t.err, t.buffer.Flush()); err != nil {
+	if err := t.buffer.Flush(); err != nil {
 		return err
 	}
-	decoder := gob.NewDecoder(bufio.NewReaderSize(io.NewSectionReader(t.file, 0, math.MaxInt64), tapeBufferBytes))
+	entries := entryReader{from: bufio.NewReaderSize(io.NewSectionReader(t.file, 0, math.MaxInt64), tapeBufferBytes)}
+	var e entry
 	for calls := t.calls; ; {
-		var e entry
-		switch err := decoder.Decode(&e); {
+		switch err := entries.next(&e); {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
@@ -106,6 +109,25 @@ func (t *tape) read(visit func(e *entry, feed func(*replay))) error {
 			visit(&e, nil)
 		}
 	}
+}
+
+type entryReader struct {
+	from    io.Reader
+	length  [lengthBytes]byte
+	encoded []byte
+}
+
+func (r *entryReader) next(e *entry) error {
+	if _, err := io.ReadFull(r.from, r.length[:]); err != nil {
+		return err
+	}
+	length := int(binary.LittleEndian.Uint32(r.length[:]))
+	r.encoded = slices.Grow(r.encoded[:0], length)[:length]
+	if _, err := io.ReadFull(r.from, r.encoded); err != nil {
+		return errors.New("an entry is incomplete: " + err.Error()) // not wrapped, or it could pass for the end of the tape
+	}
+	e.code(&coder{bytes: r.encoded})
+	return nil
 }
 
 func (t *tape) close() {

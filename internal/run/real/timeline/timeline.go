@@ -182,10 +182,9 @@ func (f *Timeline) runEvent(ctx context.Context, e *plan.Event, index int) error
 // activeEvent is an event that has begun.
 type activeEvent struct {
 	f      *Timeline
+	event  *plan.Event
 	verb   string
-	fault  bool // and not an operator's action
 	target string
-	moment string // for which it waited
 	from   time.Duration
 	over   func()       // closes its window in the history
 	heal   func() error // nil if there is nothing to heal
@@ -197,7 +196,7 @@ func (f *Timeline) begin(ctx context.Context, e *plan.Event, index int) (*active
 		return nil, err
 	}
 	// The window opens first, because apply returns only when an operator's action is done.
-	h := &activeEvent{f: f, verb: e.Verb(), fault: e.Fault != "", moment: e.When, over: f.Journal.FaultBegins(e), from: f.Journal.Now()}
+	h := &activeEvent{f: f, event: e, verb: e.Verb(), over: f.Journal.FaultBegins(e), from: f.Journal.Now()}
 	if f.Program != nil {
 		closeWindow, seen := h.over, f.Program.BeginFault(e, index >= len(f.Plan.Timeline))
 		h.over = func() {
@@ -209,7 +208,7 @@ func (f *Timeline) begin(ctx context.Context, e *plan.Event, index int) (*active
 		h.over()
 		return nil, err
 	}
-	if h.fault && h.heal == nil && e.Lasts() && e.End() == e.At {
+	if e.Fault != "" && h.heal == nil && e.Lasts() && e.End() == e.At {
 		h.over = func() {} // it lasts for the rest of the run
 	}
 	f.Say(fmt.Sprintf("%v %s %s", h.from.Round(time.Millisecond), h.verb, h.target))
@@ -235,11 +234,12 @@ func (h *activeEvent) end() error {
 	}
 	h.f.mu.Lock()
 	defer h.f.mu.Unlock()
-	if h.fault {
+	if h.event.Fault != "" { // and not an operator's action
 		h.f.report.Injected++
 	}
 	h.f.report.Done = append(h.f.report.Done, reports.Fault{
-		Name: h.verb, Target: h.target, Detail: h.moment, FromSeconds: h.from.Seconds(), ToSeconds: h.f.Journal.Now().Seconds(),
+		Name: h.verb, Target: h.target, Detail: h.event.When, FromSeconds: h.from.Seconds(), ToSeconds: h.f.Journal.Now().Seconds(),
+		DelaySeconds: h.f.Journal.Delay(h.event, h.from).Seconds(),
 	})
 	return nil
 }
