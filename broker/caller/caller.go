@@ -71,6 +71,8 @@ type Call struct {
 	Body    []byte // the encoded request without its header; read during Send only
 	Token   edge.Token
 	Timeout time.Duration // from now to the reply; the connection is closed when it passes. Zero: request.timeout.ms
+	// ConnectTimeout ends the wait for a connection before Timeout does. Zero: it does not.
+	ConnectTimeout time.Duration
 }
 
 // Status tells how a call ended.

@@ -1,6 +1,7 @@
 package caller
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -62,7 +63,8 @@ type link struct {
 
 type queuedCall struct {
 	Call
-	deadline clock.Instant
+	deadline  clock.Instant
+	connectBy clock.Instant // not after the deadline
 }
 
 type sentCall struct {
@@ -194,7 +196,7 @@ func (k *Caller) Send(c *step.Context, call Call) {
 		return
 	}
 	call.Body = slices.Clone(call.Body)
-	l.queued = append(l.queued, queuedCall{call, deadline})
+	l.queued = append(l.queued, queuedCall{call, deadline, min(deadline, c.Now.Add(cmp.Or(call.ConnectTimeout, call.Timeout)))})
 	k.connect(c, l)
 }
 
@@ -443,7 +445,7 @@ func (k *Caller) arm(c *step.Context, l *link) {
 		at = l.retryAt
 	}
 	for i := range l.queued {
-		at = min(at, l.queued[i].deadline)
+		at = min(at, l.queued[i].connectBy)
 	}
 	for i := range l.sent {
 		at = min(at, l.sent[i].deadline)
@@ -474,7 +476,7 @@ func (k *Caller) Timer(c *step.Context, id timer.ID) {
 	}
 	kept := l.queued[:0]
 	for i := range l.queued {
-		if c.Now >= l.queued[i].deadline {
+		if c.Now >= l.queued[i].connectBy {
 			k.fail(&l.queued[i].Call, Disconnected)
 			continue
 		}

@@ -23,6 +23,15 @@ func (b Behavior) String() string { return behaviorNames[b] }
 // IsKafka reports whether the node follows Apache Kafka's rules.
 func (b Behavior) IsKafka() bool { return b == BehaviorApacheKafka }
 
+// FollowerTimeout returns the property that ends a follower's wait for a response, and its value. Kafka applies
+// replica.socket.timeout.ms only to the wait for a connection, although its documentation calls that the timeout of requests.
+func (b *Broker) FollowerTimeout() (property string, millis int64) {
+	if b.Behavior.IsKafka() {
+		return "request.timeout.ms", b.RequestTimeoutMillis
+	}
+	return "replica.socket.timeout.ms", b.ReplicaSocketTimeoutMillis
+}
+
 // ReplicaFetchersMax bounds num.replica.fetchers.
 const ReplicaFetchersMax = 128
 

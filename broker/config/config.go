@@ -190,7 +190,7 @@ type Broker struct {
 	ReplicaFetchMaxBytes                         int64 // per partition
 	ReplicaFetchResponseMaxBytes                 int64
 	ReplicaFetchBackoffMillis                    int64
-	ReplicaSocketTimeoutMillis                   int64 // a follower's Fetch
+	ReplicaSocketTimeoutMillis                   int64 // see FollowerTimeout
 	ReplicaHighWatermarkCheckpointIntervalMillis int64
 	ReplicaSelector                              ReplicaSelector
 	LogFlushOffsetCheckpointIntervalMillis       int64

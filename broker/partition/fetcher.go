@@ -114,7 +114,7 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 	if f.inFlight && len(f.parts) == 0 {
 		// As Kafka's, a fetcher that has nothing left to fetch ends with its connection. If
 		// the leader has lost its power, nobody would say that the answer does not come any
-		// more, and when it leads again its followers would wait for replica.socket.timeout.ms.
+		// more, and when it leads again its followers would wait for the timeout.
 		f.inFlight = false
 		f.resetSession()
 		mark.Hit("silent-since-the-power-loss")
@@ -136,12 +136,19 @@ func (m *Manager) fetchNext(c *step.Context, f *fetcher) {
 	f.inFlight = true
 	f.generation++
 	f.body = f.req.AppendTo(f.body[:0])
-	m.sender.Send(c, caller.Call{
+	m.callLeader(c, caller.Call{
 		To: f.leader, Channel: f.channel(), Key: wire.KeyFetch, Version: replicaFetchVersion,
-		Body:    f.body,
-		Token:   edge.Token{Owner: step.OwnerFetcher, Kind: tokenFetch, A: f.generation, B: f.pack()},
-		Timeout: time.Duration(m.cfg.ReplicaSocketTimeoutMillis) * time.Millisecond,
+		Body:  f.body,
+		Token: edge.Token{Owner: step.OwnerFetcher, Kind: tokenFetch, A: f.generation, B: f.pack()},
 	})
+}
+
+// callLeader sends a follower's request.
+func (m *Manager) callLeader(c *step.Context, call caller.Call) {
+	_, millis := m.cfg.FollowerTimeout()
+	call.Timeout = clock.Span(millis, time.Millisecond)
+	call.ConnectTimeout = clock.Span(m.cfg.ReplicaSocketTimeoutMillis, time.Millisecond)
+	m.sender.Send(c, call)
 }
 
 // registered says that this broker has its epoch and sees it in the image. A

@@ -44,5 +44,6 @@ func (m *Manager) WouldRepeat(now clock.Instant, call edge.Token) (deadline cloc
 	f := m.fetcherOf(unpackFetcherID(call.B))
 	unchanged := len(f.changed) == 0 && len(f.forgotten) == 0 && f.sessionEpoch != sessionEpochInitial
 	ok = unchanged && f.inFlight && f.generation == call.A && f.writing == 0 && !f.failing && m.registered()
-	return now.Add(time.Duration(m.cfg.ReplicaSocketTimeoutMillis) * time.Millisecond), ok
+	_, millis := m.cfg.FollowerTimeout()
+	return now.Add(time.Duration(millis) * time.Millisecond), ok
 }

@@ -1,8 +1,6 @@
 package partition
 
 import (
-	"time"
-
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/internal/errcode"
@@ -54,9 +52,7 @@ func (m *Manager) sendProbe(c *step.Context, p *Partition, timestamp int64) {
 	rt.Partitions = append(rt.Partitions, rp)
 	req.Topics = append(req.Topics, rt)
 	token := edge.Token{Owner: step.OwnerFetcher, Kind: tokenEndOffset, A: q.next}
-	call := caller.EncodeCall(p.leader, m.fetcherFor(p).channel(), req, token)
-	call.Timeout = time.Duration(m.cfg.ReplicaSocketTimeoutMillis) * time.Millisecond
-	m.sender.Send(c, call)
+	m.callLeader(c, caller.EncodeCall(p.leader, m.fetcherFor(p).channel(), req, token))
 }
 
 // listReply handles the answer to a probe.

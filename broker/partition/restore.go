@@ -1,12 +1,9 @@
 package partition
 
 import (
-	"time"
-
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
 	"github.com/windtunnel/windtunnel/broker/step"
-	"github.com/windtunnel/windtunnel/clock"
 	"github.com/windtunnel/windtunnel/internal/kafka/remotelog"
 )
 
@@ -43,9 +40,8 @@ func (m *Manager) beginRestore(c *step.Context, p *Partition) {
 		Partition: p.log.Remote().PartitionID(), LeaderEpoch: p.leaderEpoch,
 		SkipsUploaded: isEmpty && m.cfg.TieringInEffect().FollowerSkipsUploaded,
 	}
-	m.sender.Send(c, caller.Call{
+	m.callLeader(c, caller.Call{
 		To: p.leader, Channel: p.fetch.fetcher.channel(), Key: remotelog.KeyRestorePoint, Body: req.AppendTo(nil), Token: token,
-		Timeout: clock.Span(m.cfg.ReplicaSocketTimeoutMillis, time.Millisecond),
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/windtunnel/windtunnel/internal/check/fidelity"
 	"github.com/windtunnel/windtunnel/internal/dev/testtier"
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
+	"github.com/windtunnel/windtunnel/internal/text/yamltree"
 	"github.com/windtunnel/windtunnel/reports"
 	"github.com/windtunnel/windtunnel/scenarios"
 	"github.com/windtunnel/windtunnel/scenarios/scenariotest"
@@ -194,6 +195,23 @@ func TestFullIndexInAFetch(t *testing.T) {
 		res := runSeed(t, scenariotest.Parse(t, strings.Replace(string(text), c.old, c.changed, 1)), 1)
 		if res.Verdict != c.want || res.HasReason(reports.NotModelled) != (c.want == reports.Inconclusive) {
 			t.Errorf("with %q for %q: %s, %v", c.changed, c.old, res.Verdict, res.ReasonTexts())
+		}
+	}
+}
+
+// Goal: a follower gives a Fetch up after request.timeout.ms, and not after replica.socket.timeout.ms. TestStuckFetchOnKafka shows that
+// Apache Kafka does so.
+func TestStuckFetch(t *testing.T) {
+	t.Parallel()
+	for timeout, isGivenUp := range map[string]bool{"30000": false, "3000": true} {
+		s := scenariotest.OpenWith(t, "testdata/kafka/stuck-fetch.yaml",
+			yamltree.Setting{Path: "cluster.brokers.config.request.timeout.ms", Value: timeout})
+		out, err := Run(s, Options{Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if stall := out.Result.Unavailability[0].LongestSeconds; stall < 13 || stall < 20 != isGivenUp {
+			t.Errorf("with request.timeout.ms=%s, writes stop for %.1f s", timeout, stall)
 		}
 	}
 }

@@ -3,6 +3,7 @@
 package runner_test
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -68,6 +69,15 @@ func TestOperationsOnKafka(t *testing.T) {
 	kafka, own := onBoth(t, "operations", "")
 	if r := kafka.Result; r.Verdict != reports.Pass || r.FaultsInjected != own.Result.FaultsInjected || r.ControllerElections == 0 {
 		t.Errorf("%s with %d faults and %d new controllers: %v", r.Verdict, r.FaultsInjected, r.ControllerElections, r.ReasonTexts())
+	}
+}
+
+// Goal: on both brokers, replica.socket.timeout.ms does not end a follower's Fetch on a connection that is stuck.
+func TestStuckFetchOnKafka(t *testing.T) {
+	kafka, own := onBoth(t, "stuck-fetch", "")
+	got, want := own.Result.Unavailability[0].LongestSeconds, kafka.Result.Unavailability[0].LongestSeconds
+	if t.Logf("writes stop for %.1f s, and on Kafka for %.1f s", got, want); want < 20 || math.Abs(got-want) > want/5 {
+		t.Fail()
 	}
 }
 

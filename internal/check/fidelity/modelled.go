@@ -92,6 +92,11 @@ var brokerRules = []Difference{
 		Ours:  "A broker retries after 100 ms, never gives up registering, and waits one session to shut down.",
 	},
 	{
+		ID: "follower-timeout", Evidence: Measured,
+		Kafka: "A follower waits `request.timeout.ms` for a Fetch response. `replica.socket.timeout.ms` limits only its wait for a connection.",
+		Ours:  "A follower waits `replica.socket.timeout.ms` for both.",
+	},
+	{
 		ID: "shutdown-order", Evidence: Measured,
 		Kafka: "A broker that shuts down closes its connections before its logs. A record that it has just appended gets no response, " +
 			"so a producer without idempotence duplicates that record.",

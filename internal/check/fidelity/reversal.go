@@ -75,7 +75,7 @@ var (
 		return "a partition with flush.messages=1 could take its batches too slowly, so that its producers fall behind"
 	}}
 	anyUnsyncedIndex = Reversal{"always", func(*scenario, *reports.Result) string {
-		return "retention could delete the acknowledged records of a segment that rolled shortly before the power loss"
+		return "Kafka could lose the acknowledged records of a segment that rolled shortly before the power loss"
 	}}
 	narrowThroughput = Reversal{"a limit on throughput holds by less than 14 %", func(_ *scenario, r *reports.Result) string {
 		return narrowPass(r, isThroughput, func(limit float64) float64 { return 0.14 * limit })

@@ -215,7 +215,7 @@ func TestUnsyncedTimeIndex(t *testing.T) {
 	const text = `
 name: sealed
 duration: 20s
-cluster: { zones: [a], controllers: 1, brokers: { count: 3 }, disks: { flush: %s } }
+cluster: { zones: [a], controllers: 1, brokers: { count: 3, config: { remote.log.storage.system.enable: true } }, disks: { flush: %s } }
 topics:
   t: { partitions: 1, replication.factor: 1, config: { %s } }
 workload:
@@ -230,6 +230,7 @@ timeline: [{ at: 8s, for: 1s, fault: %s, target: { node: broker-1 } }]
 		{"before_ack", "segment.bytes: 1048576", "power_loss", true},
 		{"before_ack", "segment.ms: 9000", "power_loss", false},
 		{"before_ack", "segment.ms: 2000, retention.ms: -1", "power_loss", false},
+		{"before_ack", "segment.ms: 2000, retention.ms: -1, remote.storage.enable: true", "power_loss", true},
 		{"before_ack", "segment.ms: 2000", "kill", false},
 		{"os", "segment.ms: 2000", "power_loss", false},
 	} {

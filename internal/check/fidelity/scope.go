@@ -61,11 +61,11 @@ var (
 		func(s *scenario) bool {
 			return slices.ContainsFunc(s.FullSize.Topics, func(t spec.Topic) bool { return isBusyWithSyncs(s.FullSize, &t) })
 		}}
-	rollsBeforePowerLoss = Scope{"`flush.messages=1` and `retention.ms`, with a segment that can roll before a power loss",
+	rollsBeforePowerLoss = Scope{"`flush.messages=1` with `retention.ms` or tiered storage, and a segment that can roll before a power loss",
 		func(s *scenario) bool {
 			return anyEvent(s.FullSize, func(e *event) bool {
 				return e.LosesPower() && slices.ContainsFunc(s.FullSize.Topics, func(t spec.Topic) bool {
-					return t.Settings.FlushMessages == 1 && expiresByTime(&t) && rollsBy(s.FullSize, &t, e.At)
+					return t.Settings.FlushMessages == 1 && (expiresByTime(&t) || s.FullSize.IsTiered(&t)) && rollsBy(s.FullSize, &t, e.At)
 				})
 			})
 		}}

@@ -73,7 +73,8 @@ var notModelled = []Difference{
 		ID: "unsynced-time-index", Evidence: Measured, Scope: &rollsBeforePowerLoss, Reverses: &anyUnsyncedIndex,
 		Title: "segments that retention deletes after a power loss",
 		Kafka: "With `flush.messages=1`, the time index of a segment that has just rolled may not be synced. After a power loss, " +
-			"Kafka 4.4 can then take the segment's newest timestamp for 0, and retention deletes its records.",
+			"Kafka 4.4 can then take the segment's newest timestamp for 0, and retention deletes its records. " +
+			"If Kafka uploads that index to the object store, no consumer can read the segment from there.",
 		Ours: "The segment keeps its timestamp.",
 	},
 	{

@@ -270,8 +270,8 @@ func (x *explainer) describeStuckConnection(p *recorder.Part) description {
 		}
 		return d
 	}
-	timeout := x.settingsOf(p.Node).ReplicaSocketTimeoutMillis
-	s := x.brokerSetting(p.Node, "replica.socket.timeout.ms", timeout, shorter(timeout, p.Length(), 2*x.settingsOf(p.Node).ReplicaFetchWaitMaxMillis))
+	property, timeout := x.settingsOf(p.Node).FollowerTimeout()
+	s := x.brokerSetting(p.Node, property, timeout, shorter(timeout, p.Length(), 2*x.settingsOf(p.Node).ReplicaFetchWaitMaxMillis))
 	return say(reports.CauseNetworkFault, label, s, what, x.name(p.Node), x.name(p.Peer))
 }
 

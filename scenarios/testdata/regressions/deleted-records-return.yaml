@@ -40,6 +40,7 @@ cluster:
       controller.quorum.fetch.timeout.ms: 1000
       replica.fetch.wait.max.ms: 50
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
       unclean.leader.election.interval.ms: 5000
     liveness_probe: { kill_unless_serving_after: 21s }

@@ -43,6 +43,7 @@ cluster:
       replica.fetch.min.bytes: 2000
       replica.fetch.response.max.bytes: 30000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
       log.flush.start.offset.checkpoint.interval.ms: 1000
       unclean.leader.election.interval.ms: 5000

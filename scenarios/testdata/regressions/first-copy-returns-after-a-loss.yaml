@@ -22,6 +22,7 @@ cluster:
       replica.fetch.wait.max.ms: 50
       replica.fetch.min.bytes: 2000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
     liveness_probe: { kill_unless_serving_after: 20s }
     termination_grace_period: 3s
   network:

@@ -46,6 +46,7 @@ cluster:
       controller.quorum.fetch.timeout.ms: 1000
       replica.fetch.wait.max.ms: 2000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.start.offset.checkpoint.interval.ms: 1000
   network:
     same_zone: { latency: 300us, jitter: 2ms }

@@ -42,6 +42,7 @@ cluster:
       controller.quorum.fetch.timeout.ms: 1000
       replica.fetch.response.max.bytes: 30000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
       log.flush.start.offset.checkpoint.interval.ms: 1000
       windtunnel.kafka.release: 4.2

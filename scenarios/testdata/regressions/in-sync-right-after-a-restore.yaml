@@ -42,6 +42,7 @@ cluster:
       replica.fetch.wait.max.ms: 50
       replica.fetch.backoff.ms: 100
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
       unclean.leader.election.interval.ms: 5000
       producer.id.expiration.ms: 20000

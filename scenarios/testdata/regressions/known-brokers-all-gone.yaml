@@ -45,6 +45,7 @@ cluster:
       group.share.heartbeat.interval.ms: 1200
       replica.fetch.wait.max.ms: 2000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.start.offset.checkpoint.interval.ms: 1000
   network:
     same_zone: { latency: 300us, jitter: 2ms }

@@ -47,6 +47,7 @@ cluster:
       replica.fetch.min.bytes: 2000
       replica.fetch.backoff.ms: 100
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.start.offset.checkpoint.interval.ms: 1000
       max.connections.per.ip: 500
   network:

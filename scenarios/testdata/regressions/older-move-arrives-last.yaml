@@ -46,6 +46,7 @@ cluster:
       replica.fetch.min.bytes: 2000
       replica.fetch.response.max.bytes: 30000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       unclean.leader.election.interval.ms: 5000
   network:
     same_zone: { latency: 300us, jitter: 2ms }

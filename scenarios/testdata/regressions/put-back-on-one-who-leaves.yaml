@@ -47,6 +47,7 @@ cluster:
       replica.fetch.wait.max.ms: 50
       replica.fetch.min.bytes: 2000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
   network:
     same_zone: { latency: 300us, jitter: 1ms }

@@ -22,6 +22,7 @@ cluster:
       replica.fetch.min.bytes: 2000
       replica.fetch.response.max.bytes: 30000
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.start.offset.checkpoint.interval.ms: 1000
       remote.log.storage.system.enable: true
       rlmm.config.remote.log.metadata.topic.replication.factor: 3

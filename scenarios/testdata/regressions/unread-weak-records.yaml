@@ -45,6 +45,7 @@ cluster:
       replica.fetch.response.max.bytes: 30000
       replica.fetch.backoff.ms: 100
       replica.socket.timeout.ms: 4000
+      request.timeout.ms: 4000
       log.flush.offset.checkpoint.interval.ms: 1000
       log.flush.start.offset.checkpoint.interval.ms: 1000
   network:

@@ -276,8 +276,6 @@
 
 - names: [request.timeout.ms]
   <<: *node-timeout
-  bounds: []
-  try: { of: [cluster], lower: true, when: [transactions] }
 
 - names: [transaction.abort.timed.out.transaction.cleanup.interval.ms]
   least: 2000
