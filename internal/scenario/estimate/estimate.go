@@ -35,8 +35,10 @@ const (
 	idleEvents, nodeEvents = 6, 20
 
 	baseMemory       = 70e6
-	replicaMemory    = 12e3
-	clientMemory     = 40e3
+	nodeMemory       = 1e6
+	replicaMemory    = 17e3
+	clientMemory     = 100e3
+	readerMemory     = 12e3 // for each partition of each group
 	connectionMemory = 8e3
 	brokerCache      = 12e6  // recent batches
 	plainContents    = 130e6 // until the disks pack what they hold
@@ -85,16 +87,20 @@ func sizeOf(s *plan.Cluster) (replicas, connections float64) {
 	}
 	connections = min(brokers*brokers*2/3, replicas+100) + brokers
 	for i := range s.Workload.Consumers {
-		c, partitions := &s.Workload.Consumers[i], 0.0
-		for _, name := range c.Topics {
-			if t := s.Topic(name); t != nil {
-				partitions += float64(t.Partitions)
-			}
-		}
+		c := &s.Workload.Consumers[i]
 		count := float64(c.Count)
-		connections += count * brokers * (1 - math.Exp(-partitions/count/brokers))
+		connections += count * brokers * (1 - math.Exp(-partitionsReadBy(s, c)/count/brokers))
 	}
 	return replicas, connections
+}
+
+func partitionsReadBy(s *plan.Cluster, c *spec.Consumer) (partitions float64) {
+	for _, name := range c.Topics {
+		if t := s.Topic(name); t != nil {
+			partitions += float64(t.Partitions)
+		}
+	}
+	return partitions
 }
 
 // burstShare is about the share of the load's events that a fast run keeps.
@@ -117,8 +123,12 @@ func costOf(s *plan.Cluster, eventShare float64) Cost {
 
 	memory := baseMemory + replicas*replicaMemory + clients*clientMemory + connections*connectionMemory + load.inFlight + load.index +
 		min(load.bytes, (plainContents+brokers*brokerCache)/2) + min(load.batches*batchMemory, checkerMemory)
+	memory += brokers * nodeMemory
 	for i := range s.Topics {
 		memory += objectMemory * float64(s.Topics[i].HistoryObjects())
+	}
+	for i := range s.Workload.Consumers {
+		memory += readerMemory * partitionsReadBy(s, &s.Workload.Consumers[i])
 	}
 	if load.storedBytes < plainContents {
 		load.temp = 0

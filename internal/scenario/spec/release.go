@@ -117,7 +117,12 @@ func (s *Scenario) EverFollowsKafkaBefore(release string) bool {
 
 // releaseWarnings names the topics whose unclean.leader.election.enable the cluster's release ignores.
 func (s *Scenario) releaseWarnings() []string {
-	names := s.topics(func(name string) bool { return s.Topic(name).Settings.UncleanLeaderElection })
+	var names []string
+	for i := range s.Topics {
+		if s.Topics[i].Settings.UncleanLeaderElection {
+			names = append(names, s.Topics[i].Name)
+		}
+	}
 	if b := &s.Cluster.Brokers.Settings; len(names) > 0 && !b.ElectsUncleanLeaders() {
 		return []string{fmt.Sprintf("Under KRaft, Kafka %s does not act on unclean.leader.election.enable, so partitions of %s stay offline "+
 			"until an in-sync replica returns. Kafka 3.9 does, and so does a ZooKeeper cluster (cluster.metadata).", &b.Release, yamltree.ListNames(names))}

@@ -118,7 +118,7 @@ func TestValidate(t *testing.T) {
 		golden += broken + strings.TrimRight(string(text), "\n") + "\n"
 	}
 	files := []string{broken + "property-unknown.yaml", good, broken + "alias.yaml"}
-	want := ended{exitInput, good + ": valid\n  one run needs about 1 s of CPU time and 70 MB of memory\n", golden}
+	want := ended{exitInput, good + ": valid\n  one run needs about 1 s of CPU time and 80 MB of memory\n", golden}
 	if diff := cmp.Diff(want, simrun(t, append([]string{"validate"}, files...)...), cmp.AllowUnexported(ended{})); diff != "" {
 		t.Error(diff)
 	}
