@@ -6,20 +6,30 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"testing"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
-// processesUsing counts the processes whose command line names a directory.
-func processesUsing(dir string) (count int) {
-	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is well-formed
-	for _, file := range files {
-		if line, err := os.ReadFile(file); err == nil && bytes.Contains(line, []byte(dir)) {
-			count++
+// jvmsBelow returns the JVMs that a process has started, also through other processes.
+func jvmsBelow(pid int) (jvms []procfs.Proc) {
+	all, _ := procfs.AllProcs()
+	for _, p := range all {
+		if stat, err := p.Stat(); err == nil && stat.PPID == pid {
+			below := jvmsBelow(p.PID)
+			if jvms = append(jvms, below...); stat.Comm == "java" && len(below) == 0 {
+				jvms = append(jvms, p)
+			}
 		}
 	}
-	return count
+	return jvms
+}
+
+func hasEnded(p procfs.Proc) bool {
+	stat, err := p.Stat()
+	return err != nil || stat.State == "Z"
 }
 
 // Goal: Ctrl-C ends a check while its JVMs run, and leaves neither a process nor a file.
@@ -33,7 +43,8 @@ func TestInterruptedCheckOnKafka(t *testing.T) {
 	}
 	ended := make(chan error)
 	go func() { ended <- cmd.Wait() }()
-	for poll := time.Tick(time.Second); processesUsing(dir) < 4; {
+	var jvms []procfs.Proc
+	for poll := time.Tick(time.Second); len(jvms) < 4; jvms = jvmsBelow(cmd.Process.Pid) {
 		select {
 		case <-poll:
 		case err := <-ended:
@@ -43,8 +54,9 @@ func TestInterruptedCheckOnKafka(t *testing.T) {
 	if err := cmd.Process.Signal(os.Interrupt); err != nil || <-ended == nil {
 		t.Fatalf("the check was not interrupted: %v", err)
 	}
-	if files, _ := os.ReadDir(dir); processesUsing(dir) > 0 || len(files) > 0 || bytes.Contains(output.Bytes(), []byte("Confirmed")) {
-		t.Errorf("%d processes and the files %v are left", processesUsing(dir), files)
+	jvms = slices.DeleteFunc(jvms, hasEnded)
+	if files, _ := os.ReadDir(dir); len(jvms) > 0 || len(files) > 0 || bytes.Contains(output.Bytes(), []byte("Confirmed")) {
+		t.Errorf("%d processes and the files %v are left", len(jvms), files)
 	}
 	if bytes.Contains(output.Bytes(), []byte("has failed")) {
 		t.Error("an interrupted run counts as failed")
