@@ -53,7 +53,10 @@ type Hazards struct {
 	HasFilledIndexInFetch bool
 	// HasFoundLogTwice is set if two log directories had a log of the same replica at the start. Apache Kafka refuses to start then.
 	HasFoundLogTwice bool
-	list             []Hazard
+	// HasNothingPendingUpload is set if a follower that skips uploaded records has asked a leader whose whole log is uploaded.
+	// Apache Kafka's follower then waits for the next write.
+	HasNothingPendingUpload bool
+	list                    []Hazard
 }
 
 // All returns the first hazard of each kind, partition and producer epoch, oldest first.

@@ -31,6 +31,9 @@ func (r *Remote) RestorePoint(skipsUploaded bool) (point *remotelog.Segment) {
 			point = s
 		}
 	}
+	if skipsUploaded && point != nil && point.End >= r.log.end && r.log.m.cfg.Behavior.IsKafka() {
+		r.log.m.hazards.HasNothingPendingUpload = true
+	}
 	return point
 }
 

@@ -215,3 +215,21 @@ func TestStuckFetch(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a run in which Kafka's empty follower would wait for a write does not pass, unless its release or a steady load rules that out.
+func TestNothingPendingUpload(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("../kafka-bugs/nothing-pending-upload.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		old, changed string
+		want         reports.Verdict
+	}{{"", "", reports.Inconclusive}, {`"4.4"`, `"4.0"`, reports.Pass}, {", start_at: 60s", "", reports.Pass}} {
+		res := runSeed(t, scenariotest.Parse(t, strings.Replace(string(text), c.old, c.changed, 1)), 1)
+		if res.Verdict != c.want || res.HasReason(reports.NotModelled) != (c.want == reports.Inconclusive) {
+			t.Errorf("with %q for %q: %s, %v", c.changed, c.old, res.Verdict, res.ReasonTexts())
+		}
+	}
+}

@@ -45,6 +45,19 @@ var logInTwoDirectories = Difference{
 	Ours:  "The broker keeps the log that has come furthest.",
 }
 
+var nothingPendingUpload = Difference{
+	ID: "nothing-pending-upload", Evidence: Measured,
+	Scope: &Scope{"with `follower.fetch.last.tiered.offset.enable`, an empty follower finds its leader's whole log uploaded",
+		func(*scenario) bool { return false }},
+	Reverses: &Reversal{"always", func(*scenario, *reports.Result) string {
+		return "an empty follower would stay out of sync until its partition's next write"
+	}},
+	Title: "empty followers that wait for a write",
+	Kafka: "Such a follower asks for the first offset that is not uploaded. If there is none, Kafka 4.4 keeps the follower out of sync " +
+		"until the next write. If `min.insync.replicas` needs that follower, no write with `acks=all` ever comes.",
+	Ours: "The follower begins at the end of the log.",
+}
+
 // reportedByBrokers has those differences, each with its sign.
 var reportedByBrokers = []struct {
 	Difference
@@ -53,6 +66,7 @@ var reportedByBrokers = []struct {
 	{holeAfterRoll, func(h *log.Hazards) bool { return h.HasCutAtHole }},
 	{fullIndexInFetch, func(h *log.Hazards) bool { return h.HasFilledIndexInFetch }},
 	{logInTwoDirectories, func(h *log.Hazards) bool { return h.HasFoundLogTwice }},
+	{nothingPendingUpload, func(h *log.Hazards) bool { return h.HasNothingPendingUpload }},
 }
 
 // ReportMet adds to a report the differences that some broker has met.
