@@ -37,7 +37,9 @@ func TestWorldsWithALongName(t *testing.T) {
 	const name = "windtunnel-t7rqag-orders-of-the-shop-0"
 	r := &Result{Unavailability: []Unavailability{{Partition: name, LongestSeconds: 7}}}
 	text := Worlds(r, r, "", false)
-	for _, want := range []string{"longest stall of writes     7 s                        7 s\n", "real: the longest stall of writes was in\n  " + name} {
+	for _, want := range []string{
+		"longest stall of writes     7 s                        7 s\n", "real: the longest stall of writes was in\n  " + name,
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in\n%s", want, text)
 		}

@@ -69,7 +69,8 @@ func TestOutages(t *testing.T) {
 func TestOutageAfterASlowCommand(t *testing.T) {
 	span := func(from, to time.Duration) Span { return Span{at(from * time.Second), at(to * time.Second)} }
 	for stall, want := range map[Span]Span{
-		span(76, 80): span(75, 80), span(84, 90): span(75, 90), span(85, 90): span(85, 90), span(62, 80): span(62, 80), span(59, 80): span(60, 80),
+		span(76, 80): span(75, 80), span(84, 90): span(75, 90), span(85, 90): span(85, 90),
+		span(62, 80): span(62, 80), span(59, 80): span(60, 80),
 	} {
 		faults := &Faults{Windows: []*Window{{From: at(60 * time.Second), To: at(240 * time.Second), Delay: 15 * time.Second}}}
 		if faults.AddStall(stall); faults.LongestOutage() != want {
