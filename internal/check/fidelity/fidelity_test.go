@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -114,7 +115,8 @@ func TestEveryUnmodelledRowIsNamedWhereItApplies(t *testing.T) {
 			consumers: classic, rest: "timeline: [{ at: 1s, fault: disk, truncate: 8B, target: { node: broker-1 } }]",
 			want: []string{"truncated-segment"},
 		},
-		{consumers: classic + ", " + modern, want: []string{"group-migration"}},
+		{consumers: classic + ", " + modern, want: []string{"group-migration", "migration-before-first-rebalance"}},
+		{consumers: classic + ", " + strings.Replace(modern, "topic:", "start_at: 5s, topic:", 1), want: []string{"group-migration"}},
 		{consumers: classic, rest: "quotas: [{ client: c, consumer_byte_rate: 1MB }]", want: []string{"fetch-above-quota"}},
 		{consumers: share, rest: killBroker, want: []string{"share-state-retries", "share-start-offset"}},
 		{consumers: share, rest: earliest + "timeline: [{ at: 1s, for: 5s, fault: power_loss, target: brokers }]", want: []string{"share-state-retries", "share-after-loss"}},

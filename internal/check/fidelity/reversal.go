@@ -71,6 +71,9 @@ var (
 	anyShortSegment = Reversal{"always", func(*scenario, *reports.Result) string {
 		return "the broker could serve no fetch that includes the truncated segment"
 	}}
+	anyEarlyMigration = Reversal{"always", func(*scenario, *reports.Result) string {
+		return "a consumer could fail as it joins a classic group that has not formed yet"
+	}}
 	anyBusyLog = Reversal{"always", func(*scenario, *reports.Result) string {
 		return "a partition with flush.messages=1 could take its batches too slowly, so that its producers fall behind"
 	}}

@@ -90,6 +90,15 @@ var (
 			})
 		})
 	}}
+	mixedGroupsAtOnce = Scope{"members of both protocols that start within `group.initial.rebalance.delay.ms` and a second of each other",
+		func(s *scenario) bool {
+			forming := time.Duration(s.Brokers.Settings.GroupInitialRebalanceDelayMillis)*time.Millisecond + time.Second
+			return anyConsumer(s, func(a *consumer) bool {
+				return anyConsumer(s, func(b *consumer) bool {
+					return a.Group == b.Group && a.Settings.GroupProtocol != b.Settings.GroupProtocol && (firstJoin(a)-firstJoin(b)).Abs() <= forming
+				})
+			})
+		}}
 	consumerQuotas = Scope{"a `consumer_byte_rate` quota", func(s *scenario) bool {
 		return slices.ContainsFunc(s.Quotas, func(q spec.Quota) bool { return q.ConsumerByteRate > 0 }) ||
 			anyEvent(s, func(e *event) bool { return spec.As[spec.AlterQuota](e.Action).Quota.ConsumerByteRate > 0 })
@@ -120,6 +129,17 @@ func anyEvent(s *scenario, holds func(*event) bool) bool {
 
 func anyConsumer(s *scenario, holds func(*consumer) bool) bool {
 	return slices.ContainsFunc(s.Workload.Consumers, func(c consumer) bool { return holds(&c) })
+}
+
+// firstJoin is when a consumer first runs. A pause at its start puts that off.
+func firstJoin(c *consumer) time.Duration {
+	at := c.StartAt
+	for _, pause := range c.Pauses {
+		if pause.At <= at {
+			at = max(at, pause.At+pause.For)
+		}
+	}
+	return at
 }
 
 // isBusyWithSyncs reports whether Kafka's syncs could limit the writes to a topic. It assumes full batches, because a producer that

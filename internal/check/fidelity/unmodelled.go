@@ -90,6 +90,13 @@ var notModelled = []Difference{
 		Ours:  "The coordinator remembers the earlier assignment, and refuses the removed member.",
 	},
 	{
+		ID: "migration-before-first-rebalance", Evidence: Measured, Scope: &mixedGroupsAtOnce, Reverses: &anyEarlyMigration,
+		Title: "members that join a classic group before it has formed",
+		Kafka: "If a member with the consumer protocol joins a classic group before the end of that group's first rebalance, " +
+			"Kafka 4.4 responds with UNKNOWN_SERVER_ERROR, and the Java consumer fails.",
+		Ours: "The member joins.",
+	},
+	{
 		ID: "fetch-above-quota", Evidence: Read, Scope: &consumerQuotas, Reverses: &hugeBatches,
 		Title: "batches above a fetch quota",
 		Kafka: "A consumer whose next batch is larger than its quota for all quota windows never gets that batch.",
