@@ -13,7 +13,7 @@ import (
 func TestSlots(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var file slotFile
-		defer file.Close()
+		defer func() { _ = file.Close() }()
 		s, want := newSlots(&file), map[int64]slot{}
 		for range rapid.IntRange(1, 200).Draw(t, "steps") {
 			offset := rapid.Int64Range(0, 11).Draw(t, "page")*pageSlots + rapid.SampledFrom([]int64{0, 1, pageSlots - 1}).Draw(t, "slot")
