@@ -49,13 +49,14 @@ var builtBrokerd = sync.OnceValue(func() string {
 
 // TestBothWorlds runs a small scenario on processes: a topic grows, a group goes back, a broker is
 // restarted, the leader of an added partition is killed, and so is a consumer, a disk is full and a follower's
-// fetches are held back. Groups read, copy and share what is written.
+// fetches are held back. Groups read, copy and share what is written. The group that goes back pauses for long enough to
+// become empty even if its LeaveGroup is lost and its coordinator then fails.
 func TestBothWorlds(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
 	s := scenariotest.Parse(t, `
 name: both-worlds
-duration: 20s
+duration: 26s
 cluster:
   zones: [a, b, c]
   controllers: { count: 1 }
@@ -70,7 +71,7 @@ workload:
     - { name: shop, topic: orders, executor: constant-arrival-rate, rate: 200/s, message_size: 100B, config: { acks: all, metadata.max.age.ms: 500 } }
   consumers:
     - { name: billing, group: billing, topic: orders, config: { auto.offset.reset: earliest, enable.auto.commit: false, metadata.max.age.ms: 500 } }
-    - { name: audit, group: audit, topic: orders, pauses: [{ at: 9s, for: 5s }], config: { auto.offset.reset: earliest, enable.auto.commit: false } }
+    - { name: audit, group: audit, topic: orders, pauses: [{ at: 9s, for: 16s }], config: { session.timeout.ms: 6000, auto.offset.reset: earliest, enable.auto.commit: false } }
     - { name: biller, group: billers, topic: orders, copy_to: invoices, config: { session.timeout.ms: 6000, isolation.level: read_committed, auto.offset.reset: earliest, enable.auto.commit: false, metadata.max.age.ms: 500 } }
     - { name: post, group: post, topic: invoices, config: { isolation.level: read_committed, auto.offset.reset: earliest, enable.auto.commit: false } }
     - { name: worker, group: workers, share: true, count: 2, topic: orders, release: 2%, config: { metadata.max.age.ms: 500 } }
@@ -92,7 +93,7 @@ timeline:
 		t.Errorf("a second run in the folder of the first: %v", err)
 	}
 	// Each record is acknowledged, and so is its copy.
-	if res.Verdict != reports.Pass || res.Records.Acked < 8000 || res.FaultsInjected != 7 || res.Records.Redelivered < 50 {
+	if res.Verdict != reports.Pass || res.Records.Acked < 10400 || res.FaultsInjected != 7 || res.Records.Redelivered < 50 {
 		t.Errorf("%s: %d acked, %d faults, %v %v %v", res.Verdict, res.Records.Acked,
 			res.FaultsInjected, res.ReasonTexts(), res.Anomalies, res.ClientErrors)
 	}
