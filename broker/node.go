@@ -479,6 +479,9 @@ func (n *Node) applyImage(c *step.Context, image *meta.Image) {
 		return
 	}
 	old := n.image
+	if refused := n.lifecycle.RefusedFor(); refused > 0 && old.Offset < 0 {
+		n.groups.NoteRefusal(refused, image, n.logs.Hazards())
+	}
 	n.image = image
 	n.logs.Follow(image.LogID)
 	between := n.cfg.Listeners.Of(n.cfg.Listeners.InterBroker).Name

@@ -1,5 +1,11 @@
 package config
 
+import (
+	"time"
+
+	"github.com/windtunnel/windtunnel/clock"
+)
+
 // Behavior selects whose rule a node follows where Apache Kafka and Windtunnel differ.
 // docs/appendix/fidelity.md lists the differences.
 type Behavior uint8
@@ -72,4 +78,10 @@ func behaviorRows() []Row[Broker] {
 			Doc: "The send buffer of each connection that the node accepts." + simulated},
 			func(b *Broker) any { return &b.SocketSendBufferBytes }},
 	}
+}
+
+// SessionCheckInterval returns the time between two checks in which Apache Kafka's controller looks for expired sessions.
+func (b *Broker) SessionCheckInterval() time.Duration {
+	const checksPerSession = 8
+	return max(clock.Span(b.SessionTimeoutMillis, time.Millisecond)/checksPerSession, time.Millisecond)
 }

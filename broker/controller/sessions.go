@@ -57,7 +57,7 @@ func (k *Controller) activateSessions(c *step.Context) {
 		k.active.sessions.touch(b.ID, b.Epoch, c.Now).tracked = !b.Fenced
 	}
 	if k.checksSessionsPeriodically() {
-		k.startTask(c, timerSession, k.sessionCheckInterval())
+		k.startTask(c, timerSession, k.cfg.Broker.SessionCheckInterval())
 	}
 	k.sessionsChanged(c)
 }
@@ -165,23 +165,15 @@ func (k *Controller) fenceExpired(c *step.Context, b *meta.Broker) {
 	k.propose(t)
 }
 
-const (
-	// sessionChecks is how often Apache Kafka looks for expired sessions during one session.
-	sessionChecks = 8
-	// sessionRecheck is when it looks again after it has fenced a broker.
-	sessionRecheck = 10 * time.Millisecond
-)
-
-func (k *Controller) sessionCheckInterval() time.Duration {
-	return max(millis(k.cfg.Broker.SessionTimeoutMillis)/sessionChecks, time.Millisecond)
-}
+// sessionRecheck is when Apache Kafka looks for expired sessions again after it has fenced a broker.
+const sessionRecheck = 10 * time.Millisecond
 
 // checkSessions is Apache Kafka's periodic task, which fences one broker in each run.
 func (k *Controller) checkSessions(c *step.Context) {
 	brokers := k.active.head.Brokers
 	i := slices.IndexFunc(brokers, func(b *meta.Broker) bool { return k.expired(b, c.Now) })
 	if i < 0 {
-		k.setTimer(c, timerSession, k.sessionCheckInterval())
+		k.setTimer(c, timerSession, k.cfg.Broker.SessionCheckInterval())
 		return
 	}
 	k.setTimer(c, timerSession, sessionRecheck)

@@ -91,6 +91,7 @@ func (m *Manager) Loaded(c *step.Context, index int32) {
 			m.rebalance(c, g)
 		}
 	}
+	m.noteEarlyExpiry(s)
 	m.forgetOrphans(c, s)
 	for _, g := range s.sorted() {
 		m.topicsGone(c, g)

@@ -63,6 +63,7 @@ type Manager struct {
 	errands   map[uint64]*errand   // by serial, all share groups
 	logEnds   map[uint64]*logEnds  // by serial
 	serial    uint64               // of the last group, member, pending member, presence, errand or question
+	early     earlyLead
 	records   records
 	commit    wire.OffsetCommitRequest // being handled; its memory serves the next
 	// Of the image, for modern groups.

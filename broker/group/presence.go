@@ -69,6 +69,11 @@ func mustRevoke[T comparable](c *step.Context, p *presence, before, now []T, tim
 }
 
 func (m *Manager) renew(c *step.Context, p *presence) {
+	c.Timers.Set(memberTimer(timerMember, p), c.Now.Add(m.sessionOf(p)))
+}
+
+// sessionOf returns a member's session timeout.
+func (m *Manager) sessionOf(p *presence) time.Duration {
 	settings := m.settings(p.group)
 	timeout := settings.ConsumerGroups.SessionTimeoutMillis
 	switch p.group.modern.kind {
@@ -80,7 +85,7 @@ func (m *Manager) renew(c *step.Context, p *presence) {
 	if mb := p.group.shard.store.consumer(p.group.id).Member(p.id); mb != nil && mb.Classic != nil {
 		timeout = int64(mb.Classic.SessionTimeoutMillis)
 	}
-	c.Timers.Set(memberTimer(timerMember, p), c.Now.Add(clock.Span(timeout, time.Millisecond)))
+	return clock.Span(timeout, time.Millisecond)
 }
 
 // tooLate is a member whose session or time to give partitions back has ended.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/broker/caller"
 	"github.com/windtunnel/windtunnel/broker/edge"
+	"github.com/windtunnel/windtunnel/broker/internal/errcode"
 	"github.com/windtunnel/windtunnel/broker/step"
 	"github.com/windtunnel/windtunnel/broker/timer"
 	"github.com/windtunnel/windtunnel/clock"
@@ -44,6 +45,19 @@ type kafkaState struct {
 	shutdownAnswered bool
 	// resendUntil is until when the current request goes to one controller after another.
 	resendUntil clock.Instant
+	started     clock.Instant // of the first registration
+	refused     time.Duration // see RefusedFor
+}
+
+// RefusedFor returns for how long the session of this broker's last process could have kept it from registering, or 0 if that
+// session was over. It includes the time in which a controller may not notice the end of a session.
+func (m *Manager) RefusedFor() time.Duration { return m.kafka.refused }
+
+// noteRegistration ends the time that RefusedFor returns.
+func (m *Manager) noteRegistration(c *step.Context) {
+	if m.followsKafka() && !m.known && m.refusal == errcode.DuplicateBrokerRegistration {
+		m.kafka.refused = c.Now.Sub(m.kafka.started) + m.cfg.SessionCheckInterval()
+	}
 }
 
 func (m *Manager) followsKafka() bool { return m.cfg.Behavior.IsKafka() }

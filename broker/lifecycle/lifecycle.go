@@ -118,6 +118,7 @@ func New(id Identity, cfg config.Broker, sender caller.Sender, controllers Contr
 func (m *Manager) Start(c *step.Context, previousEpoch int64) {
 	m.previousEpoch, m.heard = previousEpoch, c.Now
 	if m.followsKafka() {
+		m.kafka.started = c.Now
 		c.Timers.Set(timerID(timerRegistration), c.Now.Add(clock.Span(m.cfg.InitialRegistrationTimeoutMillis, time.Millisecond)))
 	}
 	m.register(c)
@@ -383,6 +384,7 @@ func (m *Manager) registered(c *step.Context, r *caller.Reply) {
 		return
 	}
 	m.found(c, r.From)
+	m.noteRegistration(c)
 	m.epoch, m.fenced, m.known = resp.BrokerEpoch, true, true
 	c.Timers.Cancel(timerID(timerRegistration))
 	if m.state == Starting && !m.followsKafka() {

@@ -56,7 +56,10 @@ type Hazards struct {
 	// HasNothingPendingUpload is set if a follower that skips uploaded records has asked a leader whose whole log is uploaded.
 	// Apache Kafka's follower then waits for the next write.
 	HasNothingPendingUpload bool
-	list                    []Hazard
+	// HasOutlastedSession is set if a restarted coordinator was refused by the controller for longer than a member's session.
+	// Apache Kafka expels that member.
+	HasOutlastedSession bool
+	list                []Hazard
 }
 
 // All returns the first hazard of each kind, partition and producer epoch, oldest first.

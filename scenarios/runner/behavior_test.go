@@ -233,3 +233,30 @@ func TestNothingPendingUpload(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a run in which Kafka's restarted coordinator would expel a member does not pass. It does pass if the member's session is
+// longer than the broker's wait, if the broker does not wait, or if another broker takes over.
+func TestSessionsBeforeRegistration(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/kafka/short-session.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const modern = "group.protocol: consumer"
+	for _, c := range []struct {
+		changes []string
+		want    reports.Verdict
+	}{
+		{nil, reports.Inconclusive},
+		{[]string{"session.timeout.ms: 6000", "session.timeout.ms: 25000"}, reports.Pass},
+		{[]string{"for: 1s", "for: 18s"}, reports.Pass},
+		{[]string{"count: 1", "count: 2", "factor: 1", "factor: 2", "node: broker-1", "coordinator_of: billing"}, reports.Pass},
+		{[]string{"session.timeout.ms: 6000", modern}, reports.Pass},
+		{[]string{"session.timeout.ms: 6000", modern, "15000", "50000"}, reports.Inconclusive},
+	} {
+		res := runSeed(t, scenariotest.Parse(t, strings.NewReplacer(c.changes...).Replace(string(text))), 1)
+		if res.Verdict != c.want || res.HasReason(reports.NotModelled) != (c.want == reports.Inconclusive) {
+			t.Errorf("with %q: %s, %v", c.changes, res.Verdict, res.ReasonTexts())
+		}
+	}
+}

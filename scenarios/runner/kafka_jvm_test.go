@@ -154,3 +154,14 @@ func TestOneDiskOfSeveralOnKafka(t *testing.T) {
 		}
 	}
 }
+
+// Goal: where Kafka's restarted coordinator expels a member, a run on our broker says that it could.
+func TestShortSessionOnKafka(t *testing.T) {
+	kafka, own := onBoth(t, "short-session", "")
+	if log := string(kafka.Files["broker-1.log"]); !strings.Contains(log, "has failed, removing it from the group") {
+		t.Errorf("the broker's log:\n%s", log)
+	}
+	if !own.Result.HasReason(reports.NotModelled) {
+		t.Errorf("%s: %v", own.Result.Verdict, own.Result.ReasonTexts())
+	}
+}

@@ -58,6 +58,19 @@ var nothingPendingUpload = Difference{
 	Ours: "The follower begins at the end of the log.",
 }
 
+var sessionsBeforeRegistration = Difference{
+	ID: "sessions-before-registration", Evidence: Measured,
+	Scope: &Scope{"no broker takes over from a restarted coordinator, whose registration is refused for as long as a member's session",
+		func(*scenario) bool { return false }},
+	Reverses: &Reversal{"always", func(*scenario, *reports.Result) string {
+		return "a restarted coordinator could expel the members of a group, who would then read records again"
+	}},
+	Title: "sessions that end while a coordinator starts",
+	Kafka: "A broker that restarts within `broker.session.timeout.ms` acts on the metadata while its registration is refused. " +
+		"As a coordinator it counts sessions although its port is closed, and expels the members whose session is shorter than that wait.",
+	Ours: "A broker acts only after it has registered, so the members stay.",
+}
+
 // reportedByBrokers has those differences, each with its sign.
 var reportedByBrokers = []struct {
 	Difference
@@ -67,6 +80,7 @@ var reportedByBrokers = []struct {
 	{fullIndexInFetch, func(h *log.Hazards) bool { return h.HasFilledIndexInFetch }},
 	{logInTwoDirectories, func(h *log.Hazards) bool { return h.HasFoundLogTwice }},
 	{nothingPendingUpload, func(h *log.Hazards) bool { return h.HasNothingPendingUpload }},
+	{sessionsBeforeRegistration, func(h *log.Hazards) bool { return h.HasOutlastedSession }},
 }
 
 // ReportMet adds to a report the differences that some broker has met.

@@ -33,7 +33,7 @@ func TestHoleInARecoveredLog(t *testing.T) {
 func TestEachSignNamesItsDifference(t *testing.T) {
 	for id, sign := range map[string]*log.Hazards{
 		"full-index-in-fetch": {HasFilledIndexInFetch: true}, "log-in-two-directories": {HasFoundLogTwice: true},
-		"nothing-pending-upload": {HasNothingPendingUpload: true},
+		"nothing-pending-upload": {HasNothingPendingUpload: true}, "sessions-before-registration": {HasOutlastedSession: true},
 	} {
 		var hazards Hazards
 		hazards.Watch("broker-1", sign)

@@ -25,6 +25,7 @@ var notModelled = []Difference{
 	holeAfterRoll,
 	fullIndexInFetch,
 	logInTwoDirectories,
+	sessionsBeforeRegistration,
 	{
 		ID: "idle-close", Evidence: Read, Scope: &brokersCloseFirst,
 		Title: "brokers that close idle connections",
