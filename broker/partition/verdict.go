@@ -61,6 +61,9 @@ func (v *Verdict) Inspect(records []byte, stored Compression, scratch *record.Sc
 	}
 }
 
+// IsAwaited reports whether Produce has yet to ask for the last batch. Its request may still be waiting for its turn.
+func (v *Verdict) IsAwaited() bool { return v.next < len(v.found) }
+
 // Good is how many batches have nothing wrong by themselves.
 func (v *Verdict) Good() (n int) {
 	for i := range v.found {
@@ -88,7 +91,7 @@ func (v *Verdict) of(frame *edge.Buffer, at int) *finding {
 }
 
 // inspect checks a batch under a topic's limits, and fills in sum. Without a verdict, as in a simulator
-// that has used its memory again while the frame waited, it looks at the records itself.
+// that has used its memory again before a second attempt, it looks at the records itself.
 func (m *Manager) inspect(c *step.Context, p *Partition, req *Produce, part *ProducePart, batch record.Batch, sum *record.Summary) error {
 	limits := p.limits(int64(c.Wall))
 	found := req.Verdict.of(req.Frame, part.From)

@@ -38,7 +38,7 @@ func (i *inspector) Inspect(frame *edge.Buffer, brief any, used edge.Verdict) ed
 		return nil
 	}
 	verdict, _ := used.(*partition.Verdict)
-	if verdict == nil {
+	if verdict == nil || verdict.IsAwaited() {
 		verdict = new(partition.Verdict)
 	}
 	verdict.Reset(frame)
