@@ -99,7 +99,8 @@ race-real:
 		./scenarios/serve ./internal/run/real/proxy ./internal/run/real/franzload ./internal/run/real/process
 
 race-simulated:
-	$(GO) test -race -vet=off -timeout 1h ./advisor/internal/limit
+	$(GO) test -race -vet=off -timeout 1h ./advisor/internal/limit ./internal/system/beside
+	$(GO) test -race -vet=off -run ProcessorsChangeNoResult ./scenarios/runner
 	LONG_TESTS=0 $(GO) test -race -vet=off -timeout 1h ./advisor/internal/check # its long tier only simulates more
 
 lint-width: ## no new line of code is wider than 140 columns

@@ -3,12 +3,17 @@ package bench
 import (
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
+	"github.com/windtunnel/windtunnel/scenarios"
+	"github.com/windtunnel/windtunnel/scenarios/runner"
 )
 
 var release = flag.String("release", "", "the directory of the release's simrun, for the benchmarks that compare with it")
@@ -107,9 +112,10 @@ func BenchmarkAgainstRelease(b *testing.B) {
 			for _, mode := range c.modes {
 				b.Run(mode, func(b *testing.B) {
 					args := []string{c.file, fmt.Sprint("--fast=", mode == "fast")}
-					before := runProgram(b, filepath.Join(*release, "simrun"), args...)
+					today := buildSimrun(b)
 					for b.Loop() {
-						reportBeside(b, simrun(b, args...), before)
+						now := reportBeside(b, today, filepath.Join(*release, "simrun"), args)
+						reportEstimate(b, c.file, mode == "fast", now.CPUSeconds)
 					}
 				})
 			}
@@ -117,11 +123,36 @@ func BenchmarkAgainstRelease(b *testing.B) {
 	}
 }
 
-func reportBeside(b *testing.B, now, before *reports.Result) {
+// reportBeside runs the release and then today's program, and returns today's result.
+func reportBeside(b *testing.B, today, released string, args []string) *reports.Result {
+	start := time.Now()
+	before := runProgram(b, released, args...)
+	between := time.Now()
+	now := runProgram(b, today, args...)
+	b.ReportMetric(time.Since(between).Seconds()/between.Sub(start).Seconds(), "clock/release")
 	reportCost(b, now)
 	b.ReportMetric(float64(now.Events)/1e6, "Mevents")
-	b.ReportMetric(before.CPUSeconds/now.CPUSeconds, "speedup")
+	b.ReportMetric(now.CPUSeconds/before.CPUSeconds, "cpu/release")
 	b.ReportMetric(float64(now.PeakRSSBytes)/float64(before.PeakRSSBytes), "peak/release")
+	return now
+}
+
+// reportEstimate compares validate's estimate with the CPU time of a run. file is a path, or the name of a shipped scenario.
+func reportEstimate(b *testing.B, file string, isFast bool, cpuSeconds float64) {
+	read := scenarios.ReadShipped
+	if filepath.IsAbs(file) {
+		read = os.ReadFile
+	}
+	text, err := read(file)
+	if err != nil {
+		b.Fatal(err)
+	}
+	s, err := spec.Load(text, file)
+	if err != nil {
+		b.Fatal(err)
+	}
+	s.Fast = isFast
+	b.ReportMetric(runner.Estimate(s).CPU.Seconds()/cpuSeconds, "estimate/cpu")
 }
 
 // BenchmarkGrowth adds partitions, brokers, topics, members or groups to a small cluster, and then ten times as many. A ratio of 10
@@ -153,6 +184,7 @@ func BenchmarkGrowth(b *testing.B) {
 				b.ReportMetric(tenfold.peak/megabyte, "peak-MB")
 				b.ReportMetric((tenfold.cpu-base.cpu)/(once.cpu-base.cpu), "added-cpu-ratio")
 				b.ReportMetric((tenfold.peak-base.peak)/(once.peak-base.peak), "added-peak-ratio")
+				reportEstimate(b, grown(10), false, tenfold.cpu)
 			}
 		})
 	}

@@ -22,6 +22,9 @@ func newJointRun(s *spec.Scenario, o Options) (*run, error) {
 	for i, c := range joint.Clusters {
 		all[i], starts[i] = prepareRun(c, o)
 	}
+	for _, other := range all[1:] { // the first run releases the resources of all
+		all[0].resources.temp = append(all[0].resources.temp, other.resources.temp...)
+	}
 	if err := joint.Start(starts); err != nil {
 		return nil, err
 	}
@@ -60,7 +63,7 @@ func (r *run) jointOutcome() *Outcome {
 	out := &Outcome{Checkpoints: r.World.Trace().Checkpoints()}
 	out.Result = verdict.DecideSeveral(several)
 	out.Files = out.Result.Pictures
-	out.Result.TempFileBytes = r.resources.temp.Size()
+	out.Result.TempFileBytes = r.resources.tempBytes()
 	if !r.options.unrecorded {
 		var recordings []cause.Run
 		for _, c := range r.all {

@@ -12,7 +12,7 @@ func RunWatched(s *spec.Scenario, seed uint64, watch func(*simcluster.Cluster)) 
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = r.resources.temp.Close() }()
+	defer r.resources.removeTemp()
 	watch(r.Cluster)
 	r.drive()
 	return r.outcome().Result, nil
@@ -24,7 +24,7 @@ func RunPlanted(s *spec.Scenario, plant func(*simcluster.Cluster)) (*reports.Res
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = r.resources.temp.Close() }()
+	defer r.resources.removeTemp()
 	r.drive()
 	plant(r.Cluster)
 	return r.outcome().Result, nil

@@ -16,13 +16,34 @@ import (
 // resources are what a run takes of the real machine.
 type resources struct {
 	guard *memory.Guard // nil: none
-	temp  memory.TempFile
+	temp  []*memory.TempFile
+}
+
+// newTemp adds a temporary file.
+func (r *resources) newTemp() *memory.TempFile {
+	r.temp = append(r.temp, new(memory.TempFile))
+	return r.temp[len(r.temp)-1]
+}
+
+// tempBytes is the size of the temporary files.
+func (r *resources) tempBytes() (bytes int64) {
+	for _, file := range r.temp {
+		bytes += file.Size()
+	}
+	return bytes
+}
+
+// removeTemp removes the temporary files, whose contents are of no use any more.
+func (r *resources) removeTemp() {
+	for _, file := range r.temp {
+		_ = file.Close()
+	}
 }
 
 // release ends the use of the resources, and turns a temporary file that could not be read into an error.
 func (r *resources) release(panicked any, err *error) {
 	r.guard.Close()
-	_ = r.temp.Close() // its contents are of no use any more
+	r.removeTemp()
 	if unreadable, ok := panicked.(disk.SpillReadError); ok {
 		*err = unreadable
 	} else if panicked != nil {
@@ -32,7 +53,7 @@ func (r *resources) release(panicked any, err *error) {
 
 // outOfResources reports whether the run has to stop for lack of memory or temporary space.
 func (r *run) outOfResources() bool {
-	return r.resources.guard.Exceeded() || r.World.Archive().SpillError() != nil
+	return r.resources.guard.Exceeded() || r.SpillError() != nil
 }
 
 // stopReason says which resource has run out, and what the user can do about it.
@@ -41,7 +62,7 @@ func (r *run) stopReason() reports.Reason {
 	if elapsed := r.World.Now().Sub(history.Origin); elapsed >= 0 {
 		when = "at " + quantity.MomentText(elapsed.Seconds())
 	}
-	err := r.World.Archive().SpillError()
+	err := r.SpillError()
 	if err == nil {
 		return reports.Reason{Kind: reports.MemoryLimit, Text: fmt.Sprintf(
 			"the run stopped %s because it needed more than %s of memory; raise --max-memory, run fewer --jobs, or use fewer partitions, clients or bytes in flight",

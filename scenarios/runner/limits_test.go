@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -71,5 +72,30 @@ func TestRunStopsWhenResourcesRunOut(t *testing.T) {
 		if r.StoppedSeconds == nil || math.Abs(r.VirtualSeconds-*r.StoppedSeconds-spec.WarmUp.Seconds()) > 1e-6 {
 			t.Errorf("%s: the summary would not give the stop on the timeline's clock: %v", kind, r.StoppedSeconds)
 		}
+	}
+}
+
+// Goal: the checker of logs finds the same on another core as on the simulation's. Method: a run that has many times more
+// batches than the checker's queue holds, and loses some, with one processor and with two.
+func TestProcessorsChangeNoResult(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	s := loadText(t, strings.Replace(small, "rate: 50/s", "rate: 300/s", 1), "{ linger.ms: 0, request.timeout.ms: 5000 }", `[
+		{ at: 12s, for: 3s, fault: power_loss, target: { zone: a } }, { at: 12s, for: 3s, fault: power_loss, target: { zone: b } },
+		{ at: 12s, for: 3s, fault: power_loss, target: { zone: c } }]`, "{}")
+	var results [2]string
+	for i := range results {
+		runtime.GOMAXPROCS(i + 1)
+		out, err := Run(s, Options{Seed: 1, eagerStorage: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := out.Result.Records; r.Lost == 0 || r.Acked < 5000 {
+			t.Fatalf("the run is too small or loses nothing: %+v", r)
+		}
+		text, _ := json.Marshal(out.Result)
+		results[i] = string(text)
+	}
+	if results[0] != results[1] {
+		t.Errorf("the results differ:\n%.2000s\n%.2000s", results[0], results[1])
 	}
 }

@@ -74,7 +74,7 @@ func plant(c *simcluster.Cluster, kind reports.HarmKind) *reports.Place {
 	for _, producer := range c.Plan.Workload.Producers {
 		for t, topic := range h.Topics {
 			at := history.At(t, 0)
-			if producer.Topic != topic.Name || topic.Deleted > 0 || !h.Checkers.Log.IsDrained(at) {
+			if producer.Topic != topic.Name || topic.Deleted > 0 || !h.Checkers.Log.Current().IsDrained(at) {
 				continue
 			}
 			p := planter{History: h, at: at, end: c.FinalRead.Partitions[t][0].Position, auditor: c.FinalRead.Auditor}
@@ -168,5 +168,5 @@ func (p *planter) readBack(batches ...*history.Batch) {
 		})
 		p.end++
 	}
-	p.Checkers.Log.Drained(p.auditor, p.at, p.end, p.Event())
+	p.Checkers.Log.Current().Drained(p.auditor, p.at, p.end, p.Event())
 }

@@ -68,7 +68,7 @@ func TestRecreatedTopicIsJudged(t *testing.T) {
 		"nothing": {func(*run) {}, ""},
 		"a record of the first topic": {func(r *run) {
 			end := r.FinalRead.Partitions[1][0].End
-			r.History.Checkers.Log.ReaderReset(1000, at, end, r.History.Event())
+			r.History.Checkers.Log.Current().ReaderReset(1000, at, end, r.History.Event())
 			r.History.Checkers.Log.ReadBatch(1000, at, end, 1, lin.NewBatchID(0, 1), 0, r.History.Event())
 		}, "phantom-record"},
 		"an acknowledged record is nowhere": {func(r *run) {

@@ -162,7 +162,8 @@ func prepareRun(c *simcluster.Cluster, o Options) (*run, simcluster.Options) {
 	}
 	start := simcluster.Options{
 		Seed: o.Seed, TraceTo: o.TraceTo, Timelines: []sim.Timeline{r.faults, r}, Operator: r.faults,
-		Spill: &r.resources.temp, EagerStorage: o.eagerStorage, Observers: withRequestTap(observers, r.Cluster, o.Requests),
+		Spill: r.resources.newTemp(), CheckerSpill: r.resources.newTemp(), EagerStorage: o.eagerStorage,
+		Observers: withRequestTap(observers, r.Cluster, o.Requests),
 	}
 	if c.Plan.Fast {
 		r.pacer = fast.New(r.Cluster)
@@ -236,7 +237,7 @@ func (r *run) outcome() *Outcome {
 	known := r.collect()
 	out := &Outcome{Result: verdict.Decide(&r.evidence, *known), Checkpoints: r.World.Trace().Checkpoints()}
 	out.Files = out.Result.Pictures
-	out.Result.TempFileBytes = r.resources.temp.Size()
+	out.Result.TempFileBytes = r.resources.tempBytes()
 	if !r.options.unrecorded {
 		out.Candidates = cause.Explain(r.recording(), out.Result)
 	}

@@ -52,14 +52,14 @@ var firstKey = lin.OffsetKey{Group: 0, Partition: lin.Partition{Topic: 0, Index:
 
 // sendUnseen is a batch that was acknowledged at a place where nothing is.
 func sendUnseen(r *run) {
-	c, p, id := r.History.Checkers.Log, firstKey.Partition, lin.NewBatchID(99, 1)
+	c, p, id := r.History.Checkers.Log.Current(), firstKey.Partition, lin.NewBatchID(99, 1)
 	c.Invoke(p, id, 1, true, r.History.Event())
 	c.Acked(p, id, -1, r.History.Event())
 }
 
 // readOther gives the auditor another batch where it has read one before.
 func readOther(r *run) {
-	c, p, e := r.History.Checkers.Log, firstKey.Partition, r.History.Event()
+	c, p, e := r.History.Checkers.Log.Current(), firstKey.Partition, r.History.Event()
 	end := r.FinalRead.Partitions[0][0].End
 	for i, reader := range []int32{1000, 1001} {
 		id := lin.NewBatchID(99, uint64(i+1))
@@ -87,7 +87,7 @@ func passOver(r *run, records int64) {
 // cutDelivered announces that the last records of a partition, which were
 // delivered, are gone.
 func cutDelivered(r *run) {
-	r.History.Checkers.Log.Truncated(firstKey.Partition, r.FinalRead.Partitions[0][0].End-1, 0, r.History.Event())
+	r.History.Checkers.Log.Current().Truncated(firstKey.Partition, r.FinalRead.Partitions[0][0].End-1, 0, r.History.Event())
 }
 
 // predictedLoss is a cluster whose elections explain the loss of some records of the first partition.

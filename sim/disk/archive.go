@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math/bits"
@@ -83,6 +84,8 @@ func NewArchive() *Archive {
 type Storage struct {
 	Packer Packer // nil: blocks are only compressed
 	Spill  Spill  // nil: blocks stay in memory
+	// ResidentBytes is how much stays in memory although there is a Spill; 0 is 16 MiB.
+	ResidentBytes int64
 	// Eager packs and spills from the first byte on, which a small simulation otherwise never does.
 	Eager bool
 }
@@ -90,6 +93,7 @@ type Storage struct {
 // Configure sets the storage of an archive that is still empty.
 func (a *Archive) Configure(s Storage) {
 	a.packer, a.spill.file = s.Packer, s.Spill
+	a.residentBytesMax = cmp.Or(s.ResidentBytes, a.residentBytesMax)
 	if s.Eager {
 		a.plainBytesMax, a.residentBytesMax = 0, 0
 	}

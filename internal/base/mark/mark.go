@@ -5,12 +5,20 @@
 // A mark's name is that of a file in scenarios/testdata/regressions. Marks never influence a run.
 package mark
 
-// reached collects the marks that were passed. It is nil outside Record.
-var reached map[string]bool
+import "sync"
+
+var (
+	// reached collects the marks that were passed. It is nil outside Record.
+	reached map[string]bool
+	// writing guards the contents of reached, because a run's checker has a goroutine of its own.
+	writing sync.Mutex
+)
 
 // Hit marks a place in the code.
 func Hit(regression string) {
 	if reached != nil {
+		writing.Lock()
+		defer writing.Unlock()
 		reached[regression] = true
 	}
 }

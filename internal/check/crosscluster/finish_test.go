@@ -40,7 +40,7 @@ func fourRecords(t *testing.T, changes ...string) *script {
 func finish(s *script) *crosscluster.Report {
 	s.Main.At(100)
 	s.ReadBack()
-	return s.Tracker.Finish([]*lin.Report{s.Main.Checkers.Log.Finish(), s.Standby.Checkers.Log.Finish()})
+	return s.Tracker.Finish([]*lin.Report{s.Main.Checkers.Log.Current().Finish(), s.Standby.Checkers.Log.Current().Finish()})
 }
 
 func kindsOf(findings []reports.Finding) string {

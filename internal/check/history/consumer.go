@@ -106,16 +106,16 @@ func (h *History) check(d *Delivery) bool {
 		h.noteStored(d)
 	}
 	if g := h.GroupOf(d.Reader); g != nil && g.Share { // whose members have no position
-		log.ReaderReset(d.Reader, d.Partition, d.Offset, h.Event())
+		log.Current().ReaderReset(d.Reader, d.Partition, d.Offset, h.Event())
 	}
 	if d.Replaces {
-		log.AnotherAttempt(d.Partition, d.Batch)
+		log.Current().AnotherAttempt(d.Partition, d.Batch)
 	}
 	if h.Topics[d.Partition.Topic].Compacted {
 		if d.FinalRead {
 			h.finalReadAt(d.Partition, Offsets{d.Offset, d.end()})
 		}
-		log.ReadCompacted(d.Reader, d.Partition, d.Offset, d.Batch, d.FirstIndex, d.Keys, d.Seen, h.Event())
+		log.Current().ReadCompacted(d.Reader, d.Partition, d.Offset, d.Batch, d.FirstIndex, d.Keys, d.Seen, h.Event())
 	} else {
 		log.ReadBatch(d.Reader, d.Partition, d.Offset, d.Count, d.Batch, d.FirstIndex, h.Event())
 	}
@@ -151,7 +151,7 @@ func (h *History) recordEndToEnd(d *Delivery, again int64) {
 // truncation, and then misses the new records at those offsets. The cleaner must not be blamed for that gap.
 func (h *History) passLost(reader int32, p lin.Partition, to int64) {
 	if mark.If(h.Topics[p.Topic].Compacted, "buffered-loss-in-a-compacted-log") {
-		h.Checkers.Log.ReaderReset(reader, p, to, h.Event())
+		h.Checkers.Log.Current().ReaderReset(reader, p, to, h.Event())
 	}
 }
 
@@ -166,7 +166,7 @@ func (h *History) CompactedAway(reader int32, p lin.Partition, to int64, seen li
 		h.passLost(reader, p, to)
 		return
 	}
-	h.Checkers.Log.PassedOver(reader, p, to, seen, h.Event())
+	h.Checkers.Log.Current().PassedOver(reader, p, to, seen, h.Event())
 	part.SeenEnd = max(part.SeenEnd, to)
 	if g := h.GroupOf(reader); g != nil {
 		h.advance(reader, p, Offsets{to, to}, compacted)
@@ -214,7 +214,7 @@ func (h *History) Positioned(reader int32, p lin.Partition, offset int64, why Po
 		g.Partition(p).Uncommitted.noteReset(offset)
 		h.endWaitIfCaughtUp(g, p)
 	}
-	h.Checkers.Log.ReaderReset(reader, p, max(offset, h.Partition(p).Preloaded.End), h.Event())
+	h.Checkers.Log.Current().ReaderReset(reader, p, max(offset, h.Partition(p).Preloaded.End), h.Event())
 }
 
 // advance records that a member of a group has read on. It returns how many of the offsets the group had read before.

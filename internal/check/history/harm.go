@@ -70,7 +70,7 @@ func (h *History) noteOutcome(b *Batch, base int64) {
 
 // keepNotesOfHarms saves the notes of the harmed batches before the rings overwrite them.
 func (h *History) keepNotesOfHarms() {
-	harms := h.Checkers.Log.Harms()
+	harms := h.Checkers.Log.Current().Harms()
 	if h.notes.harmed == nil {
 		h.notes.harmed = map[lin.BatchID]batchNote{}
 	}
@@ -96,7 +96,7 @@ func (h *History) keepNotesOfHarms() {
 // PlacesOf names the first records that have suffered a kind of harm. Call it after the log's checker has finished.
 func (h *History) PlacesOf(kind lin.Kind) (places []reports.Place) {
 	h.keepNotesOfHarms()
-	harms := slices.DeleteFunc(slices.Clone(h.Checkers.Log.Harms()), func(harm lin.Harm) bool { return harm.Kind != kind })
+	harms := slices.DeleteFunc(slices.Clone(h.Checkers.Log.Current().Harms()), func(harm lin.Harm) bool { return harm.Kind != kind })
 	slices.SortFunc(harms, func(a, b lin.Harm) int {
 		return cmp.Or(cmp.Compare(a.Partition.Topic, b.Partition.Topic), cmp.Compare(a.Partition.Index, b.Partition.Index),
 			cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Batch, b.Batch), cmp.Compare(a.Event, b.Event))

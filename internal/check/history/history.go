@@ -8,6 +8,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -50,6 +51,8 @@ type Config struct {
 	// Store and ResidentPages are those of the checker of logs (lin.Config).
 	Store         lin.Store
 	ResidentPages int
+	// OwnsStore is set if nothing else uses Store. That checker can then run on another core.
+	OwnsStore bool
 	// Beside is the history of the first cluster, if this is that of another. All share their faults and their latencies.
 	Beside *History
 }
@@ -92,7 +95,7 @@ type History struct {
 
 // Checkers are the checkers that a History feeds.
 type Checkers struct {
-	Log          *lin.Checker
+	Log          *LogChecker
 	Samples      []Sample
 	Owners       *lin.OwnershipChecker
 	Offsets      *lin.OffsetChecker
@@ -157,11 +160,11 @@ func New(c Config) *History {
 	}
 	h.Checkers.Shares = lin.NewShareChecker(h.Checkers.Transactions.Markers)
 	h.Checkers.Copies = lin.NewCopyChecker(h.Checkers.Transactions)
-	h.Checkers.Log = lin.NewChecker(lin.Config{
+	h.Checkers.Log = &LogChecker{checker: lin.NewChecker(lin.Config{
 		AssertedOf: func(p lin.Partition) lin.Asserted { return lin.AssertedBy(h.Guarantees, h.Topics[p.Topic].Name) }, Name: h.Name,
 		Store: c.Store, ResidentPages: c.ResidentPages,
-	})
-	h.Checkers.Log.FollowTransactions(h.Checkers.Transactions)
+	})}
+	h.Checkers.Log.Current().FollowTransactions(h.Checkers.Transactions)
 	h.nameFindings()
 	for i := range s.Timeline {
 		if !c.Real { // whose events begin a little late
@@ -174,6 +177,10 @@ func New(c Config) *History {
 	}
 	h.linkRecreated(len(s.Topics))
 	h.addClients()
+	// The check of a compacted topic reads the outcomes of transactions, and the name of a recreated topic changes during the run.
+	if c.OwnsStore && !slices.ContainsFunc(h.Topics, func(t Topic) bool { return t.Compacted || t.Former >= 0 }) {
+		h.Checkers.Log.runBeside()
+	}
 	return h
 }
 
@@ -210,7 +217,7 @@ func (h *History) addTopic(of *spec.Topic) {
 	for p := range t.Partitions {
 		t.Partitions[p].Produce = Stall{own: linger, ofClients: true}
 		if t.Compacted {
-			h.Checkers.Log.Compacted(lin.Partition{Topic: index, Index: int32(p)}, rules)
+			h.Checkers.Log.Current().Compacted(lin.Partition{Topic: index, Index: int32(p)}, rules)
 		}
 	}
 }
@@ -323,7 +330,7 @@ func (h *History) Corrupt(reader int32, p lin.Partition, offset int64, what stri
 
 // FinishLog ends the check of the logs, and returns its report.
 func (h *History) FinishLog() *lin.Report {
-	h.log = *h.Checkers.Log.Finish()
+	h.log = *h.Checkers.Log.Current().Finish()
 	return &h.log
 }
 

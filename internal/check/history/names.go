@@ -9,7 +9,7 @@ import (
 // nameFindings lets the checkers name clients and groups as the scenario does.
 func (h *History) nameFindings() {
 	c := &h.Checkers
-	for _, checker := range []interface{ UseNames(lin.Names) }{c.Log, c.Owners, c.Offsets, c.Transactions, c.Shares} {
+	for _, checker := range []interface{ UseNames(lin.Names) }{c.Log.Current(), c.Owners, c.Offsets, c.Transactions, c.Shares} {
 		checker.UseNames(h)
 	}
 }

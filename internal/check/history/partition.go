@@ -144,7 +144,7 @@ func (h *History) Diverged(at lin.Partition, offset int64) {
 	}
 	mark.If(offset >= max(p.AckedEnd, p.SeenEnd), "log-start-behind-a-lost-marker")
 	mark.If(p.markers && offset >= p.AckedEnd, "marker-that-was-lost")
-	h.Checkers.Log.Truncated(at, offset, 0, h.Event())
+	h.Checkers.Log.Current().Truncated(at, offset, 0, h.Event())
 	p.Truncation = Truncation{At: h.Now(), From: offset, End: max(p.Truncation.End, p.AckedEnd, p.SeenEnd)}
 	p.SeenEnd, p.AckedEnd, p.LogStart, p.reportedEnd = min(p.SeenEnd, offset), min(p.AckedEnd, offset), min(p.LogStart, offset), min(p.reportedEnd, offset)
 	h.Checkers.Transactions.Truncated(at, offset)
@@ -191,7 +191,7 @@ type Offsets struct{ From, To int64 }
 func (h *History) Returned(at lin.Partition, id lin.BatchID, place Offsets) {
 	p := h.Partition(at)
 	p.AckedEnd = max(p.AckedEnd, place.To)
-	h.Checkers.Log.ReturnedBatch(at, id, place.From)
+	h.Checkers.Log.Current().ReturnedBatch(at, id, place.From)
 }
 
 // Led records whether a running broker leads a partition now. Call it every second. One sample without a leader does

@@ -46,7 +46,7 @@ func (h *History) Queued(p lin.Partition, due clock.Instant) {
 func (h *History) Sent(b *Batch) {
 	h.Checkers.Log.Invoke(b.Partition, b.ID, b.Count, b.AcksAll, h.Event())
 	if h.Topics[b.Partition.Topic].Compacted {
-		h.Checkers.Log.SentKeys(b.ID, b.Keys)
+		h.Checkers.Log.Current().SentKeys(b.ID, b.Keys)
 	}
 	h.Counts.Offered += int64(b.Count)
 	h.Partition(b.Partition).sent.possible += int64(b.Count)
@@ -113,7 +113,7 @@ func (h *History) writesChangelog(producer int32) bool {
 
 func (h *History) checkAck(p *Partition, b *Batch, ack Ack) {
 	if ack.Overruled {
-		h.Checkers.Log.AckedInVain(b.Partition, b.ID, ack.Base, 0, h.Event())
+		h.Checkers.Log.Current().AckedInVain(b.Partition, b.ID, ack.Base, 0, h.Event())
 	} else {
 		h.Checkers.Log.Acked(b.Partition, b.ID, ack.Reported, h.Event())
 	}
@@ -180,10 +180,10 @@ func (h *History) Split(b *Batch, f Failure) {
 func (h *History) giveUp(b *Batch, f Failure) {
 	if f.Definite {
 		h.Partition(b.Partition).sent.possible -= int64(b.Count)
-		h.Checkers.Log.Failed(b.Partition, b.ID, h.Event())
+		h.Checkers.Log.Current().Failed(b.Partition, b.ID, h.Event())
 		return
 	}
-	h.Checkers.Log.Unknown(b.Partition, b.ID, f.Late, h.Event())
+	h.Checkers.Log.Current().Unknown(b.Partition, b.ID, f.Late, h.Event())
 	h.noteOutcome(b, -1)
 }
 
@@ -227,7 +227,7 @@ func (h *History) StillWaiting(p lin.Partition, due []Due) {
 func (h *History) Orphaned(b *Batch, sent bool) {
 	if sent {
 		h.Counts.Unknown += int64(b.Count)
-		h.Checkers.Log.Unknown(b.Partition, b.ID, true, h.Event())
+		h.Checkers.Log.Current().Unknown(b.Partition, b.ID, true, h.Event())
 	}
 	p := h.Partition(b.Partition)
 	p.pending--

@@ -120,7 +120,7 @@ func (h *History) ReadWhole(names []string) bool {
 			continue
 		}
 		for index := range t.Partitions {
-			if t.Compacted || t.Deleted > 0 || t.Partitions[index].expired || !h.Checkers.Log.IsDrained(At(number, index)) {
+			if t.Compacted || t.Deleted > 0 || t.Partitions[index].expired || !h.Checkers.Log.Current().IsDrained(At(number, index)) {
 				return false
 			}
 		}

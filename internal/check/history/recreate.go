@@ -131,7 +131,7 @@ func (h *History) CloseDeleted(reader int32, at lin.Partition, readTo int64) {
 	p := h.Partition(at)
 	end := max(p.AckedEnd, p.SeenEnd, p.reportedEnd, p.LogStart, p.Truncation.End, readTo)
 	h.Checkers.Log.LogStart(at, end, lin.TopicDeletedReason, h.Event())
-	h.Checkers.Log.Drained(reader, at, end, h.Event())
+	h.Checkers.Log.Current().Drained(reader, at, end, h.Event())
 }
 
 // belongsToTopic reports whether a fetched offset was committed for this incarnation, or may have been. A coordinator

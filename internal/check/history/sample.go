@@ -36,7 +36,7 @@ func (h *History) SampleWindows() {
 		for p := range h.Topics[t].Partitions {
 			if n*share/allPartitions != (n+1)*share/allPartitions || n == 0 || isLinearizable && !hasLinearizable {
 				at := At(t, p)
-				h.Checkers.Samples = append(h.Checkers.Samples, Sample{h.Checkers.Log.Sample(at, h.SampleConfig(at)), at})
+				h.Checkers.Samples = append(h.Checkers.Samples, Sample{h.Checkers.Log.Current().Sample(at, h.SampleConfig(at)), at})
 				hasLinearizable = hasLinearizable || isLinearizable
 			}
 			n++

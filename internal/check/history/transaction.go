@@ -240,12 +240,12 @@ func (h *History) MarkerRead(m Marker) {
 	}
 	switch t := &h.Topics[m.Partition.Topic]; {
 	case !t.Compacted:
-		h.Checkers.Log.ReadMarker(m.Reader, m.Partition, m.Offset, m.Marker, h.Event())
+		h.Checkers.Log.Current().ReadMarker(m.Reader, m.Partition, m.Offset, m.Marker, h.Event())
 	case m.Seen != lin.Seen{} && h.Plan.Transactional(t.Name): // not a record of the user's program
 		if m.FinalRead {
 			h.finalReadAt(m.Partition, Offsets{m.Offset, m.Offset + 1})
 		}
-		h.Checkers.Log.ReadCompactedMarker(m.Reader, m.Partition, m.Offset, m.Marker, m.Seen, h.Event())
+		h.Checkers.Log.Current().ReadCompactedMarker(m.Reader, m.Partition, m.Offset, m.Marker, m.Seen, h.Event())
 	}
 	p.SeenEnd, p.markers = max(p.SeenEnd, m.Offset+1), true
 	if m.FinalRead {

@@ -85,7 +85,7 @@ func TestLittleWasChecked(t *testing.T) {
 			t.Errorf("a loss without a finding: %+v", check)
 		}
 		at := history.At(0, 1)
-		s.Checkers.Samples = []history.Sample{{Recorder: s.Checkers.Log.Sample(at, lin.WindowConfig{OperationsMax: 2}), Partition: at}}
+		s.Checkers.Samples = []history.Sample{{Recorder: s.Checkers.Log.Current().Sample(at, lin.WindowConfig{OperationsMax: 2}), Partition: at}}
 		s.Write(1)
 		s.Write(1)
 	})

@@ -181,6 +181,6 @@ func (s *Script) ReadBack(partitions ...int32) {
 	reader := int32(len(s.Readers))
 	for _, p := range partitions {
 		s.read(reader, p, 0, history.FromCommit)
-		s.Checkers.Log.Drained(reader, history.At(0, p), int64(len(s.logs[p])), s.Event())
+		s.Checkers.Log.Current().Drained(reader, history.At(0, p), int64(len(s.logs[p])), s.Event())
 	}
 }

@@ -49,7 +49,7 @@ func (f *FinalRead) Listed(starts, ends map[lin.Partition]int64) {
 		for p, end := range ends {
 			r.Checkers.Log.HighWatermark(f.number, p, end, -1, true, r.Event())
 			r.LogStarts(p, starts[p], lin.RetentionReason)
-			r.Checkers.Log.ReaderReset(f.number, p, starts[p], r.Event())
+			r.Checkers.Log.Current().ReaderReset(f.number, p, starts[p], r.Event())
 		}
 	})
 }
@@ -80,7 +80,7 @@ func (r *replay) drained(reader int32, p lin.Partition, end int64) {
 			return
 		}
 		now := time.Duration(r.Now()).Milliseconds()
-		r.Checkers.Log.PassedOver(reader, p, end, lin.Seen{AskedMillis: now, FetchedMillis: now}, r.Event())
+		r.Checkers.Log.Current().PassedOver(reader, p, end, lin.Seen{AskedMillis: now, FetchedMillis: now}, r.Event())
 	}
-	r.Checkers.Log.Drained(reader, p, end, r.Event())
+	r.Checkers.Log.Current().Drained(reader, p, end, r.Event())
 }

@@ -7,13 +7,7 @@ import (
 
 	"github.com/windtunnel/windtunnel/clock"
 	lin "github.com/windtunnel/windtunnel/linearizability"
-	"github.com/windtunnel/windtunnel/sim/disk"
 )
-
-// archiveStore lets checkers keep their old data where the disks keep theirs.
-type archiveStore struct{ archive *disk.Archive }
-
-func (s archiveStore) Keep(b []byte) lin.Stored { return s.archive.Keep(b) }
 
 const (
 	// recentAckedTotal is how many acknowledged batches of all partitions stay in memory, but at least

@@ -170,7 +170,7 @@ func (c *Cluster) replaceProducer(number int32, p *client.Producer) {
 		p.Resume(c.producers[number], c.World.Now())
 		if transactionalID, _ := p.Identity(); transactionalID == "" {
 			for _, first := range p.NextBatchIDs() {
-				c.History.Checkers.Log.Restarted(lin.BatchID(first))
+				c.History.Checkers.Log.Current().Restarted(lin.BatchID(first))
 			}
 		}
 	}

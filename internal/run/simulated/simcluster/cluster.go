@@ -74,6 +74,8 @@ type Cluster struct {
 	metadata  metadata
 
 	eagerStorage bool
+	checkerSpill disk.Spill
+	checkerStore *archiveStore
 	pacer        func(producer int32) client.Pacer
 	renewsPolls  bool // see sim.World.RenewPoll
 
@@ -105,7 +107,8 @@ type Options struct {
 	TraceTo   io.Writer
 	Timelines []sim.Timeline // they act in this order at equal times
 	Operator  Operator
-	Spill     disk.Spill // takes old contents of disks and checkers; nil keeps them in memory
+	// Spill takes old contents of the disks, and CheckerSpill those of the checker of logs. nil keeps them in memory.
+	Spill, CheckerSpill disk.Spill
 	// EagerStorage packs and spills everything at once, so that a small test covers what only large runs need.
 	EagerStorage bool
 	Observers    []sim.Observer // they see each step after the cluster
@@ -143,6 +146,7 @@ func (c *Cluster) worldConfig(o Options, topology netsim.Topology) (cfg sim.Conf
 		},
 	}
 	cfg.Storage, c.eagerStorage = disk.Storage{Packer: new(client.BatchPacker), Spill: o.Spill, Eager: o.EagerStorage}, o.EagerStorage
+	c.checkerSpill = o.CheckerSpill
 	for i := range c.Hosts {
 		cfg.Hosts = append(cfg.Hosts, c.hostConfig(netsim.HostID(i)))
 	}
@@ -173,8 +177,8 @@ func (c *Cluster) populate(w *sim.World, cfg *sim.Config) error {
 
 // Attach connects the cluster to a world with its hosts.
 func (c *Cluster) Attach(w *sim.World) {
-	c.World = w
-	config := history.Config{Plan: c.Plan, Clock: worldClock{w}, Store: archiveStore{w.Archive()}}
+	c.World, c.checkerStore = w, newCheckerStore(c.checkerSpill, c.eagerStorage)
+	config := history.Config{Plan: c.Plan, Clock: worldClock{w}, Store: c.checkerStore, OwnsStore: true}
 	if c.eagerStorage {
 		config.ResidentPages = 1
 	}
@@ -182,7 +186,7 @@ func (c *Cluster) Attach(w *sim.World) {
 		config.Beside = c.Joint.Clusters[0].History
 	}
 	c.History = history.New(config)
-	c.predictor = newPredictor(c.History)
+	c.predictor = newPredictor(c.History, &archiveStore{archive: w.Archive()})
 	if c.eagerStorage {
 		c.predictor.storage.recentMax = recentAckedMin
 	}

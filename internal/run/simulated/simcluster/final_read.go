@@ -222,7 +222,7 @@ func (f *FinalRead) Finish(since clock.Instant) (unread []reports.Reason) {
 			case !h.Topics[t].Exists():
 				h.CloseDeleted(f.readerOf(p.Topic), p, read.Position)
 			case end >= 0:
-				h.Checkers.Log.Drained(f.readerOf(p.Topic), p, end, h.Event())
+				h.Checkers.Log.Current().Drained(f.readerOf(p.Topic), p, end, h.Event())
 			case h.Partition(p).Gone || f.cluster.writtenOff():
 				h.Partition(p).Gone = true
 			default:

@@ -56,7 +56,7 @@ func (m *Mirror) boot(info sim.BootInfo) edge.Machine {
 	m.newest = client.NewMirror(cfg, m.newest)
 	for _, first := range m.newest.NextBatchIDs() {
 		if info.Number > 1 {
-			m.target.History.Checkers.Log.Restarted(lin.BatchID(first))
+			m.target.History.Checkers.Log.Current().Restarted(lin.BatchID(first))
 		}
 	}
 	return m.newest

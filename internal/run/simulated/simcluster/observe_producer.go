@@ -135,7 +135,7 @@ func (o *Observer) batchOf(b *client.Batch) *history.Batch {
 // datedBatchOf is a batch that has its outcome. It adds when the records were due.
 func (o *Observer) datedBatchOf(b *client.Batch) *history.Batch {
 	if b.Resequenced {
-		o.history.Checkers.Log.Resequenced(history.At(b.Topic, b.Partition), lin.BatchID(b.ID), b.Count, o.history.Event())
+		o.history.Checkers.Log.Current().Resequenced(history.At(b.Topic, b.Partition), lin.BatchID(b.ID), b.Count, o.history.Event())
 	}
 	if b.Renumbered {
 		o.history.Hazards.Renumbered(lin.BatchID(b.ID))
@@ -196,12 +196,12 @@ func (o *Observer) ackOf(b *client.Batch, batch *history.Batch, base int64) hist
 	if base < 0 && batch.AcksAll {
 		ack.Base = c.offsetOf(b)
 	}
-	seen := seenAttempt{base: o.history.Checkers.Log.SeenAt(batch.ID), acksAll: batch.AcksAll}
+	seen := seenAttempt{base: func() int64 { return o.history.Checkers.Log.Current().SeenAt(batch.ID) }, acksAll: batch.AcksAll}
 	ack.Overruled = ack.Base >= 0 && !c.predictor.ackedBy(b, ack.Base, c.predictor.epochOf(b), seen)
 	if ack.Overruled && batch.AcksAll {
 		o.observeCommitted(batch.Partition, c.predictor.epochOf(b), ack.Base+int64(b.Count))
 	}
-	if o.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) && o.history.Checkers.Log.FilledBefore(batch.ID, ack.Base) {
+	if o.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) && o.history.Checkers.Log.Current().FilledBefore(batch.ID, ack.Base) {
 		mark.Hit("unaccounted-after-a-reused-epoch")
 		ack.Overruled = true // the leader took it for a repeat of an older batch, and has not stored it
 	}

@@ -103,7 +103,7 @@ func (b *ackedBatch) end() int64 { return b.base + int64(b.count) }
 // checker then reports as unexplained.
 const ackedMax = 1 << 16
 
-func newPredictor(h *history.History) *predictor {
+func newPredictor(h *history.History, store lin.Store) *predictor {
 	p := &predictor{history: h}
 	lives, partitions := h.Plan.Incarnations, 0
 	for i := range h.Topics {
@@ -112,7 +112,7 @@ func newPredictor(h *history.History) *predictor {
 		p.retention = append(p.retention, retentionOf(h.Plan, &lives[i]))
 		partitions += n
 	}
-	p.storage = newAckedStorage(h.Store, partitions)
+	p.storage = newAckedStorage(store, partitions)
 	return p
 }
 
@@ -315,7 +315,7 @@ func (p *predicted) resort(storage *ackedStorage) (back []ackedBatch) {
 
 // seenAttempt is an attempt of a batch that a reader saw before the producer got its acknowledgement.
 type seenAttempt struct {
-	base    int64 // -1 if there is none
+	base    func() int64 // -1 if there is none; it waits for the checker of logs
 	acksAll bool
 }
 
@@ -339,10 +339,14 @@ func (p *predictor) ackedBy(b *client.Batch, base int64, epoch int32, seen seenA
 	}
 	held = part.holds(&a, true)
 	// Only acks=all promises an offset. Otherwise the records last as long as the attempt that a reader has seen.
-	followsSeen := seen.base >= 0 && len(part.epochs) > 0 && (!held || !seen.acksAll && seen.base != base)
+	seenAt := int64(-1)
+	if !held || !seen.acksAll {
+		seenAt = seen.base()
+	}
+	followsSeen := seenAt >= 0 && len(part.epochs) > 0 && (!held || seenAt != base)
 	if mark.If(followsSeen, "retry-lost-and-first-attempt-read") {
 		newest := len(part.epochs) - 1
-		a.base, a.epoch, a.wrote = seen.base, part.epochs[newest].epoch, part.wrote(newest, seen.base)
+		a.base, a.epoch, a.wrote = seenAt, part.epochs[newest].epoch, part.wrote(newest, seenAt)
 	}
 	if held || followsSeen {
 		// No election can lose a batch that was deleted while its response was in flight.

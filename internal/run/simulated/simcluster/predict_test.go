@@ -58,7 +58,7 @@ func TestMoreIsLostThanIsRemembered(t *testing.T) {
 	p := &predictor{history: &history.History{}, parts: [][]predicted{{{}}}}
 	p.parts[0][0].epochs = []epochBegin{{epoch: 0, before: -1}, {epoch: 1, before: 0}}
 	for i := range int64(2 * ackedMax) {
-		p.ackedBy(&client.Batch{Count: 1}, i, 0, seenAttempt{base: -1})
+		p.ackedBy(&client.Batch{Count: 1}, i, 0, seenAt(-1, false))
 	}
 	if lost := p.parts[0][0].lost(); lost != 2*ackedMax {
 		t.Errorf("%d records, want %d", lost, 2*ackedMax)
@@ -82,8 +82,8 @@ func TestRetryIsCutOff(t *testing.T) {
 		isElectedFirst bool
 		lost           int64
 	}{
-		{seenAttempt{base: -1}, true, 1}, {seenAttempt{base: 0}, true, 0}, {seenAttempt{base: 0, acksAll: true}, true, 0},
-		{seenAttempt{base: -1}, false, 1}, {seenAttempt{base: 0}, false, 0}, {seenAttempt{base: 0, acksAll: true}, false, 1},
+		{seenAt(-1, false), true, 1}, {seenAt(0, false), true, 0}, {seenAt(0, true), true, 0},
+		{seenAt(-1, false), false, 1}, {seenAt(0, false), false, 0}, {seenAt(0, true), false, 1},
 	} {
 		epochs := []epochBegin{{epoch: 0, before: -1}, {epoch: 1, begin: 1, before: 0}}
 		p := onePartition(epochs[0], 0)
@@ -120,7 +120,7 @@ func onePartition(first epochBegin, logStart int64) *predictor {
 func TestDeletedBeforeItsAck(t *testing.T) {
 	for logStart, want := range map[int64]int64{1: 2, 2: 0} {
 		p := onePartition(epochBegin{before: -1}, logStart)
-		p.ackedBy(&client.Batch{Count: 2}, 0, 0, seenAttempt{base: -1})
+		p.ackedBy(&client.Batch{Count: 2}, 0, 0, seenAt(-1, false))
 		part := &p.parts[0][0]
 		part.epochs = append(part.epochs, epochBegin{epoch: 1, before: -1})
 		if part.resort(&p.storage); part.lost() != want {
@@ -142,4 +142,8 @@ func TestLogStartOfADeletedTopic(t *testing.T) {
 			t.Errorf("%+v is excused", l)
 		}
 	}
+}
+
+func seenAt(base int64, acksAll bool) seenAttempt {
+	return seenAttempt{base: func() int64 { return base }, acksAll: acksAll}
 }
