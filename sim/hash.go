@@ -24,7 +24,7 @@ const (
 	wholeFrame  = 512
 	sampledHead = 256
 	sampledTail = 64
-	stride      = 1024
+	stride      = 8192
 )
 
 // hashFrame returns a hash of a frame's bytes, sampled if there are many. It does not

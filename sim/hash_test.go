@@ -17,7 +17,7 @@ func TestHashOfFrameInPieces(t *testing.T) {
 		var at []int32
 		fill := byte(0)
 		draw := func(name string) []byte {
-			b := make([]byte, rapid.SampledFrom([]int{0, 1, 7, 60, 255, 256, 1000, 3000}).Draw(t, name))
+			b := make([]byte, rapid.SampledFrom([]int{0, 1, 7, 60, 255, 256, 1000, stride - 300, stride, 3 * stride}).Draw(t, name))
 			for i := range b {
 				fill += 7
 				b[i] = fill
