@@ -23,14 +23,15 @@ type Cost struct {
 // Fitted roughly to the runs of docs/reference/timings.md. Times are in seconds, sizes in bytes.
 const (
 	// An event is slower in a cluster whose connections do not fit the processor's cache.
-	eventTime, largeEventTime = 3e-6, 9e-6
+	eventTime, largeEventTime = 3e-6, 7e-6
 	largeConnections          = 2000
 	// Saturated producers put several batches into each request, which then share its events.
 	saturatedShare = 0.3
-	byteTime       = 0.5e-9  // for each replica and reader
-	recordTime     = 15e-9   // for each reader
-	replicaTime    = 0.15e-3 // to create a replica and check it in the end
-	brokerPairTime = 50e-6   // every broker learns of every other
+	byteTime       = 0.5e-9 // for each replica and reader
+	recordTime     = 15e-9  // for each reader
+	replicaTime    = 0.3e-3 // to create a replica and check it in the end
+	memberTime     = 1e-3   // to join its group, and for its part in rebalances
+	brokerPairTime = 50e-6  // every broker learns of every other
 	// idleEvents is a second of one connection's long polls, nodeEvents one of a node's heartbeats and timers.
 	idleEvents, nodeEvents = 6, 20
 
@@ -119,7 +120,7 @@ func costOf(s *plan.Cluster, eventShare float64) Cost {
 	seconds := (spec.WarmUp + s.Settle/2).Seconds() + load.seconds
 	events := eventShare*load.events + seconds*(connections*idleEvents+(brokers+clients/10)*nodeEvents)
 	each := eventTime + (largeEventTime-eventTime)*min(1, connections/largeConnections)
-	cpu := events*each + load.time + replicas*replicaTime + brokers*brokers*brokerPairTime
+	cpu := events*each + load.time + replicas*replicaTime + float64(len(s.Consumers))*memberTime + brokers*brokers*brokerPairTime
 
 	memory := baseMemory + replicas*replicaMemory + clients*clientMemory + connections*connectionMemory + load.inFlight + load.index +
 		min(load.bytes, (plainContents+brokers*brokerCache)/2) + min(load.batches*batchMemory, checkerMemory)
