@@ -44,6 +44,8 @@ type script struct {
 	SkippedHealthy, SkippedInDrill []skipped
 	AllowsLoss                     bool
 	LeftOut                        []string
+
+	stated map[string][]string // the scenario's keys below each path that ends in a dot
 }
 
 type topic struct {
@@ -65,6 +67,7 @@ func Write(s *spec.Scenario, prefix string) (*Script, error) {
 			"write a scenario with the key cluster and the clients of that cluster")
 	}
 	out := &script{Name: s.Name, Prefix: prefix, Seconds: s.Duration.Seconds(), AllowsLoss: s.Expect.Loss != "none"}
+	out.stated = keysByPath(s)
 	out.addFaults(s)
 	out.addTopics(s)
 	out.addClients(s)
@@ -140,17 +143,30 @@ func (out *script) addTopics(s *spec.Scenario) {
 			one.Config[kv.Name] = kv.Value
 		}
 		out.Topics = append(out.Topics, one)
-		out.leaveOutKeys(s, "topics."+t.Name+".", "partitions", "replication.factor", "config.")
+		out.leaveOutKeys("topics."+t.Name+".", "partitions", "replication.factor", "config.")
 	}
 }
 
-// leaveOutKeys names the scenario's keys below a path, except the carried ones. One that ends in a dot stands for all below it.
-func (out *script) leaveOutKeys(s *spec.Scenario, path string, carried ...string) {
-	var keys []string
+// keysByPath lists each of a scenario's settings under all of the paths that lead to it.
+func keysByPath(s *spec.Scenario) map[string][]string {
+	keys := map[string][]string{}
 	for _, setting := range s.Settings() {
-		key, below := strings.CutPrefix(setting.Path, path)
+		for i, c := range []byte(setting.Path) {
+			if c == '.' {
+				path := setting.Path[:i+1]
+				keys[path] = append(keys[path], setting.Path[i+1:])
+			}
+		}
+	}
+	return keys
+}
+
+// leaveOutKeys names the scenario's keys below a path, except the carried ones. One that ends in a dot stands for all below it.
+func (out *script) leaveOutKeys(path string, carried ...string) {
+	var keys []string
+	for _, key := range out.stated[path] {
 		isCarried := slices.ContainsFunc(carried, func(c string) bool { return key == c || strings.HasSuffix(c, ".") && strings.HasPrefix(key, c) })
-		if below && !isCarried {
+		if !isCarried {
 			name, isProperty := strings.CutPrefix(key, "config.")
 			if !isProperty {
 				name, _, _ = strings.Cut(name, ".")

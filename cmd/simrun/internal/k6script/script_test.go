@@ -1,6 +1,7 @@
 package k6script
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -65,5 +66,27 @@ func TestEveryCounterpartExists(t *testing.T) {
 		if !known[name] {
 			t.Errorf("there is no metric %s", name)
 		}
+	}
+}
+
+// Goal: the work for a script grows in proportion to the scenario's topics. Allocations stand for the work.
+func TestManyTopics(t *testing.T) {
+	allocations := func(topics int) float64 {
+		var more strings.Builder
+		for i := range topics {
+			fmt.Fprintf(&more, "t%d: { partitions: 1, replication.factor: 3 }, ", i)
+		}
+		s, err := spec.Load([]byte(strings.Replace(scenario, "topics: { ", "topics: { "+more.String(), 1)), "shop.yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return testing.AllocsPerRun(1, func() {
+			if _, err := Write(s, DefaultPrefix); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+	if few, many := allocations(30), allocations(300); many > 12*few {
+		t.Errorf("%.0f allocations for 30 topics, and %.0f for 300", few, many)
 	}
 }
