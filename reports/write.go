@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/windtunnel/windtunnel/internal/system/output"
 )
 
@@ -66,15 +68,15 @@ func render(r *Result, extra map[string][]byte) (files []output.Content, err err
 		data, failed = Perfetto(r)
 		add(FilePerfetto, "the timeline", data, failed)
 	}
-	for _, h := range r.Histograms {
-		if h.Hist == nil {
-			return nil, fmt.Errorf("histogram %q has no content", h.Name)
-		}
+	logs, failed := renderLogs(r)
+	if failed != nil {
+		return nil, failed
+	}
+	for i, h := range r.Histograms {
 		name := fileName(h.Name)
 		data, failed = hgrm(h.Hist)
 		add(name+".hgrm", "histogram "+h.Name, data, failed)
-		data, failed = Hlog(h, r.VirtualSeconds)
-		add(name+".hlog", "histogram "+h.Name, data, failed)
+		add(name+".hlog", "histogram "+h.Name, logs[i], nil)
 	}
 	for _, name := range slices.Sorted(maps.Keys(extra)) {
 		failed = nil
@@ -91,9 +93,24 @@ func render(r *Result, extra map[string][]byte) (files []output.Content, err err
 	return files, err
 }
 
-// Read returns the result that Write put into a directory, with the histograms
-// that are there.
-func Read(dir string) (*Result, error) {
+// renderLogs returns the log of each histogram. They are written side by side, because a long run's take seconds.
+func renderLogs(r *Result) ([][]byte, error) {
+	logs := make([][]byte, len(r.Histograms))
+	var writers errgroup.Group
+	for i, h := range r.Histograms {
+		writers.Go(func() (err error) {
+			if h.Hist == nil {
+				return fmt.Errorf("histogram %q has no content", h.Name)
+			}
+			logs[i], err = Hlog(h, r.VirtualSeconds)
+			return err
+		})
+	}
+	return logs, writers.Wait()
+}
+
+// ReadFigures returns the result that Write put into a directory, without Histograms. That is much quicker than Read.
+func ReadFigures(dir string) (*Result, error) {
 	path := filepath.Join(dir, FileResult)
 	data, err := output.Read(path)
 	if err != nil {
@@ -111,6 +128,15 @@ func Read(dir string) (*Result, error) {
 	r, err := decode(data)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return r, nil
+}
+
+// Read returns the result that Write put into a directory, with the histograms that are there.
+func Read(dir string) (*Result, error) {
+	r, err := ReadFigures(dir)
+	if err != nil {
+		return nil, err
 	}
 	entries, err := os.ReadDir(dir) // sorted by name
 	if err != nil {

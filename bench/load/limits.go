@@ -93,7 +93,7 @@ func readBaseline(dir, maxRegression string) (*baseline, error) {
 	}
 	b := &baseline{limit: limit}
 	for _, one := range dirs {
-		r, err := reports.Read(one)
+		r, err := reports.ReadFigures(one)
 		if err != nil {
 			return nil, fmt.Errorf("--baseline: %w", err)
 		}

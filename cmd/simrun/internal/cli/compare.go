@@ -82,7 +82,7 @@ func (a *App) compareReports(args []string, out output.Dir, f *outputFlags) erro
 		first := len(groups)
 		for i, dir := range dirs {
 			progress(i, len(dirs))
-			r, err := reports.Read(dir)
+			r, err := reports.ReadFigures(dir)
 			if err != nil {
 				return err
 			}

@@ -78,7 +78,7 @@ func (a *App) readRuns(paths []string, seen *[]string) (all []*gate.Runs, err er
 				return nil, fmt.Errorf("the report %s is named twice; keep the baseline and the new runs in separate directories", dir)
 			}
 			*seen = append(*seen, dir)
-			r, err := reports.Read(dir)
+			r, err := reports.ReadFigures(dir)
 			if err == nil {
 				err = refuseSegment(dir, r)
 			}

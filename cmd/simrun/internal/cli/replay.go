@@ -39,7 +39,7 @@ func (a *App) replayCommand() *cobra.Command {
 
 // replay repeats a reported run. It is checked like any other run, and must also match the report.
 func (a *App) replay(dir string, f *runFlags) error {
-	want, err := reports.Read(dir)
+	want, err := reports.ReadFigures(dir)
 	if err != nil {
 		return err
 	}
