@@ -74,7 +74,7 @@ func TestManyTopics(t *testing.T) {
 	allocations := func(topics int) float64 {
 		var more strings.Builder
 		for i := range topics {
-			fmt.Fprintf(&more, "t%d: { partitions: 1, replication.factor: 3 }, ", i)
+			fmt.Fprintf(&more, "t%d: { partitions: 1, replication.factor: 3 },\n  ", i)
 		}
 		s, err := spec.Load([]byte(strings.Replace(scenario, "topics: { ", "topics: { "+more.String(), 1)), "shop.yaml")
 		if err != nil {
