@@ -5,6 +5,7 @@ package runner
 import (
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"time"
 
@@ -94,6 +95,9 @@ func Run(s *spec.Scenario, o Options) (*Outcome, error) {
 	if o.Kafka != nil {
 		return runOnKafka(s, o)
 	}
+	// Go's scheduler would move the run between threads, and each move to another core loses the processor's caches.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
 	r, err := newRun(s, o)
 	if err != nil {
 		return nil, err

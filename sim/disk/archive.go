@@ -14,7 +14,7 @@ const (
 	// openBytesMax bounds the blocks that files still append to. Beyond it the oldest is sealed.
 	openBytesMax = 64 << 20
 	// residentBytesMax is how much of the sealed blocks stays in memory before the rest is spilled.
-	residentBytesMax = 16 << 20
+	residentBytesMax = 8 << 20
 	// recentBlocks is how many sealed blocks are remembered, so that replicas can share them.
 	recentBlocks = 1 << 16
 	// spareBlocksMax bounds the open blocks whose memory is kept for reuse.
@@ -84,7 +84,7 @@ func NewArchive() *Archive {
 type Storage struct {
 	Packer Packer // nil: blocks are only compressed
 	Spill  Spill  // nil: blocks stay in memory
-	// ResidentBytes is how much stays in memory although there is a Spill; 0 is 16 MiB.
+	// ResidentBytes is how much stays in memory although there is a Spill; 0 is 8 MiB.
 	ResidentBytes int64
 	// Eager packs and spills from the first byte on, which a small simulation otherwise never does.
 	Eager bool

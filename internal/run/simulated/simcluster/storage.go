@@ -14,7 +14,7 @@ type archiveStore struct {
 }
 
 // checkerResidentBytes is how much of the log checker's archive stays in memory, besides the checker's own pages.
-const checkerResidentBytes = 4 << 20
+const checkerResidentBytes = 2 << 20
 
 // newCheckerStore returns a store that shares nothing with the disks, so that the checker of logs can run on another core.
 func newCheckerStore(spill disk.Spill, isEager bool) *archiveStore {
