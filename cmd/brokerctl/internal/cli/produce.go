@@ -115,7 +115,8 @@ func (a *App) produce(cmd *cobra.Command, topic string, values []string, f *prod
 	writer := &recordWriter{s: s, topic: topic, partitions: len(details[0].Partitions), quiet: f.quiet, unasked: f.acks.value == "0", out: bufio.NewWriter(a.Stdout)}
 	writer.ctx, writer.stop = context.WithCancelCause(s.ctx)
 	defer writer.stop(nil)
-	writer.silence = time.AfterFunc(s.client.Timeout(), writer.giveUp)
+	writer.patience = s.client.Timeout()
+	writer.silence = time.AfterFunc(writer.patience, writer.giveUp)
 	defer writer.silence.Stop()
 	err = writer.writeAll(source)
 	if flushErr := writer.out.Flush(); flushErr != nil {
@@ -276,12 +277,13 @@ type recordWriter struct {
 	// what is stored already; silence ends the command instead.
 	inFlight atomic.Int64
 	silence  *time.Timer
+	patience time.Duration // how long the silence may last
 }
 
 // send hands a record to the client and begins to listen for silence.
 func (w *recordWriter) send(record *kgo.Record) {
 	if w.inFlight.Add(1) == 1 {
-		w.silence.Reset(w.s.client.Timeout())
+		w.silence.Reset(w.patience)
 	}
 	w.s.client.Produce(w.ctx, record, w.acknowledged)
 }
@@ -298,7 +300,7 @@ func (w *recordWriter) giveUp() {
 // calls it for one record at a time.
 func (w *recordWriter) acknowledged(r *kgo.Record, err error) {
 	w.inFlight.Add(-1)
-	w.silence.Reset(w.s.client.Timeout())
+	w.silence.Reset(w.patience)
 	receipt := producedRow{r.Topic, r.Partition, r.Offset, r.Timestamp.UnixMilli()}
 	if w.unasked {
 		receipt.Offset = -1 // nobody told it
@@ -326,7 +328,7 @@ func (w *recordWriter) acknowledged(r *kgo.Record, err error) {
 func (w *recordWriter) failure(err error) error {
 	switch {
 	case errors.Is(err, kgo.ErrRecordTimeout), errors.Is(err, kgo.ErrRecordRetries):
-		return problem.Unreachable("write to topic %q: no acknowledgement within %s; see brokerctl cluster health", w.topic, w.s.client.Timeout())
+		return problem.Unreachable("write to topic %q: no acknowledgement within %s; see brokerctl cluster health", w.topic, w.patience)
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		return problem.Missing("write to topic %q: it was deleted meanwhile", w.topic)
 	case errors.Is(err, kerr.ClusterAuthorizationFailed): // a broker refuses a producer id to a user who may write to no topic
