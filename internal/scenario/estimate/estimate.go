@@ -27,7 +27,7 @@ const (
 	largeConnections          = 2000
 	// Saturated producers put several batches into each request, which then share its events.
 	saturatedShare = 0.3
-	byteTime       = 0.5e-9 // for each replica and reader
+	byteTime       = 0.5e-9 // to write, to store and for each group; replicas share that work
 	recordTime     = 15e-9  // for each reader
 	replicaTime    = 0.3e-3 // to create a replica and check it in the end
 	memberTime     = 1e-3   // to join its group, and for its part in rebalances
@@ -177,7 +177,7 @@ func (t *totals) add(s *plan.Cluster, p *spec.Producer) {
 	t.readBatches += batches * share * readers
 	t.sentBytes += bytes * (factor - 1 + readers)
 	t.handled += bytes * (3*factor + readers)
-	t.time += bytes*byteTime*(factor+readers+1) + records*recordTime*(readers+1)
+	t.time += bytes*byteTime*(2+readers) + records*recordTime*(readers+1)
 	t.inFlight += count * min(held, buffer)
 	t.addStorage(p, topic, volume{records, batches, bytes}, share == 1)
 }
