@@ -71,7 +71,8 @@ workload:
     - { name: shop, topic: orders, executor: constant-arrival-rate, rate: 200/s, message_size: 100B, config: { acks: all, metadata.max.age.ms: 500 } }
   consumers:
     - { name: billing, group: billing, topic: orders, config: { auto.offset.reset: earliest, enable.auto.commit: false, metadata.max.age.ms: 500 } }
-    - { name: audit, group: audit, topic: orders, pauses: [{ at: 9s, for: 16s }], config: { session.timeout.ms: 6000, auto.offset.reset: earliest, enable.auto.commit: false } }
+    - { name: audit, group: audit, topic: orders, pauses: [{ at: 9s, for: 16s }],
+        config: { session.timeout.ms: 6000, auto.offset.reset: earliest, enable.auto.commit: false } }
     - { name: biller, group: billers, topic: orders, copy_to: invoices, config: { session.timeout.ms: 6000, isolation.level: read_committed, auto.offset.reset: earliest, enable.auto.commit: false, metadata.max.age.ms: 500 } }
     - { name: post, group: post, topic: invoices, config: { isolation.level: read_committed, auto.offset.reset: earliest, enable.auto.commit: false } }
     - { name: worker, group: workers, share: true, count: 2, topic: orders, release: 2%, config: { metadata.max.age.ms: 500 } }

@@ -131,7 +131,8 @@ func (out *script) addProducer(s *spec.Scenario, p *spec.Producer) {
 		out.leaveOut("%s has %d producers. This k6 script starts only %d producers, which send the same total load.",
 			path, p.Count, clientsMax)
 	}
-	out.leaveOutKeys(path+".", "name", "client", "count", "spread", "zone", "topic", "executor", "rate", "stages", "stages.", "vus", "think_time",
+	out.leaveOutKeys(path+".", "name", "client", "count", "spread", "zone", "topic", "executor",
+		"rate", "stages", "stages.", "vus", "think_time",
 		"records", "compressibility", "message_size", "keys", "keys.", "start_at", "for",
 		"config.acks", "config.enable.idempotence", "config.compression.type", "config.linger.ms", "config.batch.size", "config.retries",
 		"config.delivery.timeout.ms", "config.request.timeout.ms")
@@ -213,7 +214,8 @@ func (out *script) addConsumer(s *spec.Scenario, c *spec.Consumer) {
 	if c.Count > clientsMax {
 		out.leaveOut("%s has %d consumers. This k6 script starts only %d consumers.", path, c.Count, clientsMax)
 	}
-	out.leaveOutKeys(path+".", "name", "client", "count", "spread", "zone", "topic", "group", "processing_time", "start_at", "stop_at", "instance_ids",
+	out.leaveOutKeys(path+".", "name", "client", "count", "spread", "zone", "topic", "group",
+		"processing_time", "start_at", "stop_at", "instance_ids",
 		"config.group.id", "config.fetch.min.bytes", "config.fetch.max.bytes", "config.fetch.max.wait.ms", "config.session.timeout.ms",
 		"config.heartbeat.interval.ms", "config.auto.commit.interval.ms", "config.isolation.level", "config.partition.assignment.strategy",
 		"config.max.poll.records")

@@ -201,7 +201,8 @@ func (o *Observer) ackOf(b *client.Batch, batch *history.Batch, base int64) hist
 	if ack.Overruled && batch.AcksAll {
 		o.observeCommitted(batch.Partition, c.predictor.epochOf(b), ack.Base+int64(b.Count))
 	}
-	if o.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch}) && o.history.Checkers.Log.Current().FilledBefore(batch.ID, ack.Base) {
+	isReissued := o.history.Reissued(history.Grant{ID: b.ProducerID, Epoch: b.Epoch})
+	if isReissued && o.history.Checkers.Log.Current().FilledBefore(batch.ID, ack.Base) {
 		mark.Hit("unaccounted-after-a-reused-epoch")
 		ack.Overruled = true // the leader took it for a repeat of an older batch, and has not stored it
 	}
