@@ -92,6 +92,7 @@ func New(cfg Config) *World {
 		queue: newQueue(2 + 2*n + len(cfg.Timelines)), clock: clock.NewVirtual(cfg.Start, n),
 	}
 	w.net = netsim.New(cfg.Topology, w.streams.Seed("network", 0))
+	w.effects.Buffers = w.net.Pool()
 	names := make([]string, n)
 	w.archive = disk.NewArchive()
 	w.archive.Configure(cfg.Storage)

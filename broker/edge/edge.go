@@ -140,6 +140,8 @@ type Effects struct {
 	Work Work
 	// Store is performed with Disk. Only a broker with tiered storage has any.
 	Store []StoreOp
+	// Buffers may be set by the host, for machines that build large frames: they then share one pool. Reset keeps it.
+	Buffers *Pool
 
 	heads  [][]byte
 	bodies [][]Slice

@@ -48,20 +48,47 @@ func (b *Buffer) Pieces() (head []byte, body []Slice, at []int32) {
 	return b.pieces.head, b.pieces.body, b.pieces.at
 }
 
-// join copies the pieces together; from now on the frame is in one place.
+// home returns the buffer in which the sender has put each piece where it belongs in the frame, or nil. Nobody else owns it.
+func (s *scattered) home() *Buffer {
+	if len(s.body) == 0 {
+		return nil
+	}
+	home, before := s.body[0].Buffer, int32(0)
+	if len(home.data) != s.length || int(home.refs) != len(s.body) {
+		return nil
+	}
+	for i, piece := range s.body {
+		if piece.Buffer != home || piece.From != s.at[i]+before {
+			return nil
+		}
+		before += piece.To - piece.From
+	}
+	return home
+}
+
+// join puts the pieces together; from now on the frame is in one place. Pieces that have a home stay there.
 func (b *Buffer) join() []byte {
 	s, pool := b.pieces, b.pool
-	whole := pool.Get(s.length)
+	whole := s.home()
+	isInPlace := whole != nil
+	if !isInPlace {
+		whole = pool.Get(s.length)
+	}
 	out := whole.data
 	at := int32(0)
 	for i := range s.body {
 		out = out[copy(out, s.head[at:s.at[i]]):]
-		from := len(whole.data) - len(out)
-		out = out[copy(out, s.body[i].Bytes()):]
-		if sum, isKnown := s.body[i].Checksum(); isKnown {
-			whole.Slice(from, from+s.body[i].Len()).NoteChecksum(sum)
+		if from := len(whole.data) - len(out); !isInPlace {
+			copy(out, s.body[i].Bytes())
+			if sum, isKnown := s.body[i].Checksum(); isKnown {
+				whole.Slice(from, from+s.body[i].Len()).NoteChecksum(sum)
+			}
 		}
-		at = s.at[i]
+		out, at = out[s.body[i].Len():], s.at[i]
+	}
+	if isInPlace { // the frame takes the buffer over, with its references
+		clear(s.body)
+		s.body = s.body[:0]
 	}
 	copy(out, s.head[at:])
 	*b = Buffer{data: whole.data, refs: b.refs, class: whole.class, pool: whole.pool, notes: whole.notes}

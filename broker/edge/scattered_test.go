@@ -35,3 +35,32 @@ func TestScatteredFrame(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a frame takes over the buffer in which its pieces have their places, but never one that somebody else still reads.
+func TestPiecesAtHomeAreNotCopied(t *testing.T) {
+	for name, c := range map[string]struct {
+		home            string
+		second, readers int
+		isTakenOver     bool
+	}{
+		"at home":          {"..ONE.TWO.", 6, 0, true},
+		"shared":           {"..ONE.TWO.", 6, 1, false},
+		"in another place": {"..ONE..TWO", 7, 0, false},
+		"in a larger one":  {"..ONE.TWO..", 6, 0, false},
+	} {
+		var pool Pool
+		home := NewBuffer([]byte(c.home)).Retain()
+		for range c.readers {
+			home.Retain()
+		}
+		memory := home.Bytes()
+		frame := pool.Scatter([]byte("head"), []Slice{home.Slice(2, 5), home.Slice(c.second, c.second+3)}, []int32{2, 3})
+		if got := string(frame.Bytes()); got != "heONEaTWOd" {
+			t.Errorf("%s: the frame is %q", name, got)
+		}
+		if isTakenOver := string(memory) != c.home; isTakenOver != c.isTakenOver {
+			t.Errorf("%s: the sender's buffer holds %q", name, memory)
+		}
+		frame.Release()
+	}
+}

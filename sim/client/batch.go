@@ -197,29 +197,18 @@ func (e *encoder) plain(b *batch) bool {
 	return e.codec == record.None && e.variety == 0 && len(b.sizes) == 0
 }
 
-// sent frees the bytes of a plain batch once a request has them. A retry encodes it again, which costs less than a
-// second copy of everything in flight.
-func (e *encoder) sent(b *batch) {
-	if e.plain(b) {
-		b.buffer.Release()
-		b.buffer = nil
-	}
-}
-
-// encode writes the batch into a buffer of its own. The payloads' headers are
-// written here, once the batch's id and count are known.
+// encode finds the batch's size on the wire, once its id and count are known. It writes the batch into a buffer of its own,
+// unless that is plain: attach writes those.
 func (e *encoder) encode(b *batch) {
 	if b.buffer != nil {
 		panic("client: a batch is encoded twice")
 	}
-	b.buffer = e.pool.Get(b.size)
-	if e.plain(b) {
-		e.encodePlain(b)
-	} else {
+	b.view.Bytes, b.stale = b.size, false
+	if !e.plain(b) {
+		b.buffer = e.pool.Get(b.size)
 		e.encodeEach(b)
+		b.view.Bytes = b.buffer.Len()
 	}
-	b.view.Bytes = b.buffer.Len()
-	b.stale = false
 }
 
 func (e *encoder) payloadOf(b *batch, index int, due clock.Instant) payload {
@@ -227,8 +216,8 @@ func (e *encoder) payloadOf(b *batch, index int, due clock.Instant) payload {
 		topic: b.view.Topic, partition: b.view.Partition}
 }
 
-func (e *encoder) encodePlain(b *batch) {
-	dst := b.buffer.Bytes()[:record.HeaderBytes]
+func (e *encoder) encodePlain(b *batch, into edge.Slice) {
+	dst := into.Bytes()[:record.HeaderBytes]
 	index := 0
 	for run := range b.view.Intended {
 		for left := int(b.view.Intended[run].Count); left > 0; {
@@ -237,7 +226,7 @@ func (e *encoder) encodePlain(b *batch) {
 			index, left = index+n, left-n
 		}
 	}
-	if len(dst) != b.buffer.Len() {
+	if len(dst) != into.Len() {
 		panic("client: a batch's size was reckoned wrongly")
 	}
 	be, header := binary.BigEndian, (*[record.HeaderBytes]byte)(dst)
@@ -253,7 +242,7 @@ func (e *encoder) encodePlain(b *batch) {
 	be.PutUint64(header[27:], uint64(b.wall))
 	be.PutUint64(header[35:], uint64(b.timestamp(len(b.view.Intended)-1)))
 	be.PutUint32(header[57:], uint32(b.view.Count))
-	e.putProducer(dst, b)
+	e.putProducer(into, b)
 }
 
 // alikeFrom is how many of the next count records, from the first on, have a value; a
@@ -324,14 +313,15 @@ func (e *encoder) appendAlike(dst []byte, b *batch, run, index, count int) []byt
 const transactionalBit = 1 << 4
 
 // putProducer writes producer id, epoch and sequence, and with them the CRC.
-func (e *encoder) putProducer(dst []byte, b *batch) {
+func (e *encoder) putProducer(into edge.Slice, b *batch) {
+	dst := into.Bytes()
 	be, header := binary.BigEndian, (*[record.HeaderBytes]byte)(dst)
 	be.PutUint64(header[43:], uint64(b.view.ProducerID))
 	be.PutUint16(header[51:], uint16(b.view.Epoch))
 	be.PutUint32(header[53:], uint32(b.view.Sequence))
 	sum := crc32.Checksum(dst[21:], castagnoli)
 	be.PutUint32(header[17:], sum)
-	b.buffer.All().NoteChecksum(sum)
+	into.NoteChecksum(sum)
 }
 
 // encodeEach writes the records one by one, and compresses them if there is a codec.
@@ -397,7 +387,7 @@ func (e *encoder) refresh(b *batch) {
 	old := b.buffer
 	b.buffer = e.pool.Get(old.Len())
 	copy(b.buffer.Bytes(), old.Bytes())
-	e.putProducer(b.buffer.Bytes(), b)
+	e.putProducer(b.buffer.All(), b)
 	old.Release()
 	b.stale = false
 }

@@ -93,9 +93,9 @@ func TestEncoderAgainstBuilder(t *testing.T) {
 			b.view.Count += int32(count)
 		}
 		b.view.ID++ // the batch before
-		e.encode(b)
-		b.view.ID, b.buffer = b.view.ID-1, nil
-		e.encode(b)
+		e.encodeAlone(b)
+		b.view.ID--
+		e.encodeAlone(b)
 		var builder record.Builder
 		o := record.NoProducer(record.None)
 		o.ProducerID, o.ProducerEpoch, o.BaseSequence = 77, 3, 1234
@@ -149,7 +149,7 @@ func drawBatch(t *rapid.T, e *encoder, keyed bool) *batch {
 			b.view.Count++
 		}
 	}
-	e.encode(b)
+	e.encodeAlone(b)
 	records := b.buffer.Bytes()[record.HeaderBytes:]
 	for range rapid.IntRange(0, 2).Draw(t, "changes") {
 		records[rapid.IntRange(0, len(records)-1).Draw(t, "at")] ^= rapid.SampledFrom([]byte{1, 2, 0x80}).Draw(t, "bits")
@@ -214,6 +214,12 @@ func TestFollowedRecordsAreThoseRead(t *testing.T) {
 	}
 }
 
+// encodeAlone writes a plain batch into a buffer of its own.
+func (e *encoder) encodeAlone(b *batch) {
+	b.buffer = e.pool.Get(b.size)
+	e.encodePlain(b, b.buffer.All())
+}
+
 func TestProduceFrameAgainstWire(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	topic := topicMeta{name: "orders", id: [16]byte{1, 2, 3}}
@@ -228,22 +234,30 @@ func TestProduceFrameAgainstWire(t *testing.T) {
 			}
 			wt := req.AddTopic(topic.name, topic.id)
 			var batches []*batch
+			var e encoder
 			for i := range count + 1 {
-				b := &batch{buffer: edge.NewBuffer(make([]byte, rng.IntN(40000)))}
+				b := hundred(&e, 0)
 				b.view.Partition = int32(i * 3)
+				e.encodeAlone(b)
+				isPlain := rng.IntN(3) > 0
+				if !isPlain {
+					b.buffer = edge.NewBuffer(make([]byte, rng.IntN(40000)))
+				}
+				b.view.Bytes = b.buffer.Len()
 				wt.AddPartition(b.view.Partition, b.buffer.Bytes())
+				if isPlain {
+					b.buffer = nil
+				}
 				batches = append(batches, b)
 			}
 			h := wire.RequestHeader{Key: 0, Version: version, CorrelationID: 9, ClientID: "me", HasClientID: true}
 			var s edge.Send
 			produceFrame(&h, []topicMeta{topic}, name, -1, 30000, batches, &s)
-			var got []byte
-			at := 0
-			for i := range s.Body {
-				got = append(append(got, s.Head[at:s.Pieces[i]]...), s.Body[i].Bytes()...)
-				at = int(s.Pieces[i])
+			e.attach(&s, batches, &e.pool)
+			for i := range s.Pieces {
+				s.Pieces[i] -= wire.FrameLengthBytes
 			}
-			got = append(got, s.Head[at:]...)
+			got := slices.Concat(s.Head[:wire.FrameLengthBytes], e.pool.Scatter(s.Head[wire.FrameLengthBytes:], s.Body, s.Pieces).Bytes())
 			if want := wire.AppendRequest(nil, 9, "me", &req); !bytes.Equal(want, got) {
 				t.Errorf("version %d with %d batches:\n%x\n%x", version, count+1, want[:40], got[:40])
 			}
@@ -568,7 +582,7 @@ func BenchmarkEncode(b *testing.B) {
 			x := hundred(&e, due.apart)
 			b.ReportAllocs()
 			for b.Loop() {
-				e.encode(x)
+				e.encodeAlone(x)
 				x.buffer.Release()
 				x.buffer = nil
 			}

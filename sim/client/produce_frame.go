@@ -7,9 +7,8 @@ import (
 	"github.com/windtunnel/windtunnel/broker/wire"
 )
 
-// produceFrame encodes a Produce request around its batches, which are sorted by topic
-// and are not copied: s.Body holds them and s.Pieces says where they go. All
-// three of s are appended to.
+// produceFrame encodes a Produce request around its batches, which are sorted by topic. It appends to s.Head, and to s.Pieces
+// where the batches go. encoder.attach adds them.
 func produceFrame(h *wire.RequestHeader, topics []topicMeta, transactionalID string, acks int16, timeoutMillis int32, batches []*batch, s *edge.Send) {
 	be := binary.BigEndian
 	flexible := h.Version >= 9
@@ -44,9 +43,8 @@ func produceFrame(h *wire.RequestHeader, topics []topicMeta, transactionalID str
 		}
 		head = appendLength(head, n, flexible)
 		for _, b := range batches[:n] {
-			head = appendLength(be.AppendUint32(head, uint32(b.view.Partition)), b.buffer.Len(), flexible)
-			total += b.buffer.Len()
-			s.Body = append(s.Body, b.buffer.Retain().All())
+			head = appendLength(be.AppendUint32(head, uint32(b.view.Partition)), b.view.Bytes, flexible)
+			total += b.view.Bytes
 			s.Pieces = append(s.Pieces, int32(len(head)))
 			head = appendNoTags(head, flexible)
 		}
@@ -55,6 +53,29 @@ func produceFrame(h *wire.RequestHeader, topics []topicMeta, transactionalID str
 	head = appendNoTags(head, flexible)
 	be.PutUint32(head, uint32(len(head)-wire.FrameLengthBytes+total))
 	s.Head = head
+}
+
+// attach adds the batches to the request that produceFrame has made for them. It writes plain ones straight to their places in
+// a buffer of the frame's size, which the network then need not copy. A retry writes them again, which costs less than a second
+// copy of everything in flight.
+func (e *encoder) attach(s *edge.Send, batches []*batch, pool *edge.Pool) {
+	var frame *edge.Buffer
+	before := -wire.FrameLengthBytes
+	for i, b := range batches {
+		from := before + int(s.Pieces[i])
+		before += b.view.Bytes
+		if b.buffer != nil {
+			s.Body = append(s.Body, b.buffer.Retain().All())
+			continue
+		}
+		if frame == nil {
+			frame = pool.Get(int(binary.BigEndian.Uint32(s.Head)))
+		} else {
+			frame.Retain()
+		}
+		s.Body = append(s.Body, frame.Slice(from, from+b.view.Bytes))
+		e.encodePlain(b, s.Body[i])
+	}
 }
 
 // ofFirstTopic counts the batches in a row that have the topic of the first.

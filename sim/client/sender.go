@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -269,9 +270,9 @@ func (p *Producer) transmit(slot uint32, to *peer) {
 	s.Head = n.out.Head()
 	s.Body, s.Pieces = n.out.Body()
 	produceFrame(&h, p.meta.topics, p.settings.TransactionalID, int16(p.settings.Acks), int32(p.settings.ProduceTimeout()), r.batches, s)
+	p.encoder.attach(s, r.batches, cmp.Or(n.out.Buffers, &p.encoder.pool))
 	r.bytes = int(binary.BigEndian.Uint32(s.Head))
 	for _, b := range r.batches {
-		p.encoder.sent(b)
 		n.out.Work.Records += b.view.Count
 	}
 	n.out.Work.Appends += int32(len(r.batches))
