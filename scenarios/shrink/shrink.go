@@ -6,6 +6,7 @@ package shrink
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"slices"
 	"strings"
 	"time"
@@ -21,10 +22,14 @@ const AttemptsMax = 400
 // kind of failure. What it returns is as the loader reads it; if nothing smaller
 // fails, or s itself cannot be loaded again, it is s.
 func Shrink(s *spec.Scenario, seed uint64, stillFails func(s *spec.Scenario, seed uint64) bool) *spec.Scenario {
-	k := &shrinker{best: s, seed: seed, stillFails: stillFails, left: AttemptsMax}
+	k := &shrinker{best: s, seed: seed, stillFails: stillFails, left: AttemptsMax, rejected: map[[sha256.Size]byte]bool{}}
+	// The passes that shorten a run the most come first, because all later attempts gain by them.
+	passes := []func() bool{
+		k.minimums, k.recoveries, k.ending, k.clients, k.events, k.times, k.expectations, k.topics, k.nodes, k.loads, k.settings,
+	}
 	for progress := true; progress && k.left > 0; {
 		progress = false
-		for _, pass := range []func() bool{k.expectations, k.events, k.clients, k.topics, k.nodes, k.times, k.loads, k.settings} {
+		for _, pass := range passes {
 			progress = pass() || progress
 		}
 	}
@@ -47,10 +52,12 @@ type shrinker struct {
 	seed       uint64
 	stillFails func(*spec.Scenario, uint64) bool
 	left       int // attempts
+	// rejected has the hashes of the candidates that did not fail. A run repeats, so they would not fail the next time either.
+	rejected map[[sha256.Size]byte]bool
 }
 
 // try changes a copy of the best and keeps it if it still fails. A copy that the
-// loader refuses, or that is no different, costs nothing.
+// loader refuses, or that is no different or has been tried, costs nothing.
 func (k *shrinker) try(change func(*spec.Scenario)) bool {
 	if k.left <= 0 {
 		return false
@@ -67,7 +74,8 @@ func (k *shrinker) try(change func(*spec.Scenario)) bool {
 		candidate.Expect.DuringFault, candidate.Expect.AfterHeal = nil, nil
 	}
 	after := spec.Marshal(candidate)
-	if bytes.Equal(before, after) {
+	hash := sha256.Sum256(after)
+	if bytes.Equal(before, after) || k.rejected[hash] {
 		return false
 	}
 	if candidate, err = spec.Load(after, k.best.File); err != nil {
@@ -75,6 +83,7 @@ func (k *shrinker) try(change func(*spec.Scenario)) bool {
 	}
 	k.left--
 	if !k.stillFails(candidate, k.seed) {
+		k.rejected[hash] = true
 		return false
 	}
 	k.best = candidate
@@ -142,13 +151,21 @@ func lower[N ~int64](k *shrinker, number func(*spec.Scenario) *N, least N) (prog
 	return progress
 }
 
-// expectations drops what the failure does not need: the loader refuses a load that is lighter
-// than what is expected of it.
-func (k *shrinker) expectations() bool {
-	progress := k.try(func(s *spec.Scenario) {
+// minimums lowers what is expected of the load, since the loader refuses one that is lighter.
+func (k *shrinker) minimums() bool {
+	return k.try(func(s *spec.Scenario) {
 		least := &s.Expect.Minimums
 		*least = spec.Minimums{Acked: min(1, least.Acked), Faults: least.Faults}
 	})
+}
+
+// recoveries drops all that is expected after the faults, since the loader keeps the consumers that it speaks of.
+func (k *shrinker) recoveries() bool {
+	return k.try(func(s *spec.Scenario) { s.Expect.AfterHeal = nil })
+}
+
+// expectations drops what the failure does not need.
+func (k *shrinker) expectations() (progress bool) {
 	for _, list := range []func(*spec.Scenario) *[]spec.Assertion{
 		func(s *spec.Scenario) *[]spec.Assertion { return &s.Expect.Thresholds },
 		func(s *spec.Scenario) *[]spec.Assertion { return &s.Expect.DuringFault },
@@ -218,13 +235,18 @@ func (k *shrinker) times() (progress bool) {
 			progress = true
 		}
 	}
-	progress = k.try(func(s *spec.Scenario) {
-		s.Duration = min(s.Duration, timelineEnd(s).Truncate(time.Second)+afterTimeline)
-	}) || progress
+	progress = k.ending() || progress
 	for k.best.Duration > 2*time.Second && k.try(func(s *spec.Scenario) { s.Duration = (s.Duration / 2).Round(time.Second) }) {
 		progress = true
 	}
 	return progress
+}
+
+// ending cuts off what follows the last event.
+func (k *shrinker) ending() bool {
+	return k.try(func(s *spec.Scenario) {
+		s.Duration = min(s.Duration, timelineEnd(s).Truncate(time.Second)+afterTimeline)
+	})
 }
 
 // afterTimeline is how long a shortened scenario goes on after its last event.

@@ -39,9 +39,14 @@ expect: { safety: [all_read], after_heal: { in_sync_replicas: { reach: 100%, wit
 `
 
 func TestShrink(t *testing.T) {
-	attempts := 0
+	attempts, tried := 0, map[string]bool{}
 	needs := func(s *spec.Scenario, seed uint64) bool {
 		attempts++
+		text := string(spec.Marshal(s))
+		if tried[text] {
+			t.Errorf("tried twice:\n%s", text)
+		}
+		tried[text] = true
 		if seed != 7 {
 			t.Fatalf("tried with seed %d", seed)
 		}
