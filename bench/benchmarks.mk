@@ -15,7 +15,7 @@ bench/scale: ## 1/20 scale models beside the full runs of three capacity-bound s
 bench/recording: ## CPU time with and without the recorder of causes, as a ratio, and the memory that it holds
 	$(GO) test -run '^$$' -bench Recording -benchtime 1x ./scenarios/runner
 
-bench/release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, twenty minutes; needs git history
+bench/release: $(RELEASE_DIR)/brokerd ## the simulator's CPU time and memory beside those of commit RELEASE, half an hour; needs Linux and git history
 	$(GO) test -run '^$$' -bench '^BenchmarkAgainstRelease$$' -benchtime 1x -timeout 0 ./bench -release $(RELEASE_DIR)
 
 bench/growth: ## what ten times the partitions, brokers, topics, members or groups add, and the cost of a scale model, ten minutes

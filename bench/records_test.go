@@ -65,6 +65,12 @@ func runProgram(b *testing.B, program string, args ...string) *reports.Result {
 	cmd := exec.CommandContext(b.Context(), program, append(args, "--format", "json")...)
 	cmd.Stderr = os.Stderr
 	line, err := cmd.Output()
+	return passedResult(b, line, err)
+}
+
+// passedResult reads what simrun has printed before it ended with err. The run must have passed.
+func passedResult(b *testing.B, line []byte, err error) *reports.Result {
+	b.Helper()
 	var r reports.Result
 	if jsonErr := json.Unmarshal(line, &r); jsonErr != nil {
 		b.Fatalf("%v: %v", err, jsonErr)

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
 	"github.com/windtunnel/windtunnel/reports"
@@ -89,52 +87,6 @@ func reportCost(b *testing.B, r *reports.Result) {
 	b.ReportMetric(r.CPUSeconds, "cpu-s")
 	b.ReportMetric(float64(r.PeakRSSBytes)/megabyte, "peak-MB")
 	b.ReportMetric(float64(r.TempFileBytes)/megabyte, "temp-MB")
-}
-
-// BenchmarkAgainstRelease runs a scenario with the release and then with this tree, exactly and with --fast. Each has
-// its own shipped scenarios.
-func BenchmarkAgainstRelease(b *testing.B) {
-	if *release == "" {
-		b.Skip("run make bench B=release")
-	}
-	exact, fast := []string{"exact"}, []string{"fast"}
-	for _, c := range []struct {
-		name, file string
-		modes      []string
-	}{
-		{"production-10s", scenarioFile(b, production("10s", "")), exact},
-		{"zone-failure", "zone-failure", slices.Concat(exact, fast)},
-		{"production-1m", scenarioFile(b, production("60s", productionOutage)), fast},
-		{"billion", "billion", exact},
-		{"billion-zone-outage", "billion-zone-outage", exact},
-	} {
-		b.Run(c.name, func(b *testing.B) {
-			for _, mode := range c.modes {
-				b.Run(mode, func(b *testing.B) {
-					args := []string{c.file, fmt.Sprint("--fast=", mode == "fast")}
-					today := buildSimrun(b)
-					for b.Loop() {
-						now := reportBeside(b, today, filepath.Join(*release, "simrun"), args)
-						reportEstimate(b, c.file, mode == "fast", now.CPUSeconds)
-					}
-				})
-			}
-		})
-	}
-}
-
-// reportBeside runs the release and then today's program, and returns today's result.
-func reportBeside(b *testing.B, today, released string, args []string) *reports.Result {
-	start := time.Now()
-	before := runProgram(b, released, args...)
-	between := time.Now()
-	now := runProgram(b, today, args...)
-	b.ReportMetric(time.Since(between).Seconds()/between.Sub(start).Seconds(), "clock/release")
-	reportCost(b, now)
-	b.ReportMetric(float64(now.Events)/1e6, "Mevents")
-	b.ReportMetric(now.CPUSeconds/before.CPUSeconds, "cpu/release")
-	b.ReportMetric(float64(now.PeakRSSBytes)/float64(before.PeakRSSBytes), "peak/release")
-	return now
 }
 
 // reportEstimate compares validate's estimate with the CPU time of a run. file is a path, or the name of a shipped scenario.
