@@ -46,6 +46,7 @@ func (at places) follow(records []byte) {
 type series struct {
 	places
 	records []byte
+	sum     seriesSum // only a producer keeps it
 }
 
 // seriesBytes bounds a series: with the records that it is compared with it stays in the
@@ -55,13 +56,15 @@ const seriesBytes = 16 << 10
 // recentSeries are those of the last batches, by their stretch.
 type recentSeries [4]series
 
+func (r *recentSeries) of(index uint32) *series { return &r[index/stretch%uint32(len(r))] }
+
 // from returns the records that follow from an encoded one with that index, and itself.
 // They may be altered but for the first, and last until the next call.
 func (r *recentSeries) from(first []byte, index uint32, at places, count int) []byte {
-	s, indexAt, end := &r[index/stretch%uint32(len(r))], at.payload+8, count*at.size
+	s, indexAt, end := r.of(index), at.payload+8, count*at.size
 	if s.places != at || len(s.records) < end || !bytes.Equal(first[:at.payload], s.records[:at.payload]) ||
 		!bytes.Equal(first[indexAt:indexAt+8], s.records[indexAt:indexAt+8]) {
-		s.places = at
+		s.places, s.sum = at, seriesSum{}
 		s.records = append(append(s.records[:0], first...), make([]byte, end-at.size)...)
 		at.follow(s.records)
 		return s.records

@@ -119,6 +119,8 @@ type encoder struct {
 	builder record.Builder
 	value   []byte
 	written recentSeries
+	sum     uint32 // the CRC of the batch that is being written, up to the position summed
+	summed  int
 	size    int // of a value
 	variety Variety
 	// transactional marks the batches as part of a transaction.
@@ -218,6 +220,20 @@ func (e *encoder) payloadOf(b *batch, index int, due clock.Instant) payload {
 
 func (e *encoder) encodePlain(b *batch, into edge.Slice) {
 	dst := into.Bytes()[:record.HeaderBytes]
+	be, header := binary.BigEndian, (*[record.HeaderBytes]byte)(dst)
+	be.PutUint64(header[:], 0)
+	be.PutUint32(header[8:], uint32(into.Len()-record.LogOverhead))
+	be.PutUint32(header[12:], ^uint32(0)) // no leader epoch
+	header[16] = record.Magic
+	be.PutUint16(header[21:], 0)
+	if e.transactional {
+		header[22] = transactionalBit
+	}
+	be.PutUint32(header[23:], uint32(b.view.Count-1))
+	be.PutUint64(header[27:], uint64(b.wall))
+	be.PutUint64(header[35:], uint64(b.timestamp(len(b.view.Intended)-1)))
+	be.PutUint32(header[57:], uint32(b.view.Count))
+	e.putProducer(dst, b)
 	index := 0
 	for run := range b.view.Intended {
 		for left := int(b.view.Intended[run].Count); left > 0; {
@@ -229,20 +245,7 @@ func (e *encoder) encodePlain(b *batch, into edge.Slice) {
 	if len(dst) != into.Len() {
 		panic("client: a batch's size was reckoned wrongly")
 	}
-	be, header := binary.BigEndian, (*[record.HeaderBytes]byte)(dst)
-	be.PutUint64(header[:], 0)
-	be.PutUint32(header[8:], uint32(len(dst)-record.LogOverhead))
-	be.PutUint32(header[12:], ^uint32(0)) // no leader epoch
-	header[16] = record.Magic
-	be.PutUint16(header[21:], 0)
-	if e.transactional {
-		header[22] = transactionalBit
-	}
-	be.PutUint32(header[23:], uint32(b.view.Count-1))
-	be.PutUint64(header[27:], uint64(b.wall))
-	be.PutUint64(header[35:], uint64(b.timestamp(len(b.view.Intended)-1)))
-	be.PutUint32(header[57:], uint32(b.view.Count))
-	e.putProducer(into, b)
+	e.putChecksum(into)
 }
 
 // alikeFrom is how many of the next count records, from the first on, have a value; a
@@ -298,7 +301,12 @@ func (e *encoder) appendAlike(dst []byte, b *batch, run, index, count int) []byt
 	switch size := count * at.size; {
 	case count == 1:
 	case key == NoKey && size <= seriesBytes:
-		dst = append(dst[:from], e.written.from(dst[from:], uint32(index), at, count)...)
+		records := e.written.from(dst[from:], uint32(index), at, count)
+		if size >= summedSeriesBytesMin {
+			e.sum = e.written.of(uint32(index)).sum.update(crc32.Update(e.sum, castagnoli, dst[e.summed:from]), records, at)
+			e.summed = from + size
+		}
+		dst = append(dst[:from], records...)
 	default:
 		dst = dst[:from+size]
 		at.follow(dst[from:])
@@ -312,16 +320,21 @@ func (e *encoder) appendAlike(dst []byte, b *batch, run, index, count int) []byt
 // transactionalBit is that of a batch's attributes.
 const transactionalBit = 1 << 4
 
-// putProducer writes producer id, epoch and sequence, and with them the CRC.
-func (e *encoder) putProducer(into edge.Slice, b *batch) {
-	dst := into.Bytes()
+// putProducer writes producer id, epoch and sequence, and begins the batch's CRC.
+func (e *encoder) putProducer(dst []byte, b *batch) {
 	be, header := binary.BigEndian, (*[record.HeaderBytes]byte)(dst)
 	be.PutUint64(header[43:], uint64(b.view.ProducerID))
 	be.PutUint16(header[51:], uint16(b.view.Epoch))
 	be.PutUint32(header[53:], uint32(b.view.Sequence))
-	sum := crc32.Checksum(dst[21:], castagnoli)
-	be.PutUint32(header[17:], sum)
-	into.NoteChecksum(sum)
+	e.sum, e.summed = 0, 21
+}
+
+// putChecksum completes the CRC of a whole batch.
+func (e *encoder) putChecksum(batch edge.Slice) {
+	dst := batch.Bytes()
+	sum := crc32.Update(e.sum, castagnoli, dst[e.summed:])
+	binary.BigEndian.PutUint32(dst[17:], sum)
+	batch.NoteChecksum(sum)
 }
 
 // encodeEach writes the records one by one, and compresses them if there is a codec.
@@ -387,7 +400,8 @@ func (e *encoder) refresh(b *batch) {
 	old := b.buffer
 	b.buffer = e.pool.Get(old.Len())
 	copy(b.buffer.Bytes(), old.Bytes())
-	e.putProducer(b.buffer.All(), b)
+	e.putProducer(b.buffer.Bytes(), b)
+	e.putChecksum(b.buffer.All())
 	old.Release()
 	b.stale = false
 }

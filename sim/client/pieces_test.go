@@ -92,10 +92,14 @@ func TestEncoderAgainstBuilder(t *testing.T) {
 			}
 			b.view.Count += int32(count)
 		}
-		b.view.ID++ // the batch before
-		e.encodeAlone(b)
-		b.view.ID--
-		e.encodeAlone(b)
+		for range rapid.IntRange(1, 5).Draw(t, "batches") { // from the third on, the CRC of a series follows from the last
+			b.view.ID, b.view.Partition = rapid.Uint64().Draw(t, "id"), rapid.Int32Range(0, 999).Draw(t, "partition")
+			later := time.Duration(rapid.Int64Range(0, 1e12).Draw(t, "later"))
+			for i := range b.view.Intended {
+				b.view.Intended[i].At = b.view.Intended[i].At.Add(later)
+			}
+			e.encodeAlone(b)
+		}
 		var builder record.Builder
 		o := record.NoProducer(record.None)
 		o.ProducerID, o.ProducerEpoch, o.BaseSequence = 77, 3, 1234
