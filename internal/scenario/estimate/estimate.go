@@ -23,7 +23,7 @@ type Cost struct {
 // Fitted roughly to the runs of docs/reference/timings.md. Times are in seconds, sizes in bytes.
 const (
 	// An event is slower in a cluster whose connections do not fit the processor's cache.
-	eventTime, largeEventTime = 3e-6, 7e-6
+	eventTime, largeEventTime = 3e-6, 5.5e-6
 	largeConnections          = 2000
 	// Saturated producers put several batches into each request, which then share its events.
 	saturatedShare = 0.3
