@@ -44,7 +44,6 @@ type Lab struct {
 	variants map[string]*Variant // by their changes
 	// variedBytes adds up the texts from which the variants were made.
 	variedBytes uint64
-	prepared    map[key]*Trial // see Prepare
 
 	mutex  sync.Mutex // guards the rest while runs go on
 	known  map[key]*Trial
@@ -250,10 +249,7 @@ func (l *Lab) run(j Job) {
 	if !proceed(runner.Progress{}) {
 		return
 	}
-	trial := l.prepared[j.key()]
-	if trial == nil {
-		trial = l.cached(j)
-	}
+	trial := l.cached(j)
 	if trial == nil {
 		if trial = l.simulate(j, proceed); !stopped {
 			l.keep(j, trial)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"testing"
 
 	"github.com/windtunnel/windtunnel/internal/scenario/spec"
@@ -81,31 +80,5 @@ func TestStoppedRunIsDiscarded(t *testing.T) {
 	job := Job{Variant: vary(t), Seed: 1}
 	if trials, ok := l.Run(job); ok || len(l.known) > 0 {
 		t.Errorf("%+v, %t", trials, ok)
-	}
-}
-
-// Goal: a prepared run is made once and counts only when it is asked for, and a step that ends the search stops the later ones.
-func TestPrepare(t *testing.T) {
-	var made [4]atomic.Int32
-	l := labOf(func(s *spec.Scenario, o runner.Options) (*runner.Outcome, error) {
-		made[o.Seed].Add(1)
-		for o.Seed == 2 && o.Progress(runner.Progress{}) { // it ends only if it is stopped
-		}
-		return echo(s, o)
-	})
-	base := vary(t)
-	step := func(seed uint64, goOn bool) func(*Lab) bool {
-		return func(own *Lab) bool {
-			own.Run(Job{Variant: base, Seed: seed})
-			return goOn
-		}
-	}
-	l.Prepare(step(0, true), step(1, false), step(2, true))
-	if runs, _ := l.Spent(); runs != 0 || len(l.prepared) != 2 {
-		t.Errorf("%d runs are spent, and %d prepared", runs, len(l.prepared))
-	}
-	trials, _ := l.Run(Job{Variant: base, Seed: 1}, Job{Variant: base, Seed: 3})
-	if runs, events := l.Spent(); runs != 2 || events != 20 || trials[0].Seed != 1 || made[1].Load() != 1 {
-		t.Errorf("%d runs with %d events; seed %d was made %d times", runs, events, trials[0].Seed, made[1].Load())
 	}
 }

@@ -91,7 +91,15 @@ func (z *sizer) deepen(e *exam, to depth) error {
 		if len(seeds) == 0 {
 			return nil
 		}
-		batch, err := z.simulator.assessSeeds(e.scenario, e.nextOptions(isRepeat), seeds)
+		o := e.options
+		o.Models = capacity.OnlySmall
+		if isRepeat {
+			o.Models = capacity.OnlyLarge
+		}
+		if len(e.passes) > 0 {
+			o.Gain = e.passes[0].first.BytesPerSecond
+		}
+		batch, err := z.simulator.assessSeeds(e.scenario, o, seeds)
 		if err != nil {
 			return err
 		}
@@ -113,33 +121,6 @@ func (z *sizer) deepen(e *exam, to depth) error {
 		}
 	}
 	return nil
-}
-
-func (e *exam) nextOptions(isRepeat bool) capacity.Options {
-	o := e.options
-	o.Models = capacity.OnlySmall
-	if isRepeat {
-		o.Models = capacity.OnlyLarge
-	}
-	if len(e.passes) > 0 {
-		o.Gain = e.passes[0].first.BytesPerSecond
-	}
-	return o
-}
-
-// plan lists the next runs of some drills, so that idle cores can begin them. Large models are left out for their memory.
-func plan(order, all []*exam, to depth) (next []plannedDrill) {
-	for _, e := range order {
-		seeds, isRepeat := e.nextRuns(to)
-		if e.end != nil || e.lacksThrottles(all) || isRepeat {
-			continue
-		}
-		o := e.nextOptions(false)
-		for _, o.Seed = range seeds {
-			next = append(next, plannedDrill{e.scenario, o})
-		}
-	}
-	return next
 }
 
 // nextRuns returns no seed if the drill has passed at a depth. The run that is most likely to fail goes alone.

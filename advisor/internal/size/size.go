@@ -68,32 +68,13 @@ type Options struct {
 type simulator interface {
 	// assessSeeds runs the drills with each of some seeds.
 	assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error)
-	// prepare says which drills assessSeeds will be asked for, up to the first that does not pass. It changes no result.
-	prepare(next []plannedDrill)
 	roundTripNote(s *spec.Scenario, o capacity.Options, r *capacity.Result) string
 	// events counts the work so far.
 	events() uint64
 	isStopped() bool
 }
 
-// plannedDrill is one drill with one seed.
-type plannedDrill struct {
-	scenario *spec.Scenario
-	options  capacity.Options
-}
-
 type labSimulator struct{ *lab.Lab }
-
-func (l labSimulator) prepare(next []plannedDrill) {
-	var steps []func(*lab.Lab) bool
-	for _, d := range next {
-		steps = append(steps, func(own *lab.Lab) bool {
-			a, err := capacity.Assess(own, d.scenario, d.options)
-			return err == nil && (a.Status() == capacity.Passed || a.Results[0].Status == capacity.Skipped)
-		})
-	}
-	l.Prepare(steps...)
-}
 
 func (l labSimulator) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) ([]*capacity.Assessment, error) {
 	all, errs, workers := make([]*capacity.Assessment, len(seeds)), make([]error, len(seeds)), l.Workers()

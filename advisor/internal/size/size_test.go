@@ -48,8 +48,6 @@ func (y *toy) assessSeeds(s *spec.Scenario, o capacity.Options, seeds []uint64) 
 	return all, nil
 }
 
-func (*toy) prepare([]plannedDrill) {}
-
 func (y *toy) assess(s *spec.Scenario, o capacity.Options) *capacity.Assessment {
 	y.asked, y.scenarios = append(y.asked, o), append(y.scenarios, s)
 	brokers := brokersOf(s)

@@ -166,7 +166,6 @@ func (z *sizer) runExams(t *trial, exams []*exam) error {
 	}
 	order := exams
 	for to := firstSeed; to <= deepest; {
-		z.simulator.prepare(plan(order, exams, to))
 		for _, e := range order {
 			if err := e.adoptThrottles(exams); err != nil {
 				return err
