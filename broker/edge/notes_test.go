@@ -18,7 +18,7 @@ func TestNotes(t *testing.T) {
 	}
 	expect(b.Slice(0, n), 1)
 	expect(b.Slice(2*n, 3*n), 23)
-	for _, other := range []Slice{b.Slice(0, n-1), b.Slice(0, n+1), b.Slice(1, n), b.Slice(n, 2*n)} {
+	for _, other := range []Slice{b.Slice(0, n-1), b.Slice(0, n+1), b.Slice(1, n), b.Slice(n, 2*n), b.Slice(n, 3*n)} {
 		expect(other, 0)
 	}
 	if description, length := b.All().Packed(); string(description) != "short" || length != n {
@@ -29,10 +29,15 @@ func TestNotes(t *testing.T) {
 			t.Errorf("%d to %d begins with %d packed bytes", other.From, other.To, length)
 		}
 	}
+	b.Slice(2*n, 3*n).NotePacked([]byte("second"))
+	if description, length := b.Slice(2*n, 4*n).Packed(); string(description) != "second" || length != n {
+		t.Errorf("the second half begins with %d bytes that are packed as %q", length, description)
+	}
 
-	frame := pool.Scatter([]byte("head"), []Slice{b.Retain().Slice(2*n, 3*n)}, []int32{3})
+	frame := pool.Scatter([]byte("head"), []Slice{b.Retain().Slice(2*n, 3*n), b.Retain().Slice(n, 2*n)}, []int32{3, 3})
 	frame.Bytes()
 	expect(frame.Slice(3, 3+n), 23)
+	expect(frame.Slice(3+n, 3+2*n), 0)
 
 	b.Release()
 	if again := pool.Get(4 * n); again != b {

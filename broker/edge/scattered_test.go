@@ -64,3 +64,12 @@ func TestPiecesAtHomeAreNotCopied(t *testing.T) {
 		frame.Release()
 	}
 }
+
+// Goal: a piece of another buffer is copied, even if its position there is the one that it has in the frame.
+func TestPieceOfAnotherBufferIsCopied(t *testing.T) {
+	first, second := NewBuffer([]byte("..ONE.....")).Retain(), NewBuffer([]byte("......TWO."))
+	frame := new(Pool).Scatter([]byte("head"), []Slice{first.Slice(2, 5), second.Slice(6, 9)}, []int32{2, 3})
+	if got := string(frame.Bytes()); got != "heONEaTWOd" {
+		t.Errorf("the frame is %q", got)
+	}
+}

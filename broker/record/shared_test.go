@@ -25,6 +25,9 @@ func TestCheckSharedCRC(t *testing.T) {
 	if sum, _ := buffer.Slice(0, len(good)).Checksum(); sum != good.CRC() {
 		t.Errorf("the buffer has noted %08x, want %08x", sum, good.CRC())
 	}
+	if clear(bad[atCRC : atCRC+4]); bad.CheckSharedCRC(buffer, len(good)) == nil {
+		t.Error("a CRC of 0 passes for lack of a note")
+	}
 	if good[atCRC] ^= 1; good.CheckSharedCRC(buffer, 0) == nil {
 		t.Error("a wrong CRC passes")
 	}

@@ -194,7 +194,6 @@ func readThrough(t *rapid.T, values *payloadReader, b *batch, most int32) (out [
 // Goal: to compare records as a whole is to read each. Method: batches, most with some
 // bytes changed, are read one after the other in both ways, half of them with what the packer has compared.
 func TestFollowedRecordsAreThoseRead(t *testing.T) {
-	testtier.Long(t)
 	total := int32(0)
 	rapid.Check(t, func(t *rapid.T) {
 		e := encoder{size: rapid.SampledFrom([]int{PayloadHeaderBytes, 61, 100, 1000, 9000}).Draw(t, "size")}
