@@ -75,10 +75,19 @@ func keyStart(tokens token.Tokens, last int) int {
 
 // lineStart returns the index of the first token in the line of another.
 func lineStart(tokens token.Tokens, index int) int {
-	for index > 0 && tokens[index-1].Position.Line == tokens[index].Position.Line {
+	for index > 0 && tokens[index-1].Position.Line == tokens[index].Position.Line && !isBlockText(tokens[index-1]) {
 		index--
 	}
 	return index
+}
+
+// isBlockText reports whether a token is the text behind | or >. The library places an empty one in the line of the next key.
+func isBlockText(t *token.Token) bool {
+	header := t.Prev
+	if header != nil && header.Type == token.CommentType {
+		header = header.Prev
+	}
+	return header != nil && (header.Type == token.LiteralType || header.Type == token.FoldedType)
 }
 
 // furtherEntries has the entries of each part but the file, by the colon of the entry before them.

@@ -71,5 +71,6 @@ func TestDividedFilesReadTheSame(t *testing.T) {
 
 func FuzzDivide(f *testing.F) {
 	f.Add([]byte(dividedSample))
+	f.Add([]byte("a: 1\nb:\n  c: 1\n  d: |\ne:\n  f: 1\n  g: > # empty\nh: 1\n"))
 	f.Fuzz(func(t *testing.T, text []byte) { checkDivided(t, "the text", text) })
 }
