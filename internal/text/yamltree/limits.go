@@ -107,7 +107,7 @@ func (n *nesting) follow(t, key *token.Token) {
 	}
 }
 
-// checkTokens refuses a file that would be costly to parse.
+// checkTokens refuses a file that would be costly to parse, or that the library would misread.
 func (s *Source) checkTokens(tokens token.Tokens) *Error {
 	open := nesting{{}}
 	pathBytes, emptyValues, anchors := 0, 0, 0
@@ -125,7 +125,14 @@ func (s *Source) checkTokens(tokens token.Tokens) *Error {
 			}
 			anchors++
 		case token.MappingValueType:
+			if isBlockText(previous) {
+				return s.FailAt(place(at.Line, at.Column), "this colon has no key; write the key before it, in the same line")
+			}
 			at = previous.Position
+			// The library would read the key as the value of that item.
+			if dash := beforeComments(previous.Prev); dash != nil && dash.Type == token.SequenceEntryType && dash.Position.Column == at.Column {
+				return s.FailAt(place(dash.Position.Line, at.Column), "this list item is empty; give it a value, or remove the dash")
+			}
 		}
 		open.follow(t, previous)
 		if endsEmptyValue(previous, t, open.top(), len(open) <= before) {

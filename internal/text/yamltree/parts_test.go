@@ -3,6 +3,7 @@ package yamltree
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/goccy/go-yaml/lexer"
@@ -69,8 +70,17 @@ func TestDividedFilesReadTheSame(t *testing.T) {
 	}
 }
 
+// Goal: the key behind an empty list item does not become that item's value.
+func TestEmptyItemBeforeAKey(t *testing.T) {
+	_, problem := new(Source).Parse([]byte("a:\n  b:\n  - # none\n  c: 1\n"))
+	if problem == nil || problem.Line != 3 || !strings.Contains(problem.Error(), "list item is empty") {
+		t.Errorf("the problem is %v", problem)
+	}
+}
+
 func FuzzDivide(f *testing.F) {
 	f.Add([]byte(dividedSample))
+	f.Add([]byte("a: |\n:"))
 	f.Add([]byte("a: 1\nb:\n  c: 1\n  d: |\ne:\n  f: 1\n  g: > # empty\nh: 1\n"))
 	f.Fuzz(func(t *testing.T, text []byte) { checkDivided(t, "the text", text) })
 }
