@@ -123,6 +123,9 @@ func (s *Source) checkTokens(tokens token.Tokens) *Error {
 			if before := beforeComments(previous.Prev); before != nil && before.Type == token.AnchorType || previous.Type == token.AnchorType {
 				return s.Fail(place(at.Line, at.Column), "a value can have only one anchor", "")
 			}
+			if t.Next != nil && t.Next.Position.Line != at.Line {
+				return s.FailAt(place(at.Line, at.Column), "this anchor has no name; put a text that begins with & in quotes")
+			}
 			anchors++
 		case token.MappingValueType:
 			if isBlockText(previous) {

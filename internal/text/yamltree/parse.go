@@ -69,7 +69,7 @@ func (s *Source) parse(data []byte, keysMax int) (root *Node, problem *Error) {
 	var documents []*ast.DocumentNode
 	s.anchors, s.further = map[string]*Node{}, furtherEntries{}
 	for i, p := range divide(tokens, keysMax) {
-		own, failure := s.parsePart(p.tokens)
+		own, failure := s.parsePart(withLastValue(p.tokens))
 		switch {
 		case failure != nil && (problem == nil || failure.Line < problem.Line):
 			problem = failure

@@ -62,6 +62,23 @@ func divide(tokens token.Tokens, keysMax int) []*part {
 	return parts
 }
 
+// withLastValue makes an empty value explicit if tokens end in its anchor, which the library refuses at the end of its input.
+func withLastValue(tokens token.Tokens) token.Tokens {
+	end := len(tokens)
+	for end > 0 && tokens[end-1].Type == token.CommentType {
+		end--
+	}
+	if end < 4 || tokens[end-2].Type != token.AnchorType || beforeComments(tokens[end-2].Prev) == nil {
+		return tokens
+	}
+	if key := beforeComments(beforeComments(tokens[end-2].Prev).Prev); key != nil && key.Position.Column >= tokens[end-2].Position.Column {
+		return tokens // the anchor is not within that entry
+	}
+	at := *tokens[end-1].Position
+	at.Column++
+	return append(tokens[:end:end], &token.Token{Type: token.ImplicitNullType, Value: "null", Position: &at})
+}
+
 // keyStart returns the index of a key's first token, which may be that of its anchor or alias.
 func keyStart(tokens token.Tokens, last int) int {
 	switch inLine := last - lineStart(tokens, last); {

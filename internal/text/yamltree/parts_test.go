@@ -81,6 +81,7 @@ func TestEmptyItemBeforeAKey(t *testing.T) {
 func FuzzDivide(f *testing.F) {
 	f.Add([]byte(dividedSample))
 	f.Add([]byte("a: |\n:"))
+	f.Add([]byte("a: 1\nb: &x # empty\nc: *x\n"))
 	f.Add([]byte("a: 1\nb:\n  c: 1\n  d: |\ne:\n  f: 1\n  g: > # empty\nh: 1\n"))
 	f.Fuzz(func(t *testing.T, text []byte) { checkDivided(t, "the text", text) })
 }
