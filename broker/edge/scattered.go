@@ -48,7 +48,7 @@ func (b *Buffer) Pieces() (head []byte, body []Slice, at []int32) {
 	return b.pieces.head, b.pieces.body, b.pieces.at
 }
 
-// home returns the buffer in which the sender has put each piece where it belongs in the frame, or nil. Nobody else owns it.
+// home returns the buffer in which the sender has put each piece at its place in the frame, or nil. The buffer has no other owner.
 func (s *scattered) home() *Buffer {
 	if len(s.body) == 0 {
 		return nil

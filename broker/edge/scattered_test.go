@@ -36,7 +36,7 @@ func TestScatteredFrame(t *testing.T) {
 	}
 }
 
-// Goal: a frame takes over the buffer in which its pieces have their places, but never one that somebody else still reads.
+// Goal: a frame takes over the buffer in which its pieces have their places, but never a buffer that has another owner.
 func TestPiecesAtHomeAreNotCopied(t *testing.T) {
 	for name, c := range map[string]struct {
 		home            string
