@@ -100,10 +100,7 @@ func lineStart(tokens token.Tokens, index int) int {
 
 // isBlockText reports whether a token is the text behind | or >. The library places an empty one in the line of the next key.
 func isBlockText(t *token.Token) bool {
-	header := t.Prev
-	if header != nil && header.Type == token.CommentType {
-		header = header.Prev
-	}
+	header := beforeComments(t.Prev)
 	return header != nil && (header.Type == token.LiteralType || header.Type == token.FoldedType)
 }
 
