@@ -89,3 +89,32 @@ func TestComparedRecords(t *testing.T) {
 		t.Error("record 10 is damaged, so neither it nor the next one follows from the one before")
 	}
 }
+
+// Goal: a reader is spared only whole records of its own batch, whatever it has read before.
+func TestComparedRecordsAreWholeAndOfThisBatch(t *testing.T) {
+	const count = 20
+	batch := producedBatch(1, 40, false, count)
+	size := (len(batch) - record.HeaderBytes) / count
+	fromFifth := (count - 5) * size
+	var c comparedRecords
+	c.reset(new(BatchPacker).Pack(nil, batch))
+	if !c.cover(fromFifth, 2, size) {
+		t.Fatal("two records of an intact batch are not covered")
+	}
+	if c.cover(fromFifth, 2, 2*size) {
+		t.Error("records of another size are covered")
+	}
+	if c.cover(fromFifth-1, 2, size) {
+		t.Error("bytes that begin inside a record are covered")
+	}
+	if c.reset(nil, len(batch)); c.cover(fromFifth, 2, size) {
+		t.Error("a batch that was never packed is covered by the one before it")
+	}
+
+	// The description of a batch whose last record is damaged ends with a literal, which vouches for nothing.
+	batch[len(batch)-2] ^= 1
+	c.reset(new(BatchPacker).Pack(nil, batch))
+	if !c.cover(fromFifth, count-6, size) || c.cover(size, 1, size) {
+		t.Error("all records but the damaged last one follow from the one before")
+	}
+}
